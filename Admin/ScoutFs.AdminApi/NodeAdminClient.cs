@@ -141,6 +141,11 @@ public sealed class NodeAdminClient : IDisposable
         SingleWriterChange change, CancellationToken cancellationToken) => await _channel.CallAsync(
         options => _calls.SetSingleWriterAsync(change, options), AdminChannel.WaitTimeout, cancellationToken);
 
+    /// <summary>Controls the node's scrub, and returns its status with the findings.</summary>
+    /// <exception cref="NodeAdminException">The action does not apply; the message gives the reason.</exception>
+    public Task<ScrubStatus> ScrubAsync(ScrubRequest request, CancellationToken cancellationToken) =>
+        _channel.CallAsync(options => _calls.ScrubAsync(request, options), AdminChannel.WaitTimeout, cancellationToken);
+
     /// <summary>Lists the mounts of the volume on all hosts.</summary>
     /// <exception cref="NodeAdminException">FailedPrecondition, with the reason.</exception>
     public async Task<IReadOnlyList<Session>> ListSessionsAsync(CancellationToken cancellationToken) =>

@@ -100,6 +100,7 @@ internal static class Program
             ClusterCommands.Create(),
             StatusCommand.Create(),
             TopCommand.Create(),
+            ScrubCommands.Create(),
             SelfTestCommand.Create(),
             DisksCommand.Create(),
             MkfsCommand.Create(),

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Hosts;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
@@ -158,7 +159,10 @@ internal static class Program
         plan = await StoredOptions.ApplyAsync(plan, stop.Token);
         await using var meta = Open(plan.Meta, plan.Options);
         await using var data = Open(plan.Data, plan.Options);
-        await using var node = new VolumeNode(plan, LocalMountRegistry.ForHost(), TimeProvider.System, logger);
+        await using var node = new VolumeNode(plan, LocalMountRegistry.ForHost(), TimeProvider.System, logger)
+        {
+            ScrubDirectory = static () => StateDirectory.Prepare("scrub"),
+        };
         await using var host = await AdminServer.StartAsync(plan, node, TimeProvider.System, log.Provider, stop.Token);
         await node.StartAsync(meta, data, fs => StartFrontEndAsync(fs, plan, logger, stop.Token), stop.Token);
         NodeLog.SetVolume(node.Id);

@@ -27,7 +27,7 @@ public static class Layering
     public static ImmutableArray<ImmutableArray<string>> Rows { get; } =
     [
         ["Primitives"], ["Format"], ["Blocks"], ["Btrees"], ["Allocation"], ["Forest"], ["Srch"], ["Locking"],
-        ["Items"], ["Transactions"], ["Inodes"], ["Data"], ["Quota"], ["Mounting", "Offline"],
+        ["Items"], ["Transactions"], ["Inodes"], ["Data"], ["Quota"], ["Mounting", "Offline"], ["Scrub"],
     ];
 
     /// <summary>Place of a layer from the left, or -1 when it is in no row.</summary>

@@ -78,6 +78,8 @@ internal static class NodeStatusText
                 yield return ("refused", $"{refused.Address}. {refused.Reason}");
         }
 
+        if (status.Scrub is { } scrub)
+            yield return ("scrub", ScrubText.LineOf(scrub));
         if (activity.WaitingForData > 0)
             yield return ("waiting", $"{Count(activity.WaitingForData)} operations are waiting for offline data");
         if (status.Space is not { TotalDataBytes: > 0 } space)
@@ -164,6 +166,12 @@ internal static class NodeStatusText
         writer.WriteEndObject();
         if (status.Cluster is { } cluster)
             Write(writer, cluster);
+        if (status.Scrub is { } scrub)
+        {
+            writer.WritePropertyName("scrub");
+            ScrubText.Write(writer, scrub, hasFindings: false);
+        }
+
         writer.WriteEndObject();
     }
 

@@ -125,6 +125,11 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
         return RunAsync(() => node.MoveLeaderAsync(slot, context.CancellationToken));
     }
 
+    /// <inheritdoc/>
+    public override Task<ScrubStatus> Scrub(ScrubRequest request, ServerCallContext context) =>
+        RunAsync(() => Task.FromResult(node.Scrub?.Control(request)
+            ?? throw new NodeException($"{node.MountPoint} is not mounted yet; try again when it is.")));
+
     private static TimeSpan IntervalOf(uint intervalMs) => intervalMs is >= 100 and <= 60_000
         ? TimeSpan.FromMilliseconds(intervalMs)
         : throw Failure(StatusCode.InvalidArgument, $"The interval is {intervalMs} ms; it must be 100..60000.");

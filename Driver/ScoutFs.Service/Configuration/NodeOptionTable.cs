@@ -187,6 +187,11 @@ internal static class NodeOptionTable
             "interval at which cached pages are dropped, so that files that are read only from the page cache "
             + "still get atime updates") with { OldName = "unseen_reads_s" },
         NodeOption.Number(
+            "scrub_interval_days", 0, 3650,
+            (options, value) => options with { ScrubIntervalDays = (int)value },
+            options => options.ScrubIntervalDays > 0 ? (ulong)options.ScrubIntervalDays : null,
+            "starts a scrub of the metadata on this node at this interval; 0: never") with { Default = "0" },
+        NodeOption.Number(
             "workers", 0, 64,
             (options, value) => options with { Workers = (int)value },
             options => (ulong)options.Workers,

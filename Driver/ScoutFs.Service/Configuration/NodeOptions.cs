@@ -90,6 +90,9 @@ internal sealed record NodeOptions
     /// <summary>Interval of the atime refresh for files that are read only from the page cache.</summary>
     public int UnseenReadsSec { get; init; } = 21_600;
 
+    /// <summary>Days from the start of one scrub to the start of the next; 0: no schedule.</summary>
+    public int ScrubIntervalDays { get; init; }
+
     /// <summary>Number of request threads; 0 for automatic.</summary>
     public int Workers { get; init; }
 

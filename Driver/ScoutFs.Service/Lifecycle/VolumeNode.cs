@@ -16,6 +16,7 @@ using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Observability;
+using ScoutFs.Service.Scrub;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -110,6 +111,12 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Checks a device for a permanent failure.</summary>
     public Func<IBlockDevice, DeviceLoss?> FindLoss { get; init; } = DeviceLoss.Find;
 
+    /// <summary>Returns the directory for the state of scrubs; null: the state is lost at unmount.</summary>
+    public Func<string>? ScrubDirectory { get; init; }
+
+    /// <summary>The background verification of the metadata; null until the volume is mounted.</summary>
+    public ScrubJob? Scrub { get; private set; }
+
     /// <summary>True if a task of the node is hung, so that only process exit can stop it.</summary>
     public bool IsStuck => _shutdown.IsStuck;
 
@@ -172,6 +179,9 @@ internal sealed class VolumeNode : IAsyncDisposable
         {
             await ClaimUnlessRemovedAsync(meta, data, cancellationToken);
             var node = _claim.Node!;
+            var store = new ScrubStore(ScrubDirectory, node.Fs.Fsid, _plan.Name, _log);
+            Scrub = new ScrubJob(meta, data, store, _plan, _time, _log);
+            node.Mount.AddLoop(Scrub.RunAsync);
             IFrontEnd frontEnd;
             try
             {
@@ -342,6 +352,7 @@ internal sealed class VolumeNode : IAsyncDisposable
         }
 
         status.Cluster = ClusterStatus;
+        status.Scrub = Scrub?.Summary;
         (status.State, status.Message) = Condition;
         lock (_lock)
         {

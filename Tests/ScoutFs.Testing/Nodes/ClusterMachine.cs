@@ -51,6 +51,9 @@ public sealed record ClusterOptions
 
     /// <summary>With faults: how many of 1000 flushes fail, all the time; null: a few, now and then.</summary>
     public int? FailFlushPerMille { get; init; }
+
+    /// <summary>Runs beside the callers until its token is canceled, and returns a failure or null.</summary>
+    public Func<ClusterWorld, CancellationToken, Task<string?>>? Bystander { get; init; }
 }
 
 /// <summary>Lets programs work on several nodes that share a volume, and compares every answer with a model.</summary>
@@ -173,12 +176,17 @@ public sealed class ClusterMachine(ClusterOptions options)
                 return failure;
             await MakeHomesAsync();
             _ = KeepAsync();
+            using var done = new CancellationTokenSource();
+            var bystander = _options.Bystander?.Invoke(World, done.Token);
             for (int round = 0; round < _options.CountRounds; round++)
             {
                 if (await RoundAsync() is { } difference)
                     return $"Round {round}: {difference}";
             }
 
+            Stop(done);
+            if (bystander is not null && await bystander is { } objection)
+                return objection;
             if (await EndsAsync(BecomeWholeAsync(), "mounting again") is { } incomplete)
                 return incomplete;
 

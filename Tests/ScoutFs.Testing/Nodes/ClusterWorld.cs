@@ -311,6 +311,12 @@ public sealed class ClusterWorld
             : ((string?)null, (ModelState?)await _subject.ReadAsync(frozen)));
     }
 
+    /// <summary>Opens both disks for a reader that is not a node.</summary>
+    internal (SimDiskView Meta, SimDiskView Data) OpenDisks(string name) => (_meta.Open(name), _data.Open(name));
+
+    /// <summary>Copies the metadata disk as it is now.</summary>
+    internal SimDisk ForkMeta() => _meta.Fork();
+
     /// <summary>Lets the next transaction that the leader opens begin a log merge.</summary>
     public void ForceMerge()
     {

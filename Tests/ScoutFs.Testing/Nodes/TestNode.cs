@@ -107,6 +107,9 @@ public sealed class TestNode : IAsyncDisposable
         _ = await _node.Mount.Runner.RunAsync(
             new ChangeIndexOperation(first, count, step, isRemoval), CancellationToken.None);
 
+    /// <summary>Lets the next transaction that the leader opens begin a log merge.</summary>
+    public void ForceMerge() => Leader.MergeStart.ForceFinalize = true;
+
     /// <summary>Unmounts cleanly and stops.</summary>
     public async Task UnmountAsync()
     {

@@ -2147,6 +2147,53 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsScrub</command:name>
+      <maml:description>
+        <maml:para>Shows the progress and the findings of this node's current or last scrub.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsScrub</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Shows the progress and the findings of this node's current or last scrub.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsScrub</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Scrub.VolumeScrub</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: List the corrupt blocks and the files that they affect</maml:title>
+        <dev:code>(Get-ScoutFsScrub -Volume S:).Findings</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsSession</command:name>
       <maml:description>
         <maml:para>Lists the mounts of a volume on all hosts.</maml:para>
@@ -5065,6 +5112,76 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Resume-ScoutFsScrub</command:name>
+      <maml:description>
+        <maml:para>Resumes a paused scrub, or changes the load of a running one.</maml:para>
+      </maml:description>
+      <command:verb>Resume</command:verb>
+      <command:noun>ScoutFsScrub</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Resumes a paused scrub, or changes the load of a running one.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Resume-ScoutFsScrub</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>LoadPercent</maml:name>
+          <command:parameterValue required="true">Int32</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>LoadPercent</maml:name>
+        <maml:description>
+          <maml:para>Share of the time that the scrub may spend reading and verifying, 1 to 100. Default: unchanged.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">Int32</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Continue at half of the full speed</maml:title>
+        <dev:code>Resume-ScoutFsScrub -Volume S: -LoadPercent 50</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Set-ScoutFsFile</command:name>
       <maml:description>
         <maml:para>Sets a file's retention flag, project ID and times, and the data version and size of a new file.</maml:para>
@@ -5788,6 +5905,76 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Start-ScoutFsScrub</command:name>
+      <maml:description>
+        <maml:para>Starts a scrub on this node.</maml:para>
+      </maml:description>
+      <command:verb>Start</command:verb>
+      <command:noun>ScoutFsScrub</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Starts a scrub on this node.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Start-ScoutFsScrub</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>LoadPercent</maml:name>
+          <command:parameterValue required="true">Int32</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>LoadPercent</maml:name>
+        <maml:description>
+          <maml:para>Share of the time that the scrub may spend reading and verifying, 1 to 100. Default: 3.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">Int32</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Verify the metadata in the background</maml:title>
+        <dev:code>Start-ScoutFsScrub -Volume S:</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Stop-ScoutFsRecall</command:name>
       <maml:description>
         <maml:para>Fails operations that are waiting for offline data, for example when the archive is unreadable.</maml:para>
@@ -5915,6 +6102,124 @@
       <command:example>
         <maml:title>Example 1: Fail all blocked operations</maml:title>
         <dev:code>Get-ScoutFsDataWaiter | Stop-ScoutFsRecall</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Stop-ScoutFsScrub</command:name>
+      <maml:description>
+        <maml:para>Ends the scrub and discards its position.</maml:para>
+      </maml:description>
+      <command:verb>Stop</command:verb>
+      <command:noun>ScoutFsScrub</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Ends the scrub and discards its position.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Stop-ScoutFsScrub</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Cancel, so that the next scrub starts over</maml:title>
+        <dev:code>Stop-ScoutFsScrub -Volume S:</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Suspend-ScoutFsScrub</command:name>
+      <maml:description>
+        <maml:para>Pauses the scrub and keeps its position.</maml:para>
+      </maml:description>
+      <command:verb>Suspend</command:verb>
+      <command:noun>ScoutFsScrub</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Pauses the scrub and keeps its position.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Suspend-ScoutFsScrub</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Pause until Resume-ScoutFsScrub</maml:title>
+        <dev:code>Suspend-ScoutFsScrub -Volume S:</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

@@ -14,6 +14,9 @@ manual how-to/set-quotas "Verify it"
 grep -q "Disk quota exceeded" "$LAB/output"
 manual how-to/set-quotas "List, remove and restore rules"
 
+manual how-to/scrub-a-volume "Run a scrub"
+grep -q "no findings" "$LAB/output"
+
 manual how-to/monitor "Status"
 manual how-to/monitor "Find what is slow"
 manual how-to/monitor "Health and metrics"

@@ -131,7 +131,13 @@ internal sealed class CheckContext : IDisposable
         }
 
         SawMismatch = true;
-        var fault = result.Corruption;
+        var (invariant, what) = Describe(result.Corruption);
+        Findings.Report(invariant, structure, At(blockRef), what);
+    }
+
+    /// <summary>Returns the invariant and the message for a block that does not match its reference.</summary>
+    public static (string Invariant, string What) Describe(in Corruption fault)
+    {
         string invariant = fault.Site switch
         {
             CorruptionSite.BlockMagic => "I11",
@@ -154,7 +160,7 @@ internal sealed class CheckContext : IDisposable
             CorruptionSite.BlockBlkno => $"The header says block {fault.Actual}, it was read at {fault.Expected}.",
             _ => $"The header's seq is {Hex(fault.Actual, 16)}, expected {Hex(fault.Expected, 16)}.",
         };
-        Findings.Report(invariant, structure, At(blockRef), what);
+        return (invariant, what);
     }
 
     /// <summary>Formats the location of a finding, such as "block 17".</summary>

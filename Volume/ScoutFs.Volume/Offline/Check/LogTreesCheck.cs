@@ -1,8 +1,8 @@
+using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Forest;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -59,7 +59,7 @@ internal sealed class LogTreesCheck
         var lease = await _context.ReadAsync(log.BloomRef, BlockMagic.Bloom, structure, cancellationToken);
         if (!lease.IsHeld)
             return;
-        ulong counted = CountBits(lease);
+        ulong counted = CountBits(lease.Bytes);
         ulong total = Disk.Ref<BloomBlockHeader>(lease.Bytes).TotalSet;
         lease.Dispose();
         if (counted != total)
@@ -69,11 +69,12 @@ internal sealed class LogTreesCheck
         }
     }
 
-    private static ulong CountBits(BlockLease lease)
+    /// <summary>Counts the bits that are set in a bloom block.</summary>
+    public static ulong CountBits(ReadOnlySpan<byte> block)
     {
         ulong count = 0;
         int offset = Disk.SizeOf<BloomBlockHeader>();
-        foreach (ulong word in Disk.Slice<Le64>(lease.Bytes, offset, FormatConstants.BloomBits / 64))
+        foreach (ulong word in Disk.Slice<Le64>(block, offset, FormatConstants.BloomBits / 64))
             count += ulong.PopCount(word);
         return count;
     }

@@ -312,7 +312,11 @@ internal sealed class SrchFileCheck
             }
 
             for (int ahead = i + 1; level == 1 && ahead < Math.Min(children.Length, i + 8); ahead++)
-                _context.Cache.Prefetch(children[ahead], BlockMagic.SrchLeaf);
+            {
+                if (!freed.IsFreed(0, firstBlock + (ulong)ahead))
+                    _context.Cache.Prefetch(children[ahead], BlockMagic.SrchLeaf);
+            }
+
             leaves += await WalkAsync(
                 file, structure, children[i], level - 1, block, entries, hasEntries, freed, cancellationToken);
         }
@@ -323,16 +327,17 @@ internal sealed class SrchFileCheck
     private static BlockRef[] ReadReferences(ReadOnlySpan<byte> block) =>
         Disk.Slice<BlockRef>(block, Disk.SizeOf<BlockHeader>(), FormatConstants.SrchParentRefs).ToArray();
 
-    // Progress of a deletion (format §12.2). Levels count from 1 for the parents of leaves. The default value means
-    // that nothing has been freed.
-    private readonly record struct Freed(int Pos, ulong Blk)
+    /// <summary>Progress of a deletion (format §12.2). Levels count from 1 for the parents of leaves. The default value
+    /// means that nothing has been freed.</summary>
+    internal readonly record struct Freed(int Pos, ulong Blk)
     {
+        /// <summary>Whether the block at a level whose first logical block is given has been freed.</summary>
         public bool IsFreed(int level, ulong firstBlock) =>
             Pos > 0 && (level + 1 < Pos || (level + 1 == Pos && firstBlock < Blk));
     }
 
-    // Checks the leaves of one file in order.
-    private sealed class EntryStream
+    /// <summary>Checks the leaves of one file in order.</summary>
+    internal sealed class EntryStream
     {
         private readonly IFindingSink _findings;
         private readonly ISrchEntrySink? _sink;
@@ -345,6 +350,7 @@ internal sealed class SrchFileCheck
         private SrchEntry _greatest;
         private ulong _total;
 
+        /// <summary>Starts before the first leaf of a file with the given number of blocks.</summary>
         public EntryStream(
             IFindingSink findings, ISrchEntrySink? sink, string structure, ulong blocks, bool isSorted)
         {
@@ -358,6 +364,7 @@ internal sealed class SrchFileCheck
         /// <summary>Whether corruption prevents checking the file's totals.</summary>
         public bool IsDamaged { get; set; }
 
+        /// <summary>Checks the next leaf, whose header has been verified.</summary>
         public void OnLeaf(ReadOnlySpan<byte> block, ulong logicalBlock)
         {
             ref readonly var header = ref Disk.Ref<SrchLeafHeader>(block);
@@ -408,6 +415,7 @@ internal sealed class SrchFileCheck
             CheckBounds(header, where, min, greatest, previous);
         }
 
+        /// <summary>Checks the totals of the file after its last leaf.</summary>
         public void Finish(in SrchFile file)
         {
             if (_total != file.Entries)
