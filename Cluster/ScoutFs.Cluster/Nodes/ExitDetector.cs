@@ -23,6 +23,9 @@ internal sealed class ExitDetector(NodeContext parts)
 
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(250);
 
+    // Less than another node needs to take over a slot and be elected.
+    private static readonly TimeSpan MaxReadTime = TimeSpan.FromSeconds(1);
+
     // A watch ends this long after the last query.
     private static readonly TimeSpan Retention = TimeSpan.FromSeconds(1);
 
@@ -34,7 +37,9 @@ internal sealed class ExitDetector(NodeContext parts)
 
     /// <summary>Whether a missing mount's process has exited. The first call starts to watch it, and the caller polls
     /// for as long as the mount is missing. Does not block.</summary>
-    public bool HasExited(ulong rid)
+    /// <param name="rid">The mount.</param>
+    /// <param name="hasSlot">Whether it has a quorum slot.</param>
+    public bool HasExited(ulong rid, bool hasSlot)
     {
         if (rid == parts.Rid)
             return false;
@@ -44,7 +49,7 @@ internal sealed class ExitDetector(NodeContext parts)
                 _ = _watches.Remove(stale);
             if (!_watches.TryGetValue(rid, out var watch))
             {
-                _watches.Add(rid, watch = new Watch());
+                _watches.Add(rid, watch = new Watch(hasSlot));
                 _ = _running.RemoveAll(static task => task.IsCompletedSuccessfully);
                 _running.Add(WatchAsync(rid, watch));
             }
@@ -115,6 +120,7 @@ internal sealed class ExitDetector(NodeContext parts)
 
     private async ValueTask<bool> IsGoneAsync(ulong rid, Watch watch, QuorumRecords records)
     {
+        long start = parts.Time.GetTimestamp();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
         if (error != FsError.None)
             return false;
@@ -134,7 +140,10 @@ internal sealed class ExitDetector(NodeContext parts)
             (watch.Slot, watch.WriteNr) = (slot.Nr, block.WriteNr);
         }
 
-        if (watch.ProbesLeft == 0)
+        // Call a slot only while its block names the mount. A kernel-module node may have taken it over, and as the
+        // leader it would treat a connection without a greeting as a lost node.
+        bool isUncertain = watch.HasSlot && (watch.Slot < 0 || parts.Time.GetElapsedTime(start) > MaxReadTime);
+        if (isUncertain || watch.ProbesLeft == 0)
             return false;
         var result = await parts.Network.ProbeAsync(rid);
         if (result == ProbeResult.Accepted)
@@ -146,9 +155,11 @@ internal sealed class ExitDetector(NodeContext parts)
         return result == ProbeResult.Refused;
     }
 
-    private sealed class Watch
+    private sealed class Watch(bool hasSlot)
     {
         private volatile bool _hasExited;
+
+        public bool HasSlot => hasSlot;
 
         public bool HasExited { get => _hasExited; set => _hasExited = value; }
 

@@ -166,7 +166,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             _quorumAtStart = snapshot;
             var former = snapshot.FindOldLeaders(_parts.Rid, _term);
             bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid) && !IsSilent(leader.Slot)
-                    && !_parts.Exits.HasExited(leader.Rid))
+                    && !_parts.Exits.HasExited(leader.Rid, hasSlot: true))
                 && _parts.Time.GetElapsedTime(start) < _parts.Timing.StepDown;
             if (!mayEnd)
             {
@@ -268,13 +268,14 @@ internal sealed class LeaderTerm : IAsyncDisposable
 
         // A mount without a slot cannot show through the disk that it runs. If others are missing too, a firewall is
         // the likelier cause.
-        if (missing.Length > 1 && (clients[rid].Flags & MountedClient.FlagQuorum) == 0)
+        bool hasSlot = (clients[rid].Flags & MountedClient.FlagQuorum) != 0;
+        if (missing.Length > 1 && !hasSlot)
         {
             _parts.Exits.OnAlive(rid);
             return false;
         }
 
-        if (!_parts.Exits.HasExited(rid))
+        if (!_parts.Exits.HasExited(rid, hasSlot))
             return false;
         ReportRecovery($"the process of mount {rid:x16} has exited");
         return true;

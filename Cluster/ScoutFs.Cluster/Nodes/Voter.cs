@@ -224,7 +224,7 @@ internal sealed class Voter : IDisposable
         }
 
         bool hasExited = false;
-        _thread.RunDetached(() => hasExited = _parts.Exits.HasExited(leader.Rid));
+        _thread.RunDetached(() => hasExited = _parts.Exits.HasExited(leader.Rid, hasSlot: true));
         if (!hasExited || leader.Term != _member.Term || leader.Term == _exitedTerm)
             return;
         _exitedTerm = leader.Term;
