@@ -75,6 +75,13 @@ public sealed class NodeAdminClient : IDisposable
     public Task<NodeStatus> GetStatusAsync(CancellationToken cancellationToken) => _channel.CallAsync(
         options => _calls.GetStatusAsync(new StatusRequest(), options), AdminChannel.WaitTimeout, cancellationToken);
 
+    /// <summary>Returns the node's current status with a list of up to so many file locks.</summary>
+    public Task<NodeStatus> GetStatusAsync(uint maxFileLocks, CancellationToken cancellationToken) =>
+        _channel.CallAsync(
+            options => _calls.GetStatusAsync(new StatusRequest { MaxFileLocks = maxFileLocks }, options),
+            AdminChannel.WaitTimeout * 2,
+            cancellationToken);
+
     /// <summary>Streams the node's status, immediately and then at each interval, until the node exits.</summary>
     /// <param name="interval">100 ms..60 s.</param>
     /// <param name="cancellationToken">Stops watching.</param>

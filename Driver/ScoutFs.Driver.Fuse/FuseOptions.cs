@@ -40,6 +40,9 @@ public sealed record FuseOptions
     /// <summary>How long after the loss of a cluster lock nothing new is cached under it.</summary>
     public int CacheDelayMs { get; init; } = DefaultCacheDelayMs;
 
+    /// <summary>In cluster mode, file locks apply between nodes; otherwise the kernel keeps them.</summary>
+    public bool HasClusterFileLocks { get; init; } = true;
+
     /// <summary>Which processes may trigger a recall; can be changed while mounted.</summary>
     public RecallRules Recalls { get; init; } = RecallRules.Open;
 

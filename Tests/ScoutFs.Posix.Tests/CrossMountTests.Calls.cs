@@ -241,7 +241,7 @@ public sealed partial class CrossMountTests
         });
 
     [Test]
-    public void Limit_InotifyFileLocksAndTextBusy_ApplyToOneNode() => OnTwo((here, there) =>
+    public void Limit_InotifyDirectoryLocksAndTextBusy_ApplyToOneNode() => OnTwo((here, there) =>
     {
         const int Created = 0x100, ExclusiveNow = 2 | 4;
         using OpenFile watches = OpenFile.Own(Result.Of(Libc.InotifyInit1(O_NONBLOCK.ForKernel())).Ok());
@@ -251,7 +251,7 @@ public sealed partial class CrossMountTests
         here.Write("local");
         watches.Read(new byte[Page]).Ok();
 
-        using OpenFile first = here.Open("local"), second = there.Open("local");
+        using OpenFile first = here.Open("."), second = there.Open(".");
         first.Flock(ExclusiveNow).Ok();
         second.Flock(ExclusiveNow).Ok();
 

@@ -51,6 +51,12 @@ internal static class PeerProgram
                 return File().Flock((int)Number(2));
             case "lock":
                 return File().LockRange((short)Number(2), Number(3), Number(4), words[5] == "waits");
+            case "ofd":
+                return File().LockOpenFile((short)Number(2), Number(3), Number(4));
+            case "getlk":
+                var found = File().FindConflict((short)Number(2), Number(3), Number(4), words[5] == "ofd");
+                text = found.Type == Locking.None ? "" : $"{found.Type} {found.Start} {found.Count}";
+                return default;
             case "read":
                 return Read(File(), Number(2), (int)Number(3), out text);
             case "write":

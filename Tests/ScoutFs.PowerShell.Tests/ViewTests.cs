@@ -126,6 +126,17 @@ internal sealed class ViewTests
         S:         inodes 1024 to 2047 Write     2 True
         """)]
     [TestCase(
+        "Clusters.FileLock",
+        """
+        Path = 'a.db'; Kind = 'Posix'; Mode = 'Write'; Start = 0; End = 9; ProcessId = 7; WaitsFor = 'Holder'
+        BlockingRid = '0123456789abcdef'
+        """,
+        """
+        Path Kind  Mode  Start End ProcessId WaitsFor BlockingRid
+        ---- ----  ----  ----- --- --------- -------- -----------
+        a.db Posix Write     0   9         7 Holder   0123456789abcdef
+        """)]
+    [TestCase(
         "Clusters.NodeCertificate",
         """
         Certificate = 'C:\c\node1.crt'; Key = 'C:\c\node1.key'; Fsid = '0123456789abcdef'

@@ -13,6 +13,7 @@ using ScoutFs.Soak.Archiver.Walkthrough;
 using ScoutFs.Soak.Faults;
 using ScoutFs.Soak.Guides;
 using ScoutFs.Soak.Live;
+using ScoutFs.Soak.Locks;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Soak.Names;
 using ScoutFs.Soak.Posix;
@@ -168,6 +169,13 @@ internal static class Program
           --dir        where the images are stored; default: the temporary directory
           --program    the scoutfs that mounts; default: the one built with this program
 
+        soak locks [--measure] [--dir DIR]
+
+          Tests file locks on three nodes with ping_pong of the package ctdb, and with SQLite while a follower and the
+          leader are killed. Linux with FUSE, as root.
+
+          --measure    instead, measure uncontended locks, close and contended handoffs; needs an idle machine
+
         soak faults [H-1 ...]
 
           Plants known bugs in a copy of the sources, builds it, and checks that the tests detect each one.
@@ -208,6 +216,10 @@ internal static class Program
                 return RebootSoak.Run(options.Directory);
             case ["posix", .. var rest] when OperatingSystem.IsLinux() && PosixSoakOptions.Parse(rest) is { } options:
                 return PosixSoak.Run(options);
+            case [LockSoak.Verb, .. var rest] when OperatingSystem.IsLinux()
+                && rest is [] or ["--measure"] or ["--dir", _] or ["--measure", "--dir", _]:
+                return LockSoak.Run(
+                    rest is [.., "--dir", _] ? rest[^1] : Path.GetTempPath(), measures: rest is ["--measure", ..]);
             case [FaultSoak.Verb, .. var rest]:
                 return FaultSoak.Run(rest);
             case ["archive", .. var rest]

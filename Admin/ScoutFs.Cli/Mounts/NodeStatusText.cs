@@ -64,6 +64,8 @@ internal static class NodeStatusText
             foreach (var session in cluster.Sessions)
                 yield return ("session", $"{SessionText.LineOf(session)}, for {Count(session.AgeSeconds)} s");
             yield return ("locks", $"{Count(cluster.Locks)} held, {Count(cluster.LockWaits)} operations waiting");
+            foreach (var row in FileLockText.RowsOf(cluster, status.Rid))
+                yield return row;
             foreach (string limit in cluster.Limits)
                 yield return ("limited", limit);
             foreach (var fence in cluster.Fences)
@@ -188,6 +190,7 @@ internal static class NodeStatusText
         writer.WriteString("leader", cluster.Leader);
         writer.WriteString("leader_fault", cluster.LeaderFault);
         writer.WriteString("share_modes", cluster.ShareModes);
+        FileLockText.Write(writer, cluster);
         writer.WriteStartArray("limits");
         foreach (string limit in cluster.Limits)
             writer.WriteStringValue(limit);

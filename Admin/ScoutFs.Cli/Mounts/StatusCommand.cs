@@ -17,6 +17,8 @@ namespace ScoutFs.Cli.Mounts;
 /// <summary><c>status</c>: shows the state of the volumes mounted on this host.</summary>
 internal static class StatusCommand
 {
+    private const uint ShownFileLocks = 20;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>The command.</summary>
@@ -66,6 +68,8 @@ internal static class StatusCommand
     {
         var found = await NodeAdminClient.FindAllAsync(cancellationToken);
         var nodes = Select(console, found, mountPoint);
+        for (int i = 0; i < nodes.Count; i++)
+            nodes[i] = await AddFileLocksAsync(nodes[i], found, isJson, cancellationToken);
         var failure = mountPoint is null ? FindUnresponsive(found, mountPoint: null) : null;
         string? hint = mountPoint is null ? NodeSockets.FindPrivilegeHint() : null;
         if (isJson)
@@ -79,6 +83,25 @@ internal static class StatusCommand
         if (hint is not null)
             console.Note(hint);
         return failure is null ? 0 : throw failure;
+    }
+
+    // Listing them may wait for other nodes, so the search for nodes leaves them out.
+    private static async Task<NodeStatus> AddFileLocksAsync(
+        NodeStatus status, IReadOnlyList<FoundNode> found, bool isJson, CancellationToken cancellationToken)
+    {
+        if (status.Cluster is not ({ FileLocksHeld: > 0 } or { FileLockWaits: > 0 }))
+            return status;
+        string socket = found.First(node => ReferenceEquals(node.Status, status)).SocketPath;
+        using var client = NodeAdminClient.Connect(socket);
+        try
+        {
+            return await client.GetStatusAsync(isJson ? uint.MaxValue : ShownFileLocks, cancellationToken);
+        }
+        catch (NodeAdminException)
+        {
+            // The node has just exited or stalled. Its earlier status still has the counts.
+            return status;
+        }
     }
 
     private static async Task<int> WatchAsync(

@@ -30,6 +30,7 @@
         'Get-ScoutFsFence'
         'Get-ScoutFsFile'
         'Get-ScoutFsFileExtent'
+        'Get-ScoutFsFileLock'
         'Get-ScoutFsFileVersion'
         'Get-ScoutFsHiddenXattr'
         'Get-ScoutFsIdMap'

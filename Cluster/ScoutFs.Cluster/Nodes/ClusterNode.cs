@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
@@ -69,6 +70,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             {
                 Shares = _channel.Shares,
                 Notices = _channel,
+                FileLocks = _channel.FileLocks,
                 CheckForLinux = parts.Admission.CheckForLinuxAsync,
             },
             parts.Super,
@@ -97,6 +99,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     /// <summary>Whether the most recently greeted leader enforces share modes across nodes.</summary>
     public bool HasShareModes => _channel.HasShareModes;
+
+    /// <summary>File locks between this node and others.</summary>
+    public FileLockClient FileLocks => _channel.FileLocks;
 
     /// <summary>Whether the most recently contacted leader is a kernel-module node.</summary>
     public bool IsLedByLinux => _connector.IsLinux;
@@ -362,6 +367,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             return (FsError.VolumeInUse, null, foreign);
 
         var node = new ClusterNode(parts, cut, meta, own, options.Mount);
+        node.FileLocks.IsStrict = options.RequiresClusterFileLocks;
+        node.FileLocks.LimitationChanged = options.FileLocksLimited;
         options.Joining(node);
         error = await node.StartPartsAsync(cancellationToken);
         if (error == FsError.None)

@@ -33,6 +33,13 @@ public sealed record ClusterNodeOptions
     /// <summary>Receives elections, step-downs and recoveries. Called on any thread; must not block.</summary>
     public Action<ClusterEvent> Report { get; init; } = static _ => { };
 
+    /// <summary>Refuses file locks under a leader that does not support them.</summary>
+    public bool RequiresClusterFileLocks { get; init; }
+
+    /// <summary>Receives why file locks do not exclude all mounts, and an empty string once they do again. Called on
+    /// any thread; must not block.</summary>
+    public Action<string> FileLocksLimited { get; init; } = static _ => { };
+
     /// <summary>Timeouts and poll intervals.</summary>
     public NodeTiming Timing { get; init; } = new();
 }

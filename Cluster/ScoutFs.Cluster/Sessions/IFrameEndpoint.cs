@@ -37,8 +37,11 @@ public enum LinkFeatures : ulong
     /// <summary>The command for change notices.</summary>
     Notices = 2,
 
+    /// <summary>The command for file locks.</summary>
+    FileLocks = 16,
+
     /// <summary>All extensions that this release supports.</summary>
-    All = ShareModes | Notices,
+    All = ShareModes | Notices | FileLocks,
 }
 
 /// <summary>A connection as one of its ends sees it.</summary>

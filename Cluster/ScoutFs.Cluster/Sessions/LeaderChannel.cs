@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Shares;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
@@ -58,6 +59,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         _counters = counters ?? new Counters();
         _session = ReliableSession.ForMount(_counters);
         _shares = new ShareClient(_mutex, SendShares);
+        FileLocks = new FileLockClient(rid, _mutex, this);
         _fsid = fsid;
         _formatVersion = formatVersion;
         _rid = rid;
@@ -153,6 +155,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
             old = _link;
             _link = null;
             _session.Disconnect();
+            FileLocks.OnDisconnected();
             isUsed = !_isIsolated;
             if (isUsed)
             {
@@ -204,6 +207,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         lock (_mutex)
         {
             _isExiting = true;
+            FileLocks.End();
             _shares.End();
         }
 
@@ -226,6 +230,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
             link = _link;
             _link = null;
             _session.Abandon(abandoned);
+            FileLocks.End();
             _shares.End();
             _asked.Clear();
         }
@@ -364,6 +369,8 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
             _isResumed = false;
             if (received.Command == WireCommand.Share)
                 return OnShare(link, received);
+            if (received.Command == WireCommand.FileLock)
+                return OnFileLock(link, received);
             if (received.Command == WireCommand.Greeting)
             {
                 isGreeting = true;
@@ -389,6 +396,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
                 return;
             _link = null;
             _session.Disconnect();
+            FileLocks.OnDisconnected();
         }
 
         Disconnected();
@@ -413,6 +421,8 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
             _session.Withdraw(WireCommand.Share);
             _session.Withdraw(WireCommand.ShareReport);
             WithdrawNotices();
+            _session.Withdraw(WireCommand.FileLock);
+            FileLocks.OnNewLeader(link.Features.HasFlag(LinkFeatures.FileLocks));
             _shares.OnNewLeader(link.Features.HasFlag(LinkFeatures.ShareModes));
         }
 

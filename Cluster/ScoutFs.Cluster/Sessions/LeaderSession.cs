@@ -178,6 +178,8 @@ internal sealed class LeaderSession
 
         if (received.Command is WireCommand.Share or WireCommand.ShareReport)
             return connection.Features.HasFlag(LinkFeatures.ShareModes) && OnShare(received);
+        if (received.Command == WireCommand.FileLock)
+            return connection.Features.HasFlag(LinkFeatures.FileLocks) && OnFileLock(received);
         if (received.Command == WireCommand.Notice)
             return connection.Features.HasFlag(LinkFeatures.Notices) && OnNotice(received);
         return received.IsResponse ? OnResponse(received) : OnRequest(received);
@@ -215,6 +217,9 @@ internal sealed class LeaderSession
                 return false;
         }
     }
+
+    private bool OnFileLock(in ReceivedFrame received) =>
+        received.IsResponse ? received.Error == 0 : _table.OnFileLock(Rid, received.Id, received.Payload);
 
     private bool OnNotice(in ReceivedFrame received)
     {

@@ -131,7 +131,8 @@ public sealed class ReliableSession
         if (header.Seq == 0 || header.Id == 0 || header.DataLen > FrameHeader.MaxPayloadBytes)
             return false;
         bool isKnown = (WireCommand)header.Command
-            is <= WireCommand.Farewell or WireCommand.Share or WireCommand.ShareReport or WireCommand.Notice;
+            is <= WireCommand.Farewell or WireCommand.Share or WireCommand.ShareReport or WireCommand.Notice
+            or WireCommand.FileLock;
         if (!isKnown || (header.Flags & ~FrameHeader.FlagResponse) != 0)
             return false;
         if (header.Error > WireErrors.Greatest || (header.Error != 0 && (!isResponse || header.DataLen != 0)))

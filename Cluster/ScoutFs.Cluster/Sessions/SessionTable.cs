@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Locks;
 using ScoutFs.Cluster.Shares;
@@ -35,6 +36,7 @@ public sealed class SessionTable
     private readonly LockServer _locks;
     private readonly OpenMapService _openMap;
     private readonly ShareServer _shares;
+    private readonly FileLockServer _fileLocks;
     private readonly NoticeRelay _notices = new();
     private readonly Queue<(ulong Rid, bool IsLast)> _recovered = new();
     private bool _isStopped;
@@ -64,6 +66,7 @@ public sealed class SessionTable
         var port = new Port(this);
         _locks = new LockServer(port);
         _openMap = new OpenMapService(port);
+        _fileLocks = new FileLockServer(port);
         _shares = new ShareServer(port);
     }
 
@@ -104,6 +107,7 @@ public sealed class SessionTable
             _expected.Add(rid);
             _locks.ExpectRecovery(rid);
             _openMap.Hold();
+            _fileLocks.Hold();
             _shares.Hold();
         }
     }
@@ -133,6 +137,7 @@ public sealed class SessionTable
         {
             _reclaimed.Add(rid);
             _shares.Reclaim(rid);
+            _fileLocks.Reclaim(rid);
             _locks.Reclaim(rid);
         }
 
@@ -241,6 +246,8 @@ public sealed class SessionTable
             if (isNew)
                 _sessions.Add(rid, session);
             NoteGreeted(rid);
+            if (!_reclaimed.Contains(rid))
+                _fileLocks.OnJoined(rid, connection.Features.HasFlag(LinkFeatures.FileLocks));
             if (isFirstContact)
             {
                 _locks.StartRecovery(rid);
@@ -312,6 +319,13 @@ public sealed class SessionTable
     {
         lock (_mutex)
             _notices.OnResponse(rid, response.RelayId, response.IsWatched != 0);
+    }
+
+    /// <summary>Handles a request about file locks; false: close the connection.</summary>
+    internal bool OnFileLock(ulong rid, ulong requestId, ReadOnlySpan<byte> payload)
+    {
+        lock (_mutex)
+            return !IsServed(rid) || _fileLocks.OnRequest(rid, requestId, payload);
     }
 
     /// <summary>Handles a request for share bits.</summary>
@@ -393,7 +407,7 @@ public sealed class SessionTable
     }
 
     /// <summary>Sends the services' messages; always called with <c>_mutex</c> held.</summary>
-    private sealed class Port(SessionTable table) : ILockServerPort, IOpenMapPort, IShareServerPort
+    private sealed class Port(SessionTable table) : ILockServerPort, IOpenMapPort, IShareServerPort, IFileLockServerPort
     {
         public ulong NextSeq() => table.Handlers.NextSeq();
 
@@ -412,10 +426,18 @@ public sealed class SessionTable
         {
             table._recovered.Enqueue((rid, isLast));
 
-            // Mounts report their share bits before their locks.
-            if (isLast)
-                table._shares.Release();
+            // Mounts report their share bits and file locks before their locks.
+            if (!isLast)
+                return;
+            table._shares.Release();
+            table._fileLocks.Release();
         }
+
+        public void ReplyToFileLock(ulong rid, ulong requestId, ReadOnlySpan<byte> payload) =>
+            table.Respond(rid, WireCommand.FileLock, requestId, payload);
+
+        public void SendFileLock(ulong rid, ReadOnlySpan<byte> payload) =>
+            table.Send(rid, WireCommand.FileLock, payload);
 
         public void ReplyToShare(ulong rid, ulong requestId, ShareClaim granted)
         {

@@ -1,13 +1,8 @@
 using System;
-using System.Buffers.Text;
-using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Threading;
 using System.Threading.Tasks;
-using Microsoft.Win32.SafeHandles;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
-using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.Fuse.Callers;
@@ -25,34 +20,16 @@ internal sealed class WriteCalls
     private const ulong MaxCallBytes = 0x7ffff000;
     private const ulong Append = 0x10;
     private const ulong NoAppend = 0x20;
-    private const int Yields = 20;
-    private const int TimeoutMs = 5000;
 
-    private static readonly Architecture Cpu = RuntimeInformation.ProcessArchitecture;
-
-    // Opening the file costs more than reading it. A reader takes its entry out of the array.
-    private readonly OpenThread?[] _open = new OpenThread?[64];
+    private readonly SystemCalls _calls = new();
     private readonly BlockingThreads _threads = new();
 
     /// <summary>Identifies the call that a thread is blocked in.</summary>
-    public async ValueTask<WriteCall> IdentifyAsync(uint thread)
-    {
-        // The kernel reports only threads that sleep, and the caller may not have gone to sleep yet.
-        long start = Environment.TickCount64;
-        WriteCall call;
-        for (int attempt = 0; !TryRead(thread, out call) && Environment.TickCount64 - start < TimeoutMs; attempt++)
-        {
-            if (attempt < Yields)
-                _ = Thread.Yield();
-            else
-                await Task.Delay(1);
-        }
-
-        return call;
-    }
+    public ValueTask<WriteCall> IdentifyAsync(uint thread) => _calls.IdentifyAsync(thread, Parse);
 
     /// <summary>Whether a thread has certainly returned from a call, or has exited.</summary>
-    public bool HasReturned(uint thread, WriteCall call) => TryRead(thread, out var current) && current != call;
+    public bool HasReturned(uint thread, WriteCall call) =>
+        _calls.TryRead(thread, Parse, out var current) && current != call;
 
     /// <summary>Returns the length of a whole call in bytes, or that of its first request if it is unknown.</summary>
     /// <param name="thread">The caller.</param>
@@ -75,21 +52,8 @@ internal sealed class WriteCalls
     /// <summary>Parses "number argument1 ... argument6 stack-pointer program-counter".</summary>
     public static WriteCall Parse(ReadOnlySpan<byte> line, Architecture cpu)
     {
-        Span<ulong> values = stackalloc ulong[8];
-        if (!Utf8Parser.TryParse(line, out int number, out int length))
-            return default;
-        foreach (ref ulong value in values)
-        {
-            line = line[length..];
-            if (!line.StartsWith(" 0x"u8))
-                return default;
-            line = line[" 0x"u8.Length..];
-            if (!Utf8Parser.TryParse(line, out value, out length, 'x'))
-                return default;
-        }
-
-        // Kernel threads have no program counter. Workers of io_uring show the other registers of their creator.
-        if (values[7] == 0)
+        Span<ulong> values = stackalloc ulong[SystemCalls.ValueCount];
+        if (!SystemCalls.TryParse(line, out int number, values))
             return default;
         var plain = new WriteCall(IsKnown: true, Appends: null, IsVectored: false, values[1], values[2]);
         return (cpu, number) switch
@@ -129,36 +93,4 @@ internal sealed class WriteCalls
             sum += Math.Min(vectors[(2 * i) + 1], MaxCallBytes);
         return sum;
     }
-
-    // False: the thread is running.
-    private bool TryRead(uint thread, out WriteCall call)
-    {
-        Span<byte> line = stackalloc byte[256];
-        ref var slot = ref _open[thread % _open.Length];
-        var open = Interlocked.Exchange(ref slot, null);
-
-        // The read fails if the thread has exited and another one has its ID.
-        int length = open?.Thread == thread ? FuseNative.ReadStart(open.Handle, line) : -1;
-        if (length < 0)
-        {
-            open?.Handle.Dispose();
-            open = Open(thread);
-            length = open is null ? 0 : Math.Max(0, FuseNative.ReadStart(open.Handle, line));
-        }
-
-        Interlocked.Exchange(ref slot, open)?.Handle.Dispose();
-        call = Parse(line[..length], Cpu);
-        return !line[..length].StartsWith("running"u8);
-    }
-
-    private static OpenThread? Open(uint thread)
-    {
-        if (!OperatingSystem.IsLinux())
-            return null;
-        string path = string.Create(CultureInfo.InvariantCulture, $"/proc/{thread}/syscall");
-        int handle = Libc.Open(path, FuseNative.CloseOnExec);
-        return handle < 0 ? null : new OpenThread(thread, new SafeFileHandle(handle, ownsHandle: true));
-    }
-
-    private sealed record OpenThread(uint Thread, SafeFileHandle Handle);
 }

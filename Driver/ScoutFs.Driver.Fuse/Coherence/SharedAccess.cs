@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
-/// <summary>What a file of a cluster mount is open for; the value is its FUSE file handle.</summary>
+/// <summary>What a file of a cluster mount is open for; the low byte of its FUSE file handle.</summary>
 [Flags]
 internal enum SharedAccess : ulong
 {

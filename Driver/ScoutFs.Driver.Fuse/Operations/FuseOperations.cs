@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.Dentries;
+using ScoutFs.Driver.Fuse.Locks;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Transport;
@@ -42,6 +43,7 @@ internal sealed partial class FuseOperations
     private readonly KernelNames? _names;
     private readonly KernelNotices? _notices;
     private readonly SharedWrites? _writes;
+    private readonly FuseFileLocks? _fileLocks;
     private volatile RecallRules _recalls;
     private ulong _attributesValidSec;
     private FuseFlags _flags;
@@ -50,6 +52,7 @@ internal sealed partial class FuseOperations
     private ulong _operations;
     private ulong _readBytes;
     private ulong _writtenBytes;
+    private ulong _openCount;
 
     /// <summary>Creates the operations of a mount.</summary>
     /// <param name="fs">The filesystem.</param>
@@ -83,6 +86,8 @@ internal sealed partial class FuseOperations
             fs.Notices?.SetRecipient(_notices.ReceiveAsync);
         }
 
+        if (options.HasClusterFileLocks && fs.FileLocks is { } fileLocks)
+            _fileLocks = new FuseFileLocks(fileLocks, Deadline);
         _deferred = new DeferredWriteback(fs, files, _pendingWrites);
         _caches = new FuseFileCaches(fs, files, _deferred, notifier) { Pages = _pages, Leases = _leases };
         _mtimeGuard = new MtimeGuard(files);
@@ -233,7 +238,14 @@ internal sealed partial class FuseOperations
             case FuseOpcode.OpenDir:
                 Open(request, FuseFlags.NoOpenDirSupport);
                 return default;
+            case FuseOpcode.SetLock or FuseOpcode.SetLockWait when _fileLocks is not null:
+                return _fileLocks.SetAsync(request);
+            case FuseOpcode.GetLock when _fileLocks is not null:
+                return _fileLocks.TestAsync(request);
+            case FuseOpcode.Flush when _fileLocks is not null:
+                return _fileLocks.FlushAsync(request);
             case FuseOpcode.Release:
+                _fileLocks?.OnRelease(request);
                 _pages?.Files.Close(request.Header.Node, request.Arguments<SharedAccess>());
                 request.Reply(FsError.None);
                 return default;
@@ -247,7 +259,7 @@ internal sealed partial class FuseOperations
                 Init(request);
                 return default;
             default:
-                // This includes FLUSH. After ENOSYS the kernel does not send it again.
+                // This includes FLUSH, which only file locks need. After ENOSYS the kernel does not send it again.
                 request.Fail(ErrnoMap.NotImplemented);
                 return default;
         }
@@ -288,6 +300,8 @@ internal sealed partial class FuseOperations
             | FuseFlags.InitExt | FuseFlags.DirectIoAllowMmap;
         if (_options.HasAcl)
             wanted |= FuseFlags.PosixAcl;
+        if (_fileLocks is not null)
+            wanted |= FuseFlags.PosixLocks | FuseFlags.FlockLocks;
 
         // Cluster mode needs OPEN, whose reply decides whether read(2) uses the page cache.
         if (_options.IsShared)
@@ -384,11 +398,14 @@ internal sealed partial class FuseOperations
 
     // KeepCache: invalidating at open would block on pages that wait for a recall, and so keep the agent from opening
     // the file to stage it.
-    private static FuseOpenOut SharedFile(SharedAccess access) => new()
+    private FuseOpenOut SharedFile(SharedAccess access) => new()
     {
-        Handle = (ulong)access,
+        Handle = NewHandle(access),
         OpenFlags = FuseOpenOut.KeepCache | ((access & SharedAccess.UsesPageCache) == 0 ? FuseOpenOut.DirectIo : 0),
     };
+
+    // File locks tell open files apart by their handles.
+    private ulong NewHandle(SharedAccess access) => (Interlocked.Increment(ref _openCount) << 8) | (ulong)access;
 
     private void OnInterrupt(FuseRequest request)
     {

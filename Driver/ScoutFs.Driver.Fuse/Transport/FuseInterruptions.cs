@@ -8,7 +8,7 @@ using ScoutFs.Driver.Fuse.Protocol;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
-/// <summary>Cancels a request only if its caller is being killed.</summary>
+/// <summary>Cancels a request only if its caller is being killed or waits for a file lock.</summary>
 /// <remarks>
 /// <para>The kernel sends INTERRUPT for any signal to a waiting caller, even a timer's, and never restarts a call that
 /// fails with EINTR, which applications do not expect from files. A signal alone therefore cancels nothing. Because the
@@ -36,6 +36,8 @@ internal sealed class FuseInterruptions
     /// <summary>Records that the caller of a request received a signal.</summary>
     public void Add(ulong unique)
     {
+        if (_find(unique) is { Header.Opcode: FuseOpcode.SetLockWait } waiting && waiting.Interrupt(unique))
+            return;
         lock (_mutex)
         {
             _noted[unique] = 0;
@@ -98,7 +100,9 @@ internal sealed class FuseInterruptions
     private void CheckCaller(ulong unique)
     {
         var request = _find(unique);
-        bool isOver = request is not null && IsCallerDying(request) && request.Interrupt(unique);
+        bool isOver = request is not null
+            && (request.Header.Opcode == FuseOpcode.SetLockWait || IsCallerDying(request))
+            && request.Interrupt(unique);
         lock (_mutex)
         {
             // A request that disappears after it was found has completed. One that was never found may still be unread.

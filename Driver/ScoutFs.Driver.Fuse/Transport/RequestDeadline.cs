@@ -61,6 +61,10 @@ internal sealed class RequestDeadline
         }
     }
 
+    /// <summary>Whether a request that began at a given tick count is old enough to have been failed here.</summary>
+    public bool HasExpired(long startedMs) =>
+        LimitSec != 0 && Environment.TickCount64 - startedMs >= TimeoutMs - PollMs;
+
     /// <summary>Starts tracking a pending request.</summary>
     public void Add(FuseRequest request)
     {

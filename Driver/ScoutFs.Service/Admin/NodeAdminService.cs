@@ -16,7 +16,7 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
 {
     /// <inheritdoc/>
     public override Task<NodeStatus> GetStatus(StatusRequest request, ServerCallContext context) =>
-        node.GetStatusAsync(context.CancellationToken);
+        node.GetStatusAsync(request.MaxFileLocks, context.CancellationToken);
 
     /// <inheritdoc/>
     public override async Task WatchStatus(

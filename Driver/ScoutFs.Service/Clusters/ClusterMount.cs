@@ -79,6 +79,8 @@ internal static class ClusterMount
             Mount = plan.Options.Engine with { FileCacheBytes = plan.Options.FileCacheBytes },
             Waiting = waiting,
             Joining = joining,
+            RequiresClusterFileLocks = plan.Options.FileLocks == FileLockScope.Cluster,
+            FileLocksLimited = limitation => FileLockStatus.Log(log, plan.Options, limitation),
             Report = change => Log(log, change),
             Timing = new NodeTiming
             {

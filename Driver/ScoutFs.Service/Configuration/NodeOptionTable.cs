@@ -201,6 +201,20 @@ internal static class NodeOptionTable
             (options, value) => options with { HasSharedMappings = value == 1 },
             options => options.IsCluster ? (options.HasSharedMappings ? 1UL : 0) : null,
             "1: allows shared mmap in cluster mode on Linux"),
+        new(
+            "file_locks", "auto, cluster or local",
+            (options, text) => Enum.TryParse<FileLockScope>(text, ignoreCase: true, out var scope)
+                && Enum.IsDefined(scope) && scope.ToString().ToLowerInvariant() == text
+                ? options with { FileLocks = scope }
+                : null,
+            options => options.IsCluster && OperatingSystem.IsLinux()
+                ? options.FileLocks.ToString().ToLowerInvariant()
+                : null)
+        {
+            Meaning = "scope of flock and fcntl locks in cluster mode on Linux. Under a leader without file locks, "
+                + "auto applies them within the node and cluster refuses them; local never involves other nodes",
+            Default = "auto",
+        },
         NodeOption.Number(
             "cluster_cache", 0, 1,
             (options, value) => options with { CachesUnderLocks = value == 1 },

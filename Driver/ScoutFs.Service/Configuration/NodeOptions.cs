@@ -48,6 +48,9 @@ internal sealed record NodeOptions
     /// <summary>How long after the loss of a cluster lock Linux caches nothing new under it.</summary>
     public int CacheDelayMs { get; init; } = FuseOptions.DefaultCacheDelayMs;
 
+    /// <summary>Where flock and fcntl locks apply in cluster mode.</summary>
+    public FileLockScope FileLocks { get; init; }
+
     /// <summary>The CA certificate; null if none is given.</summary>
     public string? AuthorityPath { get; init; }
 

@@ -68,6 +68,7 @@ internal sealed class FuseFrontEnd : IFrontEnd
             HasSharedMappings = plan.Options.HasSharedMappings,
             CachesUnderLocks = plan.Options.CachesUnderLocks,
             CacheDelayMs = plan.Options.CacheDelayMs,
+            HasClusterFileLocks = plan.Options.FileLocks != FileLockScope.Local,
             NeedsNetwork = plan.Options.NeedsNetwork,
             Recalls = RulesOf(plan.Options),
         };

@@ -155,7 +155,10 @@ internal sealed class VolumeNode : IAsyncDisposable
 
     /// <summary>The node's cluster status, read without I/O; null in standalone mode.</summary>
     public ClusterStatus? ClusterStatus => Fences is { } fences
-        ? ClusterStatusText.Of(_claim.Node as ClusterNode, fences, _plan.MountPoint, _claim.JoiningNode)
+        ? FileLockStatus.AddSummary(
+            ClusterStatusText.Of(_claim.Node as ClusterNode, fences, _plan.MountPoint, _claim.JoiningNode),
+            _claim.Node as ClusterNode,
+            _plan.Options)
         : null;
 
     /// <summary>Number of operations that are blocked on offline data.</summary>
@@ -358,6 +361,19 @@ internal sealed class VolumeNode : IAsyncDisposable
         {
             foreach (var (name, value) in NodeOptionTable.List(_options))
                 status.Options[name] = value;
+        }
+
+        return status;
+    }
+
+    /// <summary>Returns the current status of the node with a list of up to so many file locks.</summary>
+    public async Task<NodeStatus> GetStatusAsync(uint maxFileLocks, CancellationToken cancellationToken)
+    {
+        var status = await GetStatusAsync(cancellationToken);
+        if (maxFileLocks > 0 && status is { State: NodeState.Mounted, Cluster: { } cluster }
+            && _claim.Node is ClusterNode node)
+        {
+            cluster.FileLocks.Add(await FileLockStatus.ListAsync(node, maxFileLocks, _time, cancellationToken));
         }
 
         return status;

@@ -3,6 +3,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Service.Clusters;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -46,6 +47,43 @@ internal sealed class EarlierLeaderTests
         Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.WouldBlock), "both have it, and nobody joins");
         Assert.That(ClusterStatusText.LimitsOf(nodes[1].Node), Is.Empty);
         await cluster.UnmountAsync();
+    }
+
+    [Test]
+    public async Task FileLocks_BesideAndUnderAnEarlierRelease_SayWhatHoldsAndOutlastIt()
+    {
+        await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
+        var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
+        await MoveLeaderAsync(0, nodes);
+        var earlier = await cluster.MountAsync(2, features: LinkFeatures.None);
+        var (lenient, strict) = (nodes[0].Node.FileLocks, nodes[1].Node.FileLocks);
+        strict.IsStrict = true;
+        Assert.That(await TryAsync(strict, 1), Is.EqualTo(FileLockResult.Granted));
+        Assert.That(await TryAsync(lenient, 1), Is.EqualTo(FileLockResult.Conflict));
+        Assert.That(lenient.Limitation, Does.Contain("do not exclude 1 mount"));
+        var waiting = strict.LockAsync(Whole(1) with { Owner = 2 }, waits: true, GrpcCluster.Token).AsTask();
+
+        await MoveLeaderAsync(2, nodes[0], nodes[1], earlier);
+        Assert.That((await waiting).Result, Is.EqualTo(FileLockResult.Unavailable));
+        while (lenient.IsServed)
+            await Task.Delay(10, GrpcCluster.Token);
+        Assert.That(lenient.Limitation, Does.Contain("only within this node"));
+        Assert.That(await TryAsync(lenient, 2), Is.EqualTo(FileLockResult.Granted));
+        Assert.That(await TryAsync(lenient, 2, owner: 2), Is.EqualTo(FileLockResult.Conflict));
+        Assert.That(await TryAsync(strict, 3), Is.EqualTo(FileLockResult.Unavailable));
+        Assert.That(((INodeReceiver)earlier.Node).Counters[Counter.NetRecvError], Is.Zero);
+
+        await MoveLeaderAsync(0, nodes[0], nodes[1], earlier);
+        while (!lenient.IsServed || !strict.IsServed)
+            await Task.Delay(10, GrpcCluster.Token);
+        Assert.That(await TryAsync(lenient, 1), Is.EqualTo(FileLockResult.Conflict));
+        Assert.That(await TryAsync(strict, 2), Is.EqualTo(FileLockResult.Conflict));
+        await cluster.UnmountAsync();
+
+        static FileLock Whole(ulong ino) => new(ino, FileLockKind.Ofd, FileLockMode.Write, 0, 9, Owner: 1, Pid: 1);
+
+        static async Task<FileLockResult> TryAsync(IFileLocks locks, ulong ino, ulong owner = 1) =>
+            (await locks.LockAsync(Whole(ino) with { Owner = owner }, waits: false, GrpcCluster.Token)).Result;
     }
 
     // On a slow machine another one may win the election.

@@ -151,7 +151,8 @@ internal sealed class PosixSoak
         }
     }
 
-    private static int[] FindFreePorts()
+    /// <summary>Finds a loopback port for each of three nodes.</summary>
+    public static int[] FindFreePorts()
     {
         TcpListener[] listeners =
             [.. Enumerable.Range(0, Side.Nodes).Select(static _ => new TcpListener(IPAddress.Loopback, 0))];

@@ -77,6 +77,9 @@ public enum WireCommand : byte
 
     /// <summary>Mount: reports a change to the other mounts. Leader: relays the report.</summary>
     Notice = 130,
+
+    /// <summary>Mount: takes, releases or reports file locks. Leader: recalls a delegation.</summary>
+    FileLock = 140,
 }
 
 /// <summary>Header of a frame. A payload of at most 1100 bytes follows.</summary>

@@ -37,6 +37,9 @@ public sealed partial class FileSystem
     /// <summary>Notices between mounts; null in standalone mode.</summary>
     public IChangeNotices? Notices { get; internal init; }
 
+    /// <summary>File locks between mounts; null in standalone mode.</summary>
+    public IFileLocks? FileLocks { get; internal init; }
+
     /// <summary>Number of cluster locks that were granted to this mount so far.</summary>
     public ulong GrantCount
     {

@@ -40,6 +40,9 @@ public sealed record MountDependencies(
     /// <summary>Notices between mounts; null in standalone mode.</summary>
     public IChangeNotices? Notices { get; init; }
 
+    /// <summary>File locks between mounts; null in standalone mode.</summary>
+    public IFileLocks? FileLocks { get; init; }
+
     /// <summary>The metadata device that the mount and the leader share if both are in this process; otherwise
     /// null.</summary>
     public SharedFlushPair? WithLeader { get; init; }
@@ -121,6 +124,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         {
             Shares = parts.Shares,
             Notices = parts.Notices,
+            FileLocks = parts.FileLocks,
         };
     }
 
