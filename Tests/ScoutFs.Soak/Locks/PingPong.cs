@@ -8,7 +8,8 @@ using ScoutFs.Soak.Mounted;
 namespace ScoutFs.Soak.Locks;
 
 /// <summary>Runs ping_pong of ctdb on every mount. The processes chase each other around a ring of byte locks; with -rw
-/// each adds 1 to the byte that it holds, and prints the increment since its last visit whenever that changes.</summary>
+/// each adds 1 to the byte that it holds, and prints the increment since its last visit whenever that changes.
+/// </summary>
 internal static class PingPong
 {
     /// <summary>Requires progress on all mounts and, with data, a steady increment of their number.</summary>
