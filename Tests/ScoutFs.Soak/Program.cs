@@ -159,9 +159,11 @@ internal static class Program
           --names      default 10000000
 
         soak posix [--calls N] [--seconds N] [--seed S] [--dir DIR] [--program SCOUTFS] [--options MOUNT_OPTIONS]
+                   [--load compare|crosswise]
 
           Makes random system calls on three mounts of one volume, on descriptors that stay open, and compares each
           result with that of the same call on ext4. Linux with FUSE and loop devices, as root.
+          The load `crosswise` instead races creates, renames and mapped writes on all nodes, and compares the nodes.
 
           --calls      stop after this many calls; default: no limit
           --seconds    stop after this time; default: no limit

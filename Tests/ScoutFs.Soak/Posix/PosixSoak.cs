@@ -64,7 +64,10 @@ internal sealed class PosixSoak
         try
         {
             Mount();
-            Compare();
+            if (_options.IsCrosswise)
+                Race();
+            else
+                Compare();
             OnAllNodes(static node => node.Unmount());
             isUnmounted = true;
             _nodes[0].Check();
@@ -104,13 +107,7 @@ internal sealed class PosixSoak
         using var actual = new Side([.. _nodes.Select(node => Path.Combine(node.MountPoint, top))]);
         var comparison = new Comparison(expected, actual);
         var calls = new RandomCalls(comparison, _options.Seed);
-
-        // Killing the daemons ends a call that hangs, with an error that ext4 does not return.
-        using var watchdog = new Timer(_ =>
-        {
-            Console.Error.WriteLine($"A call has not returned within {HangMs / 1000} s; killing the nodes.");
-            OnAllNodes(static node => node.Abandon());
-        });
+        using var watchdog = new Timer(OnHang);
         Console.WriteLine($"Seed {_options.Seed}");
         var clock = Stopwatch.StartNew();
         long reported = 0;
@@ -136,6 +133,31 @@ internal sealed class PosixSoak
         Console.WriteLine(comparison.Summarize());
         if (_isStopped)
             throw new SoakFailure("Stopped by a signal.");
+    }
+
+    private void Race()
+    {
+        var calls = new CrosswiseCalls([.. _nodes.Select(static node => node.MountPoint)], _options.Seed);
+        using var watchdog = new Timer(OnHang);
+        calls.Prepare();
+        var clock = Stopwatch.StartNew();
+        while (calls.StepCount < _options.CallCount && clock.Elapsed < _options.Limit && !_isStopped)
+        {
+            _ = watchdog.Change(HangMs, Timeout.Infinite);
+            calls.RunBurst();
+        }
+
+        Console.WriteLine(
+            $"{calls.StepCount} steps in {clock.Elapsed.TotalSeconds:F0} s; the slowest took {calls.LongestMs} ms.");
+        if (_isStopped)
+            throw new SoakFailure("Stopped by a signal.");
+    }
+
+    // Killing the daemons ends a call that hangs, with an error that ext4 does not return.
+    private void OnHang(object? state)
+    {
+        Console.Error.WriteLine($"A call has not returned within {HangMs / 1000} s; killing the nodes.");
+        OnAllNodes(static node => node.Abandon());
     }
 
     // A mount waits for a majority, and the last unmounts wait for each other.

@@ -26,6 +26,9 @@ internal sealed record PosixSoakOptions
     /// <summary>Further mount options of all nodes, each with a comma before it.</summary>
     public string MountOptions { get; private init; } = "";
 
+    /// <summary>Runs <see cref="CrosswiseCalls"/> instead of the comparison with ext4.</summary>
+    public bool IsCrosswise { get; private init; }
+
     /// <summary>Parses a command line; null when it is invalid.</summary>
     public static PosixSoakOptions? Parse(string[] arguments) =>
         OptionPairs.Parse<PosixSoakOptions>(arguments, static (parsed, option, value) => parsed.With(option, value));
@@ -38,6 +41,7 @@ internal sealed record PosixSoakOptions
             "--dir" when value.Length > 0 => this with { Directory = Path.GetFullPath(value) },
             "--program" when File.Exists(value) => this with { Program = Path.GetFullPath(value) },
             "--options" when value.Length > 0 => this with { MountOptions = "," + value },
+            "--load" when value is "compare" or "crosswise" => this with { IsCrosswise = value == "crosswise" },
             "--seed" when isNumber => this with { Seed = (ulong)number },
             "--calls" when number > 0 => this with { CallCount = number },
             "--seconds" when number is > 0 and <= int.MaxValue => this with { Limit = TimeSpan.FromSeconds(number) },
