@@ -343,3 +343,18 @@ tests:
             exp_annotations:
               summary: The archiver at bad reports a problem.
               description: '"scoutfs-archiver status" shows the problem.'
+
+  - interval: 1m
+    input_series:
+      - series: scoutfs_scrub_findings{job="scoutfs",instance="bad"}
+        values: "0x20 1x10"
+      - series: scoutfs_scrub_findings{job="scoutfs",instance="good"}
+        values: "1x20 0x10"
+    alert_rule_test:
+      - alertname: ScoutFsMetadataCorrupt
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: scoutfs, instance: bad }
+            exp_annotations:
+              summary: A scrub on bad found corrupt metadata.
+              description: '"scoutfs scrub status" lists the blocks, the affected files and the next step.'

@@ -143,3 +143,10 @@ groups:
         annotations:
           summary: The archiver at {{ $labels.instance }} reports a problem.
           description: '"scoutfs-archiver status" shows the problem.'
+
+      - alert: ScoutFsMetadataCorrupt
+        expr: scoutfs_scrub_findings > 0
+        labels: { severity: critical }
+        annotations:
+          summary: A scrub on {{ $labels.instance }} found corrupt metadata.
+          description: '"scoutfs scrub status" lists the blocks, the affected files and the next step.'

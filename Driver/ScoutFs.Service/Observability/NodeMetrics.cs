@@ -77,6 +77,21 @@ internal sealed class NodeMetrics : IDisposable
             "fence_tries",
             () => ReadFences(static wait => wait.TryCount),
             description: "Attempts to fence a mount.");
+        OfScrub("running", "1 while this node scrubs.", static scrub => scrub.State == ScrubState.Running ? 1 : 0);
+        OfScrub(
+            "verified_bytes",
+            "Metadata that the current or last scrub has verified.",
+            static scrub => (long)scrub.VerifiedBytes);
+        OfScrub(
+            "total_bytes", "Estimate of the metadata that a scrub verifies.", static scrub => (long)scrub.TotalBytes);
+        OfScrub(
+            "findings",
+            "Findings of the current scrub, or of the last complete one if it had more.",
+            static scrub => (long)Math.Max(scrub.FindingCount, scrub.CompletedFindingCount));
+        OfScrub(
+            "completed_timestamp_seconds",
+            "Unix time at which the last scrub on this node completed; 0 if none has.",
+            static scrub => scrub.CompletedAtMs / 1000);
         Gauge("meta_total_bytes", "Size of the metadata device.", space => space.TotalMetaBytes);
         Gauge("meta_free_bytes", "Free space of the metadata device.", space => space.FreeMetaBytes);
         Gauge("data_total_bytes", "Size of the data device.", space => space.TotalDataBytes);
@@ -119,6 +134,10 @@ internal sealed class NodeMetrics : IDisposable
             "cluster_" + name,
             () => _node.ClusterStatus is { } cluster ? new[] { new Measurement<long>(read(cluster)) } : [],
             description: description);
+
+    private void OfScrub(string name, string description, Func<ScrubStatus, long> read) =>
+        _ = _meter.CreateObservableGauge(
+            "scrub_" + name, () => read(_node.Scrub?.Summary ?? new ScrubStatus()), description: description);
 
     private IEnumerable<Measurement<long>> ReadSessions() =>
         (_node.ClusterStatus?.Sessions ?? []).Select(static session => new Measurement<long>(
