@@ -37,7 +37,7 @@ internal static class CliCommandGroups
         ("Unmounted volume commands",
             [
                 "disks", "mkfs", "check", "print", "volume", "change-quorum-config", "change-format-version",
-                "prepare-empty-data-device",
+                "prepare-empty-data-device", "metadump",
             ]),
         ("Other commands", ["tour", "completion", "setup"]),
     ];

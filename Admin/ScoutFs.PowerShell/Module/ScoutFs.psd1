@@ -19,6 +19,7 @@
         'Confirm-ScoutFsFence'
         'Dismount-ScoutFsVolume'
         'Export-ScoutFsDiagnostic'
+        'Export-ScoutFsMetadata'
         'Export-ScoutFsQuotaRule'
         'Find-ScoutFsNameConflict'
         'Find-ScoutFsXattr'

@@ -52,8 +52,23 @@ public static class PackedVolume
     /// <param name="progress">Receives the bytes processed on both devices, about every 64 MiB.</param>
     /// <param name="cancellationToken">Checked between I/O requests.</param>
     /// <exception cref="VolumeException">A device cannot be read.</exception>
-    public static async ValueTask PackAsync(
-        IBlockDevice meta, IBlockDevice data, Stream to, IProgress<long>? progress, CancellationToken cancellationToken)
+    public static ValueTask PackAsync(
+        IBlockDevice meta,
+        IBlockDevice data,
+        Stream to,
+        IProgress<long>? progress,
+        CancellationToken cancellationToken) =>
+        PackAsync(meta, data, to, progress, static () => ValueTask.CompletedTask, cancellationToken);
+
+    /// <summary>Packs two devices, and calls <paramref name="verify"/> after the last read. If that throws, the stream
+    /// lacks its end and cannot be unpacked.</summary>
+    internal static async ValueTask PackAsync(
+        IBlockDevice meta,
+        IBlockDevice data,
+        Stream to,
+        IProgress<long>? progress,
+        Func<ValueTask> verify,
+        CancellationToken cancellationToken)
     {
         if (meta.SizeBytes == 0 || data.SizeBytes == 0)
         {
@@ -69,6 +84,7 @@ public static class PackedVolume
             await packer.WriteHeaderAsync(new PackedVolumeSizes(meta.SizeBytes, data.SizeBytes));
             await packer.WriteDeviceAsync(meta, block.Memory);
             await packer.WriteDeviceAsync(data, block.Memory);
+            await verify();
             await packer.FinishAsync();
         }
         finally

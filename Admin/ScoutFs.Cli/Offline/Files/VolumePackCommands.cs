@@ -89,6 +89,23 @@ internal static class VolumePackCommands
         }
     }
 
+    /// <summary>Creates a file, which must not exist, and lets a function fill it. It is removed on failure.</summary>
+    public static async Task<T> WriteNewAsync<T>(string file, Func<Stream, Task<T>> write)
+    {
+        var to = CreatePacked(file);
+        try
+        {
+            await using (to)
+                return await write(to);
+        }
+        catch
+        {
+            // A partial file is useless and would block the next attempt.
+            File.Delete(file);
+            throw;
+        }
+    }
+
     private static async Task UnpackAsync(
         CliConsole console,
         string file,
@@ -116,25 +133,12 @@ internal static class VolumePackCommands
     {
         await using var meta = await CliDevices.OpenForReadingAsync(metaPath, cancellationToken);
         await using var data = await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
-        await using var to = CreatePacked(file);
-        bool isDone = false;
-        try
+        return await WriteNewAsync(file, to => CliProgress.RunAsync(console, isShown: true, async progress =>
         {
-            _ = await CliProgress.RunAsync(console, isShown: true, async progress =>
-            {
-                var bytes = new ByteProgress(progress, "packing", meta.SizeBytes + data.SizeBytes);
-                await PackedVolume.PackAsync(meta, data, to, bytes, cancellationToken);
-                return 0;
-            });
-            isDone = true;
+            var bytes = new ByteProgress(progress, "packing", meta.SizeBytes + data.SizeBytes);
+            await PackedVolume.PackAsync(meta, data, to, bytes, cancellationToken);
             return 0;
-        }
-        finally
-        {
-            // A partial file is useless and would block the next attempt.
-            if (!isDone)
-                File.Delete(file);
-        }
+        }));
     }
 
     private static FileStream CreatePacked(string file)

@@ -720,6 +720,102 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Export-ScoutFsMetadata</command:name>
+      <maml:description>
+        <maml:para>Copies the metadata of a volume, without file data, to a compressed file.</maml:para>
+      </maml:description>
+      <command:verb>Export</command:verb>
+      <command:noun>ScoutFsMetadata</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Copies the metadata of a volume, without file data, to a compressed file. Use it for support, or to try a repair on a copy. The volume may be corrupt, and is only read.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Export-ScoutFsMetadata</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>MetaDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="1" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="2" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Obfuscate</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="1" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>DataDevice</maml:name>
+        <maml:description>
+          <maml:para>Data device of the same volume: a block device or an image file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>MetaDevice</maml:name>
+        <maml:description>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Obfuscate</maml:name>
+        <maml:description>
+          <maml:para>Replace file names, symlink targets, and the names and values of xattrs.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="2" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>File to create; it must not exist.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.IO.FileInfo</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Create a dump without names, for support</maml:title>
+        <dev:code>Export-ScoutFsMetadata $meta $data volume.metadump -Obfuscate</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Export-ScoutFsQuotaRule</command:name>
       <maml:description>
         <maml:para>Writes the quota rules of a volume to a file, one per line, in the format that "quota-restore" also reads.</maml:para>

@@ -23,6 +23,8 @@ manual how-to/check-and-salvage "Check a volume"
 manual how-to/check-and-salvage "Salvage the files"
 on node1 'sums() (cd $1; find . -type f -exec md5sum {} + | sort); diff <(sums out) <(sums rescued)'
 manual how-to/check-and-salvage "Inspect the metadata"
+manual how-to/dump-the-metadata "Create a dump"
+manual how-to/dump-the-metadata "Restore a dump"
 manual how-to/map-windows-users "Map individual accounts"
 manual how-to/map-windows-users "Use Active Directory"
 manual how-to/map-windows-users "Map characters in names"

@@ -327,8 +327,8 @@ internal sealed class SrchFileCheck
     private static BlockRef[] ReadReferences(ReadOnlySpan<byte> block) =>
         Disk.Slice<BlockRef>(block, Disk.SizeOf<BlockHeader>(), FormatConstants.SrchParentRefs).ToArray();
 
-    /// <summary>Progress of a deletion (format §12.2). Levels count from 1 for the parents of leaves. The default value
-    /// means that nothing has been freed.</summary>
+    /// <summary>Progress of a deletion (format §12.2). Levels count from 1 for the parents of leaves. The default
+    /// value means that nothing has been freed.</summary>
     internal readonly record struct Freed(int Pos, ulong Blk)
     {
         /// <summary>Whether the block at a level whose first logical block is given has been freed.</summary>
