@@ -111,9 +111,8 @@ internal sealed partial class FuseOperations
             return default;
         }
 
-        var item = await WithPreallocationAsync(found.Ino, found.Item, request.Interrupted);
         if (found.Ino == entry.Ino)
-            return EntryOf(request, entry.Name, entry.Ino, item);
+            return await FoundEntryOfAsync(request, entry.Name, entry.Ino, found.Item);
         _fs.Close(found.Ino, hasNoLinks: false);
         return default;
     }
@@ -135,8 +134,8 @@ internal sealed partial class FuseOperations
         {
             var entry = entries[i];
             ulong next = i + 1 < entries.Count ? entries[i + 1].Pos : Math.Max(nextPos, entry.Pos + 1);
-            var item = await WithPreallocationAsync(entry.Ino, entry.Item, request.Interrupted);
-            AddEntry(space.Span, ref used, EntryOf(request, entry.Name, entry.Ino, item));
+            var found = await FoundEntryOfAsync(request, entry.Name, entry.Ino, entry.Item);
+            AddEntry(space.Span, ref used, found);
             AddDirent(space.Span, ref used, entry.Ino, next, InodeAccess.TypeOf(entry.Item.Mode), entry.Name);
         }
 

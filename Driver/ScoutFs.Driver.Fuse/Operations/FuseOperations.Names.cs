@@ -26,6 +26,14 @@ internal sealed partial class FuseOperations
         }
 
         var (error, ino, item, _) = await _fs.FindNameAsync(directory, name, isOpening: true, request.Interrupted);
+        if (error == FsError.None && _options.IsShared && !_fs.IsKnownToLackPreallocation(ino, item))
+        {
+            // Load the extents while the inode is not in use; see FoundEntryOfAsync.
+            _fs.Close(ino, hasNoLinks: false);
+            _ = await _fs.CountPreallocatedAsync(ino, item, request.Interrupted);
+            (error, ino, item, _) = await _fs.FindNameAsync(directory, name, isOpening: true, request.Interrupted);
+        }
+
         if (error == FsError.NotFound && !_fs.IsIsolated)
         {
             // Node ID 0 lets the kernel cache a negative dentry.
@@ -33,9 +41,7 @@ internal sealed partial class FuseOperations
             return;
         }
 
-        if (error == FsError.None)
-            item = await WithPreallocationAsync(ino, item, request.Interrupted);
-        ReplyEntry(request, error, ino, item);
+        await ReplyFoundAsync(request, error, ino, item);
     }
 
     // The kernel looks up "." and ".." only to resolve file handles, as for NFS export.
@@ -48,9 +54,33 @@ internal sealed partial class FuseOperations
         var item = default(InodeItem);
         if (error == FsError.None)
             (error, item) = await _fs.OpenByHandleAsync(ino, request.Interrupted);
-        if (error == FsError.None)
+        await ReplyFoundAsync(request, error == FsError.NotFound ? FsError.Stale : error, ino, item);
+    }
+
+    private async ValueTask ReplyFoundAsync(FuseRequest request, FsError error, ulong ino, InodeItem item)
+    {
+        if (error != FsError.None)
+        {
+            request.Reply(error);
+            return;
+        }
+
+        var entry = await FoundEntryOfAsync(request, request.Name, ino, item);
+        request.EntryNode = ino;
+        request.Reply(entry);
+    }
+
+    // A lock handoff waits until the kernel knows each inode in use, so a reply that introduces one must not wait for a
+    // lock. If counting the preallocation might, it is left to the GETATTR that follows expired attributes.
+    private async ValueTask<FuseEntryOut> FoundEntryOfAsync(
+        FuseRequest request, ReadOnlyMemory<byte> name, ulong ino, InodeItem item)
+    {
+        if (!_options.IsShared)
             item = await WithPreallocationAsync(ino, item, request.Interrupted);
-        ReplyEntry(request, error == FsError.NotFound ? FsError.Stale : error, ino, item);
+        var entry = EntryOf(request, name.Span, ino, item);
+        if (_options.IsShared && !_fs.IsKnownToLackPreallocation(ino, item))
+            entry.AttrValidSec = 0;
+        return entry;
     }
 
     private async ValueTask<(FsError Error, ulong Ino)> FindParentAsync(FuseRequest request, ulong directory)

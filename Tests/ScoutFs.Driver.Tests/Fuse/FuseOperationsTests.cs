@@ -125,6 +125,20 @@ internal sealed class FuseOperationsTests : MountedFixture
     }
 
     [Test]
+    public async Task Lookup_OfAPreallocatedFileInClusterMode_LeavesTheCountToGetAttr()
+    {
+        await InitializeSharedAsync();
+        ulong ino = await CreateAsync("f");
+        Assert.That(await AskAsync<byte>(FuseOpcode.Lookup, Root, 0, "f\0"u8), Is.Zero);
+        Assert.That(_request.Read<FuseEntryOut>().AttrValidSec, Is.Not.Zero);
+        Assert.That(await Fs.FallocateAsync(ino, 0, 1 << 30, true, None), Is.EqualTo(FsError.None));
+        Assert.That(await AskAsync<byte>(FuseOpcode.Lookup, Root, 0, "f\0"u8), Is.Zero);
+        Assert.That(_request.Read<FuseEntryOut>().AttrValidSec, Is.Zero);
+        Assert.That(await AskAsync<byte>(FuseOpcode.GetAttr, ino, 0), Is.Zero);
+        Assert.That(_request.Read<FuseAttrOut>().Attr.Blocks, Is.EqualTo((1 << 30) / 512));
+    }
+
+    [Test]
     public async Task StatFs_OfAVolume_ShowsTheDataDevice()
     {
         ulong ino = await CreateAsync("f");
