@@ -6,10 +6,6 @@ namespace ScoutFs.Driver.Fuse.Transport;
 /// <summary>Measures one request, from its dispatch until its reply is ready.</summary>
 internal readonly struct FuseRequestTimer
 {
-    // GETLK, SETLK and SETLKW.
-    private const FuseOpcode FirstLock = (FuseOpcode)31;
-    private const FuseOpcode LastLock = (FuseOpcode)33;
-
     private readonly LatencyTimer _timer;
 
     /// <summary>Starts the measurement.</summary>
@@ -54,7 +50,7 @@ internal readonly struct FuseRequestTimer
         FuseOpcode.SetXattr or FuseOpcode.RemoveXattr => FileOperation.SetXattr,
         FuseOpcode.StatFs => FileOperation.StatFs,
         FuseOpcode.Ioctl => FileOperation.Ioctl,
-        >= FirstLock and <= LastLock => FileOperation.Lock,
+        FuseOpcode.GetLock or FuseOpcode.SetLock or FuseOpcode.SetLockWait => FileOperation.Lock,
         _ => FileOperation.Other,
     };
 }
