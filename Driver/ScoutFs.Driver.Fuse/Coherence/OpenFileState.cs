@@ -46,8 +46,8 @@ internal sealed class OpenFileState(ulong ino)
     /// <summary>Number of opens for which read(2) uses the page cache; same guard.</summary>
     public int CachedReaderCount { get; set; }
 
-    /// <summary>The lock was released while the file was closed, and its pages were left to be dropped before it is
-    /// next opened for reading. Set under the same guard.</summary>
+    /// <summary>The lock was released or the file was written while no process could read it, and its pages were left
+    /// to be dropped before it is next opened for reading. Set under the same guard.</summary>
     public bool HasStalePages { get; set; }
 
     /// <summary>The loss of the lock after which the kernel's size was last found not to be too large.</summary>

@@ -76,6 +76,18 @@ internal sealed class OpenFileTable(FileSystem fs)
         return selected;
     }
 
+    /// <summary>Marks the pages of a file as stale, unless it is open for reading and they must be dropped
+    /// now.</summary>
+    public bool TryMarkStale(OpenFileState file)
+    {
+        lock (_files)
+        {
+            if (file.ReaderCount == 0)
+                file.HasStalePages = true;
+            return file.ReaderCount == 0;
+        }
+    }
+
     // The kernel drops a file's pages when it forgets the inode.
     private void Prune()
     {

@@ -179,8 +179,12 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         var wanted = request.Arguments<FuseWriteIn>();
         var bytes = request.Payload[..(int)wanted.Length];
         bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
-        if (file.HasPages && await fs.GetAttributesAsync(file.Ino, default) is (FsError.None, var before))
+        if (file.HasPages && !pages.Files.TryMarkStale(file)
+            && await fs.GetAttributesAsync(file.Ino, default) is (FsError.None, var before))
+        {
             await pages.DropAsync(file, OpenFileState.PagesOf(isAppend ? before.Size : wanted.Offset, wanted.Length));
+        }
+
         var outcome = default(Outcome);
         for (; outcome.Written < bytes.Length; flags = WriteFlags.None)
         {
