@@ -178,7 +178,8 @@ internal sealed class ItemsDirectories
             ReportNextPos(maxPos);
     }
 
-    private static bool IsNameAllowed(ReadOnlySpan<byte> name) =>
+    /// <summary>Whether a directory entry may have a name of valid length.</summary>
+    public static bool IsNameAllowed(ReadOnlySpan<byte> name) =>
         !name.ContainsAny((byte)0, (byte)'/') && !name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8);
 
     private static string Quote(ReadOnlySpan<byte> name) => $"\"{NameText.Printable(name)}\"";

@@ -55,8 +55,8 @@ internal sealed class ItemsQuota
         _last = rule;
     }
 
-    // Describes why the rule is invalid, or returns null if it is valid.
-    private static string? FaultOf(in QuotaRuleItem rule)
+    /// <summary>Describes why a rule is invalid, or returns null if it is valid.</summary>
+    public static string? FaultOf(in QuotaRuleItem rule)
     {
         if (rule.Op > 2)
             return $"The rule's operation is {rule.Op}, expected 0 or 1.";

@@ -1,0 +1,194 @@
+using System;
+using System.Collections.Generic;
+using System.Runtime.InteropServices;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Btrees;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair.Sorting;
+using ScoutFs.Volume.Offline.Repair.Source;
+
+namespace ScoutFs.Volume.Offline.Repair.Rebuild;
+
+/// <summary>What a <see cref="DataClaim"/> says.</summary>
+internal enum ClaimKind : byte
+{
+    /// <summary>An allocator lists the blocks as free.</summary>
+    Free,
+
+    /// <summary>A file had them once. It does not get them back, but any earlier owner has lost them.</summary>
+    Former,
+
+    /// <summary>A file keeps them, unless they are free or had a later owner.</summary>
+    Doubtful,
+
+    /// <summary>A file has them.</summary>
+    Certain,
+}
+
+/// <summary>A statement about a range of the data device.</summary>
+/// <param name="Blkno">Its first block.</param>
+/// <param name="Count">Its length in blocks.</param>
+/// <param name="Kind">What is stated.</param>
+/// <param name="Ino">The file.</param>
+/// <param name="First">The file block at the start of the range.</param>
+/// <param name="Seq">The seq of the extent item.</param>
+/// <param name="Flags">The flags of the extent.</param>
+internal readonly record struct DataClaim(
+    ulong Blkno, ulong Count, ClaimKind Kind, ulong Ino = 0, ulong First = 0, ulong Seq = 0, byte Flags = 0)
+{
+    /// <summary>The key that sorts claims by location.</summary>
+    public static ItemKey KeyOf(ulong blkno) => new(0, blkno, 0);
+}
+
+/// <summary>Gives every block of the data device to at most one file, and lists the rest as free.</summary>
+internal sealed class DataSweep(RepairContext context, RebuildRecords records)
+{
+    private readonly List<DataClaim> _active = [];
+    private ulong _usedEnd = FormatConstants.FirstDataBlkno;
+
+    /// <summary>The items of the new data_alloc.</summary>
+    public RecordSorter FreeItems { get; } = new(records.Scratch);
+
+    /// <summary>The number of free blocks.</summary>
+    public ulong FreeBlocks { get; private set; }
+
+    /// <summary>The size of the volume's data in blocks.</summary>
+    public ulong TotalBlocks { get; private set; }
+
+    /// <summary>Resolves all claims.</summary>
+    /// <param name="source">Provides the free extents.</param>
+    /// <param name="recordedBlocks">The size of the volume's data according to a super block.</param>
+    /// <param name="deviceBlocks">The size to use if files lie beyond that.</param>
+    public async ValueTask RunAsync(SourceVolume source, ulong recordedBlocks, ulong deviceBlocks)
+    {
+        foreach (var root in source.Survey.FreeDataTrees)
+        {
+            var cursor = new LeafCursor(source.Blocks, root);
+            while (await cursor.MoveNextAsync())
+            {
+                if (cursor.IsAtLeaf)
+                    AddFreeClaims(cursor.Block, deviceBlocks);
+                await records.Claims.SpillAsync();
+            }
+        }
+
+        using (records.Claims)
+        using (var claims = await RecordReader.OpenAsync(records.Scratch, records.Claims))
+            await SweepAsync(claims);
+        TotalBlocks = _usedEnd > recordedBlocks ? deviceBlocks : recordedBlocks;
+        Use(TotalBlocks, TotalBlocks);
+    }
+
+    private void AddFreeClaims(BtreeBlock leaf, ulong deviceBlocks)
+    {
+        for (int at = leaf.First(); at != 0 && leaf.Item(at).Key.Zone == KeyZone.FreeByLocation; at = leaf.Next(at))
+        {
+            (ulong last, ulong count) = (leaf.Item(at).Key.First, leaf.Item(at).Key.Second);
+            if (last < deviceBlocks && count > 0 && count <= last)
+                records.Claims.AddStruct(DataClaim.KeyOf(last - count + 1), new DataClaim(last - count + 1, count, ClaimKind.Free));
+        }
+    }
+
+    private async ValueTask SweepAsync(RecordReader claims)
+    {
+        for (ulong start = 0, steps = 0; claims.HasRecord || _active.Count > 0; steps++)
+        {
+            if (steps % 4096 == 0)
+                context.Progress("checking extents", claims.Position, records.Claims.Count);
+            if (_active.Count == 0)
+                start = claims.Key.First;
+            for (; claims.IsAt(start); await claims.AdvanceAsync())
+                _active.Add(claims.Head<DataClaim>());
+            start = Resolve(start, claims.HasRecord ? claims.Key.First.Value : ulong.MaxValue);
+            await records.Extents.SpillAsync();
+            await records.Facts.SpillAsync();
+            await FreeItems.SpillAsync();
+        }
+    }
+
+    // Decides about the blocks up to the next one at which a claim starts or ends, and returns that block.
+    private ulong Resolve(ulong start, ulong end)
+    {
+        var active = CollectionsMarshal.AsSpan(_active);
+        int owner = -1;
+        for (int i = 0; i < active.Length; i++)
+        {
+            end = Math.Min(end, active[i].Blkno + active[i].Count);
+            if (active[i].Kind >= ClaimKind.Doubtful && (owner < 0 || Outranks(active[i], active[owner])))
+                owner = i;
+        }
+
+        if (owner >= 0 && active.Length > 1 && IsContested(active, owner))
+        {
+            if (active[owner].Kind == ClaimKind.Certain)
+                records.AddFact(active[owner].Ino, new InodeFact { Damage = FileDamage.Unverified });
+            else
+                owner = -1;
+        }
+
+        int kept = 0;
+        for (int i = 0; i < active.Length; i++)
+        {
+            if (active[i].Kind >= ClaimKind.Doubtful)
+                Emit(active[i], start, end, isOwner: i == owner);
+            if (active[i].Blkno + active[i].Count > end)
+                active[kept++] = active[i];
+        }
+
+        CollectionsMarshal.SetCount(_active, kept);
+        return end;
+    }
+
+    private static bool Outranks(in DataClaim claim, in DataClaim other) =>
+        claim.Kind != other.Kind ? claim.Kind > other.Kind : claim.Seq > other.Seq;
+
+    private static bool IsContested(ReadOnlySpan<DataClaim> active, int index)
+    {
+        var owner = active[index];
+        for (int i = 0; i < active.Length; i++)
+        {
+            var other = active[i];
+            bool isSameMapping = other.Ino == owner.Ino && other.Blkno - other.First == owner.Blkno - owner.First;
+            if (i != index && (other.Kind is ClaimKind.Free or ClaimKind.Certain
+                || (owner.Kind == ClaimKind.Doubtful && other.Seq >= owner.Seq && !isSameMapping)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void Emit(in DataClaim claim, ulong start, ulong end, bool isOwner)
+    {
+        (ulong first, ulong count) = (claim.First + (start - claim.Blkno), end - start);
+        var key = Keys.DataExtent(claim.Ino, first + count - 1, count);
+        if (isOwner)
+        {
+            Use(start, end);
+            records.Extents.AddStruct(key, new DataExtentItem { Blkno = start, Flags = claim.Flags });
+        }
+        else if ((claim.Flags & DataExtentItem.FlagOffline) != 0)
+        {
+            records.Extents.AddStruct(key, new DataExtentItem { Flags = DataExtentItem.FlagOffline });
+        }
+        else
+        {
+            records.AddFact(
+                claim.Ino,
+                new InodeFact { CutFirst = first, CutCount = count, CutFlags = claim.Flags, Damage = FileDamage.Recovered });
+        }
+    }
+
+    private void Use(ulong start, ulong end)
+    {
+        if (start > _usedEnd)
+        {
+            FreeItems.Add(Keys.FreeByLocation(start - 1, start - _usedEnd));
+            FreeItems.Add(Keys.FreeBySize(start - 1, start - _usedEnd));
+            FreeBlocks += start - _usedEnd;
+        }
+
+        _usedEnd = end;
+    }
+}

@@ -1,0 +1,176 @@
+using System;
+using System.Collections.Generic;
+using System.Runtime.InteropServices;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair.Source;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Volume.Offline.Repair.Rebuild;
+
+/// <summary>What is known about the file whose extents are judged.</summary>
+/// <param name="Currency">Whether its inode item is the last; null if that was made up.</param>
+/// <param name="InodeSeq">The seq of the inode item.</param>
+/// <param name="IsDataUnchanged">The data_seq index proves that nothing was written later, and no archiver can have
+/// released the file.</param>
+internal readonly record struct ExtentEvidence(Currency? Currency, ulong InodeSeq, bool IsDataUnchanged);
+
+/// <summary>Decides which extents of a file are kept; docs/internals/repair.md has the rules.</summary>
+/// <remarks>An extent that was freed may hold another file's data, and that file may be lost too. So it is not enough
+/// that nothing else claims the blocks, which <see cref="DataSweep"/> checks later.</remarks>
+internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey, ulong dataBlocks, bool keepsUnproven)
+{
+    private const ulong MaxLastBlock = (1UL << 52) - 1;
+    private const byte Offline = DataExtentItem.FlagOffline;
+    private const byte Unwritten = DataExtentItem.FlagUnwritten;
+
+    private readonly List<Extent> _extents = [];
+    private ulong _ino;
+
+    /// <summary>The number of extents that wait for a decision.</summary>
+    public int Count => _extents.Count;
+
+    /// <summary>Whether an extent was kept that is not certain.</summary>
+    public bool HasDoubtful { get; private set; }
+
+    /// <summary>The block after the last one that a committed extent has data for.</summary>
+    public ulong WrittenEnd
+    {
+        get
+        {
+            int last = _extents.FindLastIndex(static extent => extent.Flags == 0 && extent.Version.IsCommitted);
+            return last < 0 ? 0 : _extents[last].First + _extents[last].Count;
+        }
+    }
+
+    /// <summary>Starts the next inode.</summary>
+    public void Begin(ulong ino)
+    {
+        _extents.Clear();
+        (_ino, HasDoubtful) = (ino, false);
+    }
+
+    /// <summary>Takes an extent item. An invalid one is ignored; the block counts show that it is missing.</summary>
+    public void Add(in ItemKey key, in ItemVersion version, ReadOnlySpan<byte> value)
+    {
+        (ulong last, ulong count) = (key.Second, key.Third);
+        if (value.Length != Disk.SizeOf<DataExtentItem>() || count == 0 || last > MaxLastBlock || count > last + 1)
+            return;
+        var item = Disk.Ref<DataExtentItem>(value);
+        ulong blkno = item.Blkno;
+        bool isValid = blkno == 0
+            ? item.Flags is Offline or (Offline | Unwritten)
+            : item.Flags is 0 or Unwritten or (Offline | Unwritten)
+                && blkno >= FormatConstants.FirstDataBlkno && blkno < dataBlocks && count <= dataBlocks - blkno;
+        if (!isValid)
+            return;
+
+        // Items are ordered by their last block. Of two that overlap, one has replaced the other.
+        var extent = new Extent(last - count + 1, count, blkno, blkno == 0 ? Offline : item.Flags, version);
+        for (; _extents.Count > 0 && _extents[^1].First + _extents[^1].Count > extent.First; _extents.RemoveAt(Count - 1))
+        {
+            var other = _extents[^1].Version;
+            bool isOtherBetter = other.IsCertain != version.IsCertain ? other.IsCertain : other.Seq >= version.Seq;
+            Claim(isOtherBetter ? extent : _extents[^1], ClaimKind.Former);
+            if (isOtherBetter)
+                return;
+        }
+
+        _extents.Add(extent);
+    }
+
+    /// <summary>Keeps all but the last extent so far, to bound the memory. All must be certain.</summary>
+    public void Drain(ref InodeRecord file)
+    {
+        for (int i = 0; i < Count - 1; i++)
+            Keep(_extents[i], ref file);
+        _extents.RemoveRange(0, Count - 1);
+    }
+
+    /// <summary>Keeps no extent, because the inode is gone or is not a regular file.</summary>
+    public void Reject()
+    {
+        foreach (var extent in _extents)
+            Claim(extent, ClaimKind.Former);
+    }
+
+    /// <summary>Passes on the extents that can be trusted, and counts their blocks.</summary>
+    public void End(ref InodeRecord file, in ExtentEvidence evidence)
+    {
+        bool isFreshComplete = evidence.Currency == Currency.Current && IsComplete(file.Inode, evidence.InodeSeq);
+        bool isAllComplete = evidence.Currency is not null && IsComplete(file.Inode, 0);
+        foreach (ref readonly var extent in CollectionsMarshal.AsSpan(_extents))
+        {
+            var version = extent.Version;
+            bool isFresh = version.SeenSeq >= evidence.InodeSeq;
+            bool isFreed = version.Origin == ItemOrigin.Freed;
+            bool isProven = evidence.Currency switch
+            {
+                Currency.Current when isFreshComplete => isFresh,
+                Currency.Current => isFreed ? isFresh && isAllComplete : isFresh || isAllComplete,
+                Currency.Unknown => version.IsCommitted || (!isFreed && (isFresh || isAllComplete)),
+                Currency.Outdated => evidence.IsDataUnchanged && isAllComplete && (isFresh || !isFreed),
+                _ => version.IsCommitted,
+            };
+            bool isKept = extent.Blkno == 0
+                ? (version.IsCertain && evidence.Currency is not null)
+                    || (file.Inode.OfflineBlocks > 0 && (isProven || !isFreshComplete))
+                : version.IsCertain || (file.Inode.Nlink > 0
+                    && (isProven || (!isFreshComplete && (keepsUnproven || CannotBeReused(extent)))));
+            if (isKept)
+                Keep(extent, ref file);
+            else
+                Claim(extent, ClaimKind.Former);
+        }
+    }
+
+    // Whether the extents that were seen since a seq add up to the inode's counts and include its last write.
+    private bool IsComplete(in InodeItem inode, ulong seenSeq)
+    {
+        BlockCounts counts = default;
+        ulong maxSeq = 0;
+        foreach (ref readonly var extent in CollectionsMarshal.AsSpan(_extents))
+        {
+            if (!extent.Version.IsCertain && extent.Version.SeenSeq < seenSeq)
+                continue;
+            counts.Add(extent.First, extent.Count, extent.Flags, inode.Size);
+            maxSeq = Math.Max(maxSeq, extent.Version.Seq);
+        }
+
+        return counts.Online == inode.OnlineBlocks && counts.Offline == inode.OfflineBlocks
+            && (maxSeq >= inode.DataSeq || counts.Online == 0);
+    }
+
+    // Freeing blocks and reusing them takes two commits. If only one is lost, the free extents tell the rest.
+    private bool CannotBeReused(in Extent extent)
+    {
+        var range = KeyRange.OfInode(_ino, KeyType.DataExtent, KeyType.DataExtent);
+        return survey.KnowsFreeExtents && !survey.Gaps.Fs.Overlaps(range) && !extent.Version.IsCommitted
+            && survey.Gaps.LostLogSeq(range) <= extent.Version.SeenSeq + 1;
+    }
+
+    private void Keep(in Extent extent, ref InodeRecord file)
+    {
+        file.Blocks.Add(extent.First, extent.Count, extent.Flags, file.Inode.Size);
+        bool isCertain = extent.Version.IsCertain && extent.Version.IsCommitted && file.Inode.Nlink > 0;
+        HasDoubtful |= !isCertain;
+        if (extent.Blkno != 0)
+        {
+            Claim(extent, isCertain ? ClaimKind.Certain : ClaimKind.Doubtful);
+            return;
+        }
+
+        records.Attached.AddStruct(
+            Keys.DataExtent(_ino, extent.First + extent.Count - 1, extent.Count), new DataExtentItem { Flags = Offline });
+    }
+
+    private void Claim(in Extent extent, ClaimKind kind)
+    {
+        if (extent.Blkno == 0)
+            return;
+        records.Claims.AddStruct(
+            DataClaim.KeyOf(extent.Blkno),
+            new DataClaim(extent.Blkno, extent.Count, kind, _ino, extent.First, extent.Version.Seq, extent.Flags));
+    }
+
+    private readonly record struct Extent(ulong First, ulong Count, ulong Blkno, byte Flags, ItemVersion Version);
+}

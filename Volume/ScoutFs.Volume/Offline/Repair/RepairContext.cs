@@ -1,0 +1,69 @@
+using System;
+using System.Collections.Generic;
+using System.Threading;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Volume.Offline.Repair;
+
+/// <summary>What all steps of one repair share. Like the steps, it is not thread-safe.</summary>
+internal sealed class RepairContext(RepairOptions options, CancellationToken cancellationToken)
+{
+    private readonly List<string> _notes = [];
+    private readonly Dictionary<FileDamage, long> _counts = [];
+
+    /// <summary>The parameters.</summary>
+    public RepairOptions Options => options;
+
+    /// <summary>Cancels the repair.</summary>
+    public CancellationToken Cancellation => cancellationToken;
+
+    /// <summary>The sentences for the report.</summary>
+    public IReadOnlyList<string> Notes => _notes;
+
+    /// <summary>The number of reported files for each kind of damage.</summary>
+    public IReadOnlyDictionary<FileDamage, long> FilesByDamage => _counts;
+
+    /// <summary>The number of reported files.</summary>
+    public long AffectedFiles { get; private set; }
+
+    /// <summary>Adds a sentence to the report, once.</summary>
+    public void Note(string text)
+    {
+        if (!_notes.Contains(text))
+            _notes.Add(text);
+    }
+
+    /// <summary>Reports progress, and throws if the repair was canceled.</summary>
+    public void Progress(string phase, long done, long total)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        options.Observer?.OnProgress(phase, done, total);
+    }
+
+    /// <summary>Reports an affected file.</summary>
+    public void Report(AffectedFile file)
+    {
+        AffectedFiles++;
+        for (int rest = (int)file.Damage; rest != 0; rest &= rest - 1)
+        {
+            var kind = (FileDamage)(rest & -rest);
+            _counts[kind] = _counts.GetValueOrDefault(kind) + 1;
+        }
+
+        options.Observer?.OnFile(file);
+    }
+
+    /// <summary>Throws if an I/O request failed that the repair cannot do without.</summary>
+    /// <exception cref="VolumeException">It failed.</exception>
+    /// <exception cref="OperationCanceledException">It was canceled.</exception>
+    public void Require(FsError error, IBlockDevice device, string verb)
+    {
+        if (error == FsError.None)
+            return;
+        cancellationToken.ThrowIfCancellationRequested();
+        throw new VolumeException(
+            error,
+            $"Cannot {verb} {device.Name}: {FsErrorTable.TextOf(error)}. Run the repair again when the device works.");
+    }
+}

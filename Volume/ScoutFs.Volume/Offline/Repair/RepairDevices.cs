@@ -1,0 +1,288 @@
+using System;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair.Source;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Volume.Offline.Repair;
+
+/// <summary>Identifies the three devices of a repair, refuses mistakes, and switches the volume to the new
+/// device.</summary>
+/// <remarks>Each of these steps ends with a flush: 1. replace the target's super block by a placeholder; 2. write all
+/// blocks; 3. write the target's super block with a new uuid; 4. write that uuid to the data device. Until step 4 the
+/// volume is unchanged and the target cannot be mounted. From then on the old device cannot.</remarks>
+internal sealed class RepairDevices
+{
+    private const int SmallBytes = FormatConstants.SmallBlockBytes;
+    private const int HeadBytes = (1 + FormatConstants.QuorumSlots) * SmallBytes;
+
+    // In place of the magic of the target's super block while it is written. The header's seq is the first seq.
+    private const uint UnfinishedMagic = 0x72706572;
+
+    private readonly RepairContext _context;
+    private readonly Memory<byte> _block = AlignedBuffer.Create(SmallBytes);
+    private byte[] _metaHead = [];
+    private SuperBlock _super;
+
+    private RepairDevices(RepairContext context, IBlockDevice meta, IBlockDevice data, IBlockDevice? target) =>
+        (_context, Meta, Data, Target) = (context, meta, data, target);
+
+    /// <summary>The corrupt metadata device.</summary>
+    public IBlockDevice Meta { get; }
+
+    /// <summary>The data device.</summary>
+    public IBlockDevice Data { get; }
+
+    /// <summary>The new metadata device; null in a dry run without one.</summary>
+    public IBlockDevice? Target { get; }
+
+    /// <summary>The metadata device's super block, or else the data device's.</summary>
+    public ref readonly SuperBlock Super => ref _super;
+
+    /// <summary>Whether <see cref="Super"/> is the metadata device's.</summary>
+    public bool HasRoots { get; private set; }
+
+    /// <summary>Whether the volume is marked as mounted.</summary>
+    public bool IsInUse { get; private set; }
+
+    /// <summary>The least seq of any current item on the corrupt device.</summary>
+    public ulong FirstSeq { get; private set; }
+
+    /// <summary>The greatest seq that earlier contents of the target are known to have.</summary>
+    public ulong TargetSeq { get; private set; }
+
+    /// <summary>The target's super block, if an earlier run has finished this repair.</summary>
+    public SuperBlock? Finished { get; private set; }
+
+    /// <summary>Reads the super blocks and checks the devices. Nothing is written.</summary>
+    /// <exception cref="VolumeException">The repair must not run.</exception>
+    public static async ValueTask<RepairDevices> OpenAsync(
+        RepairContext context, IBlockDevice meta, IBlockDevice data, IBlockDevice? target)
+    {
+        var devices = new RepairDevices(context, meta, data, target);
+        await devices.IdentifyAsync();
+        return devices;
+    }
+
+    /// <summary>Makes the target unmountable before its blocks are written.</summary>
+    public async ValueTask ClaimTargetAsync(ulong firstSeq)
+    {
+        _block.Span.Clear();
+        Disk.Ref<BlockHeader>(_block.Span) = HeaderOf(UnfinishedMagic, FormatConstants.SuperBlkno) with { Seq = firstSeq };
+        await WriteAsync(Target!, FormatConstants.SuperBlkno);
+        await FlushAsync(Target!);
+    }
+
+    /// <summary>Throws if a node has written to the corrupt device since it was opened.</summary>
+    public async ValueTask RequireUnchangedAsync()
+    {
+        byte[] head = await ReadHeadAsync(Meta);
+        if (!head.AsSpan().SequenceEqual(_metaHead))
+        {
+            throw new VolumeException(
+                FsError.VolumeInUse,
+                $"{Meta.Name} changed during the repair, so a node has the volume mounted. The repair has not changed "
+                + "the volume. Unmount it on all nodes, and run the repair again.");
+        }
+    }
+
+    /// <summary>Writes the quorum blocks and both super blocks.</summary>
+    /// <param name="super">The new super block, without its header.</param>
+    public async ValueTask CommitAsync(SuperBlock super)
+    {
+        for (ulong slot = 0; slot < FormatConstants.QuorumSlots; slot++)
+        {
+            _block.Span.Clear();
+            Disk.Ref<BlockHeader>(_block.Span) = HeaderOf((uint)BlockMagic.Quorum, FormatConstants.QuorumBlkno + slot);
+            await WriteAsync(Target!, FormatConstants.QuorumBlkno + slot);
+        }
+
+        await FlushAsync(Target!);
+        super.Header = HeaderOf((uint)BlockMagic.Super, FormatConstants.SuperBlkno);
+        await WriteSuperAsync(Target!, super with { Flags = SuperBlock.FlagMeta });
+        await RequireUnchangedAsync();
+        await WriteSuperAsync(Data, super);
+    }
+
+    /// <summary>Repeats the last step, whose flush an earlier run may not have completed.</summary>
+    public ValueTask CommitAgainAsync() => WriteSuperAsync(Data, Finished!.Value with { Flags = 0 });
+
+    private static bool IsMeta(in SuperBlock super) => (super.Flags & SuperBlock.FlagMeta) != 0;
+
+    private static VolumeException Refusal(string message, FsError error = FsError.Invalid) => new(error, message);
+
+    private static SuperBlock? SuperIn(ReadOnlySpan<byte> head)
+    {
+        Span<byte> block = head[..SmallBytes].ToArray();
+        if (SmallBlocks.Verify(block, BlockMagic.Super, FormatConstants.SuperBlkno, 0).IsFound)
+            _ = BitCorrection.TryCorrect(block);
+        return SmallBlocks.Verify(block, BlockMagic.Super, FormatConstants.SuperBlkno, 0).IsFound
+            ? null
+            : Disk.Ref<SuperBlock>(block);
+    }
+
+    private async ValueTask IdentifyAsync()
+    {
+        _metaHead = await ReadHeadAsync(Meta);
+        byte[] dataHead = await ReadHeadAsync(Data);
+        byte[] targetHead = Target is null ? new byte[HeadBytes] : await ReadHeadAsync(Target);
+        var (meta, data, target) = (SuperIn(_metaHead), SuperIn(dataHead), SuperIn(targetHead));
+        RequirePair(meta, data, Disk.Ref<SuperBlock>(dataHead.AsSpan()));
+        var uuid = (data ?? _super).Uuid;
+        bool isSuperseded = meta is not null && !RepairUuid.AreEqual(_super.Uuid, uuid);
+        if (target is { } unused && IsMeta(unused) && RepairUuid.AreEqual(unused.Uuid, uuid) && unused.Header.Seq == 1
+            && unused.Seq == RepairUuid.FirstSeqOf(uuid) && !_metaHead.AsSpan().SequenceEqual(targetHead)
+            && (meta is null || (isSuperseded && RepairUuid.Succeeds(uuid, _super.Uuid))))
+        {
+            Finished = unused;
+        }
+        else if (isSuperseded)
+        {
+            throw Superseded(uuid);
+        }
+
+        FirstSeq = Finished is not null && meta is null ? 0 : RepairUuid.FirstSeqOf(_super.Uuid);
+        if (Finished is null && Target is not null)
+            RequireSpare(target, targetHead);
+        IsInUse = await IsMarkedInUseAsync();
+        if (IsInUse && !_context.Options.TakeOver && !_context.Options.IsDryRun && Finished is null)
+        {
+            throw Refusal(
+                $"The volume on {Meta.Name} is mounted, was not cleanly unmounted, or cannot show that it was. Unmount "
+                + "it on all nodes, and use --take-over if every node is down. A node that is still running would "
+                + "corrupt the repaired volume.",
+                FsError.VolumeInUse);
+        }
+    }
+
+    private void RequirePair(SuperBlock? meta, SuperBlock? data, in SuperBlock dataRemains)
+    {
+        if (meta is { } first && !IsMeta(first))
+            throw Refusal($"{Meta.Name} is a data device. Name the metadata device first, then the data device.");
+        if (data is { } second && IsMeta(second))
+            throw Refusal($"{Data.Name} is a metadata device. Name the metadata device first, then the data device.");
+        _super = meta ?? data ?? throw Refusal(
+            $"Neither {Meta.Name} nor {Data.Name} has a scoutfs super block. Check the paths. If both are destroyed, "
+            + "rebuild the volume from its archive.",
+            FsError.Corrupt);
+        HasRoots = meta is not null;
+        if (data is { } other && other.Header.Fsid != _super.Header.Fsid)
+        {
+            throw Refusal(
+                $"The devices belong to different volumes: {Meta.Name} to {OfflineVolume.FormatUuid(_super)}, "
+                + $"{Data.Name} to {OfflineVolume.FormatUuid(other)}. Name the two devices of one volume.");
+        }
+
+        if (data is null && !RepairUuid.AreEqual(dataRemains.Uuid, _super.Uuid) && !_context.Options.Force)
+        {
+            throw Refusal(
+                $"{Data.Name} has no super block that shows it to be the data device of {Meta.Name}. Check the path. If "
+                + "it is right, and no other repair has replaced that metadata device, use --force.");
+        }
+
+        // An interrupted upgrade has changed only one of them.
+        _super.FormatVersion = Math.Max(_super.FormatVersion, (data ?? _super).FormatVersion);
+        if (_super.FormatVersion.Value is < FormatConstants.MinFormatVersion or > FormatConstants.MaxFormatVersion)
+        {
+            throw Refusal(
+                $"The volume has format version {_super.FormatVersion}; this program knows versions "
+                + $"{FormatConstants.MinFormatVersion} to {FormatConstants.MaxFormatVersion}. Use a newer release.",
+                FsError.Unsupported);
+        }
+
+        if (_super.TotalDataBlocks > (ulong)(Data.SizeBytes / SmallBytes))
+        {
+            throw Refusal(
+                $"The data device {Data.Name} has {Data.SizeBytes} bytes, but the volume needs {_super.TotalDataBlocks} "
+                + "blocks of 4096 bytes. Give the whole device; a truncated copy cannot be used.",
+                FsError.TooSmall);
+        }
+    }
+
+    private VolumeException Superseded(in UuidBytes current) => Refusal(
+        RepairUuid.Succeeds(_super.Uuid, current)
+            ? $"{Meta.Name} is the target of a repair that did not finish. Run that repair again."
+            : $"{Meta.Name} is no longer the metadata device of {Data.Name}: a repair has replaced it, and its extents "
+                + "may now hold other files' data. Use the device that the last repair wrote.");
+
+    private void RequireSpare(SuperBlock? found, byte[] head)
+    {
+        var header = Disk.Ref<BlockHeader>(head.AsSpan());
+        if (header.Magic == UnfinishedMagic && header.Fsid == _super.Header.Fsid)
+            TargetSeq = header.Seq;
+        bool isOurs = found?.Header.Fsid == _super.Header.Fsid;
+
+        // Two paths can lead to one disk, so a copy is refused like the original.
+        if ((head.AsSpan().SequenceEqual(_metaHead) && head.AsSpan().ContainsAnyExcept((byte)0))
+            || (found is { } same && isOurs && (!IsMeta(same) || RepairUuid.AreEqual(same.Uuid, _super.Uuid))))
+        {
+            throw Refusal(
+                $"{Target!.Name} is one of the volume's own devices, or a copy of one. The repair needs a third device. "
+                + "If it is a copy that you no longer need, erase its first megabyte.");
+        }
+
+        if (found is not { } super)
+            return;
+        TargetSeq = isOurs ? super.Seq.Value : 0;
+        if (!_context.Options.Force && !(isOurs && RepairUuid.Succeeds(super.Uuid, _super.Uuid)))
+        {
+            throw Refusal(
+                $"{Target!.Name} holds {(isOurs ? "earlier metadata of this volume" : "another scoutfs volume")} "
+                + $"({OfflineVolume.FormatUuid(super)}). Check the path, or use --force to overwrite it.",
+                FsError.ForeignSignature);
+        }
+    }
+
+    private async ValueTask<bool> IsMarkedInUseAsync()
+    {
+        // Without the configuration, any slot may have been in use.
+        var super = _super;
+        for (int slot = 0; slot < FormatConstants.QuorumSlots && !HasRoots; slot++)
+            super.QuorumConfig.Slots[slot].Family = InetAddress.FamilyIPv4;
+        try
+        {
+            return await OfflineVolume.IsInUseAsync(Meta, super, _block, _context.Cancellation);
+        }
+        catch (VolumeException)
+        {
+            _context.Cancellation.ThrowIfCancellationRequested();
+            return true;
+        }
+    }
+
+    // The super block and the quorum blocks, with zeros for what cannot be read.
+    private async ValueTask<byte[]> ReadHeadAsync(IBlockDevice device)
+    {
+        byte[] head = new byte[HeadBytes];
+        for (int i = 0; i < HeadBytes / SmallBytes; i++)
+        {
+            var error = await SmallBlocks.ReadAsync(
+                device, FormatConstants.SuperBlkno + (ulong)i, _block, _context.Cancellation);
+            if (error == FsError.None)
+                _block.Span.CopyTo(head.AsSpan(i * SmallBytes));
+            else if (error != FsError.OutOfRange && (error != FsError.Io || device == Target))
+                _context.Require(error, device, "read");
+        }
+
+        return head;
+    }
+
+    private BlockHeader HeaderOf(uint magic, ulong blkno) =>
+        new() { Magic = magic, Fsid = _super.Header.Fsid, Seq = 1, Blkno = blkno };
+
+    private async ValueTask WriteSuperAsync(IBlockDevice device, SuperBlock super)
+    {
+        _block.Span.Clear();
+        Disk.Ref<SuperBlock>(_block.Span) = super;
+        await WriteAsync(device, FormatConstants.SuperBlkno);
+        await FlushAsync(device);
+    }
+
+    private async ValueTask WriteAsync(IBlockDevice device, ulong blkno) =>
+        _context.Require(await SmallBlocks.WriteAsync(device, blkno, _block, _context.Cancellation), device, "write");
+
+    // Not cancellable: once the data device is written, the repair has happened.
+    private async ValueTask FlushAsync(IBlockDevice device) =>
+        _context.Require(await device.FlushAsync(default), device, "flush");
+}

@@ -1,0 +1,38 @@
+using System;
+using ScoutFs.Volume.Blocks;
+
+namespace ScoutFs.Volume.Offline.Repair;
+
+/// <summary>The parameters of a repair.</summary>
+public sealed record RepairOptions
+{
+    /// <summary>The default of <see cref="MemoryBytes"/>.</summary>
+    public const long DefaultMemoryBytes = 128L << 20;
+
+    /// <summary>Seeds the new uuid and the seqs of block headers. It must differ from run to run.</summary>
+    public required ulong Seed { get; init; }
+
+    /// <summary>The time stamp of inodes that the repair creates.</summary>
+    public required DateTimeOffset Now { get; init; }
+
+    /// <summary>Only report. Nothing but <see cref="Scratch"/> is written.</summary>
+    public bool IsDryRun { get; init; }
+
+    /// <summary>Accept a volume that is marked as in use. The caller vouches that no node is running.</summary>
+    public bool TakeOver { get; init; }
+
+    /// <summary>Overwrite a target that holds another volume, and accept a data device without a super block.</summary>
+    public bool Force { get; init; }
+
+    /// <summary>Keep extents that cannot be proven current, unless they are free or belong to another file.</summary>
+    public bool KeepUnproven { get; init; }
+
+    /// <summary>The budget for sorting in bytes. Values below 1 MiB count as 1 MiB.</summary>
+    public long MemoryBytes { get; init; } = DefaultMemoryBytes;
+
+    /// <summary>Holds what does not fit in memory; null: the end of the target, unless this is a dry run.</summary>
+    public IBlockDevice? Scratch { get; init; }
+
+    /// <summary>Receives progress and affected files.</summary>
+    public IRepairObserver? Observer { get; init; }
+}

@@ -1,0 +1,111 @@
+using System;
+using System.Collections.Generic;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Volume.Offline.Repair.Sorting;
+
+/// <summary>Stores chunks of 64 KiB: in memory while a quarter of the budget lasts, then on a device.</summary>
+/// <remarks>Chunks on the device have a checksum, because whatever comes back ends up in valid blocks.</remarks>
+internal sealed class ScratchSpace
+{
+    /// <summary>The size of a chunk in bytes.</summary>
+    public const int ChunkBytes = FormatConstants.LargeBlockBytes;
+
+    /// <summary>The first bytes of a chunk, which hold its checksum.</summary>
+    public const int ChecksumBytes = 4;
+
+    // Sorters that fill or are read at the same time, with a margin for their growth.
+    private const int SorterShares = 24;
+
+    private readonly RepairContext _context;
+    private readonly IBlockDevice? _device;
+    private readonly Func<long, long>? _offsetOf;
+    private readonly int _memorySlots;
+    private readonly List<Memory<byte>> _inMemory = [];
+    private readonly Stack<int> _freeInMemory = new();
+    private readonly Stack<int> _freeOnDevice = new();
+    private readonly Stack<Memory<byte>> _buffers = new();
+
+    /// <summary>Creates the space.</summary>
+    /// <param name="context">The repair.</param>
+    /// <param name="device">Where to spill; null: nowhere.</param>
+    /// <param name="offsetOf">Gives the byte offset of the n-th chunk, or throws if there is no space for it; null:
+    /// chunks fill the device from its start.</param>
+    public ScratchSpace(RepairContext context, IBlockDevice? device, Func<long, long>? offsetOf)
+    {
+        (_context, _device, _offsetOf) = (context, device?.Blocking, offsetOf);
+        long budget = Math.Max(context.Options.MemoryBytes, 1L << 20);
+        _memorySlots = (int)Math.Min(budget / 4 / ChunkBytes, 1 << 24);
+        SorterBytes = (int)Math.Min(budget / SorterShares, 1 << 29);
+    }
+
+    /// <summary>The memory of one sorter in bytes.</summary>
+    public int SorterBytes { get; }
+
+    /// <summary>The greatest number of chunks that were on the device at once.</summary>
+    public int DeviceChunks { get; private set; }
+
+    /// <summary>Lends an aligned buffer for one chunk.</summary>
+    public Memory<byte> Rent() => _buffers.TryPop(out var buffer) ? buffer : AlignedBuffer.Create(ChunkBytes);
+
+    /// <summary>Takes back a buffer.</summary>
+    public void Return(Memory<byte> buffer) => _buffers.Push(buffer);
+
+    /// <summary>Stores a chunk.</summary>
+    /// <returns>Its slot.</returns>
+    public async ValueTask<int> WriteAsync(Memory<byte> chunk)
+    {
+        _context.Cancellation.ThrowIfCancellationRequested();
+        if (_freeInMemory.Count == 0 && _inMemory.Count < _memorySlots)
+        {
+            _freeInMemory.Push(_inMemory.Count);
+            _inMemory.Add(Rent());
+        }
+
+        if (_freeInMemory.TryPop(out int slot))
+        {
+            chunk.CopyTo(_inMemory[slot]);
+            return slot;
+        }
+
+        if (_device is null)
+        {
+            throw new VolumeException(
+                FsError.NoSpace, "The metadata does not fit in memory. Give the repair scratch space or more memory.");
+        }
+
+        if (!_freeOnDevice.TryPop(out slot))
+            slot = checked(_memorySlots + DeviceChunks++);
+        Disk.Ref<Le32>(chunk.Span) = ChecksumOf(chunk.Span, slot);
+        _context.Require(
+            await _device.WriteAsync(OffsetOf(slot), chunk, _context.Cancellation), _device, "write scratch data to");
+        return slot;
+    }
+
+    /// <summary>Loads a chunk into a buffer.</summary>
+    public async ValueTask ReadAsync(int slot, Memory<byte> chunk)
+    {
+        _context.Cancellation.ThrowIfCancellationRequested();
+        if (slot < _memorySlots)
+        {
+            _inMemory[slot].CopyTo(chunk);
+            return;
+        }
+
+        var error = await _device!.ReadAsync(OffsetOf(slot), chunk, _context.Cancellation);
+        if (error == FsError.None && Disk.Ref<Le32>(chunk.Span).Value != ChecksumOf(chunk.Span, slot))
+            error = FsError.Io;
+        _context.Require(error, _device, "read back scratch data from");
+    }
+
+    /// <summary>Makes a slot available again.</summary>
+    public void Free(int slot) => (slot < _memorySlots ? _freeInMemory : _freeOnDevice).Push(slot);
+
+    private static uint ChecksumOf(ReadOnlySpan<byte> chunk, int slot) =>
+        Crc32C.Compute(chunk[ChecksumBytes..]) ^ (uint)slot;
+
+    private long OffsetOf(int slot) => _offsetOf?.Invoke(slot - _memorySlots) ?? (long)(slot - _memorySlots) * ChunkBytes;
+}

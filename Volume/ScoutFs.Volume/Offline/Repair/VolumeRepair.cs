@@ -1,0 +1,180 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair.Rebuild;
+using ScoutFs.Volume.Offline.Repair.Sorting;
+using ScoutFs.Volume.Offline.Repair.Source;
+using ScoutFs.Volume.Offline.Repair.Target;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Volume.Offline.Repair;
+
+/// <summary>Writes a consistent metadata device from what is readable of a corrupt one (docs/internals/repair.md).
+/// </summary>
+public static class VolumeRepair
+{
+    // Skipped so that no seq or inode number is used again that only lost blocks knew of.
+    private const ulong SkippedSeqs = 1 << 24;
+    private const ulong SkippedInos = 1 << 26;
+
+    // A greater seq is corrupt, and would not fit in the uuid.
+    private const ulong MaxSeq = 1UL << 55;
+
+    // What Linux scoutfs needs for its reserve and lists with one mount (format §15).
+    private const ulong KernelFreeBlocks = 94_000;
+
+    /// <summary>Repairs a volume, or moves its metadata to another device.</summary>
+    /// <param name="meta">The volume's metadata device. It is only read.</param>
+    /// <param name="data">Its data device. Only the super block is written, as the last step.</param>
+    /// <param name="target">The new metadata device; may be null in a dry run.</param>
+    /// <param name="options">The parameters.</param>
+    /// <param name="cancellationToken">Checked between I/O requests.</param>
+    /// <exception cref="VolumeException">The repair is refused, or a device failed. It can be run again.</exception>
+    public static async ValueTask<RepairReport> RunAsync(
+        IBlockDevice meta,
+        IBlockDevice data,
+        IBlockDevice? target,
+        RepairOptions options,
+        CancellationToken cancellationToken)
+    {
+        Invariant.Require(target is not null || options.IsDryRun);
+        var context = new RepairContext(options, cancellationToken);
+        var devices = await RepairDevices.OpenAsync(context, meta, data, target);
+        bool isWritten = !options.IsDryRun && devices.Finished is null;
+        var blocks = new TargetBlocks(context, target, isWritten, devices.Super.Header.Fsid);
+        blocks.RequireSpace(0);
+        var source = await SourceVolume.OpenAsync(context, devices);
+        blocks.RequireSpace(TreeWriter.BlocksFor(source.Survey.MinItemBytes));
+        ulong seq = Math.Min(Math.Max(source.MaxSeq, devices.TargetSeq), MaxSeq) + SkippedSeqs;
+        var super = NewSuper(context, devices, seq - (seq % RepairUuid.SeqUnit));
+        if (isWritten)
+            await devices.ClaimTargetAsync(super.Seq);
+
+        // A finished target that was never mounted has only free blocks at its end, like an empty one.
+        var scratch = options.Scratch is not null || options.IsDryRun
+            ? new ScratchSpace(context, options.Scratch, null)
+            : new ScratchSpace(context, target, chunk => ScratchOffsetOf(blocks, devices, chunk));
+        (super, long items) = await RebuildAsync(context, devices, source, new RebuildRecords(scratch), blocks, super);
+        await blocks.DiscardScratchAsync();
+        blocks.RequireSpace(blocks.NextBlkno);
+        super = await AllocatorWriter.WriteMetaAsync(blocks, super);
+        if (blocks.TotalBlocks - blocks.NextBlkno < KernelFreeBlocks)
+            context.Note("The new device has less than 6 GiB free, which kernel-module nodes need to create files.");
+
+        await devices.RequireUnchangedAsync();
+        options.Observer?.OnCommitting();
+        if (isWritten)
+            await devices.CommitAsync(super);
+        else if (!options.IsDryRun)
+            await devices.CommitAgainAsync();
+        var uuid = (devices.Finished ?? (isWritten ? super : devices.Super)).Uuid;
+        return new RepairReport
+        {
+            Outcome = devices.Finished is not null ? RepairOutcome.AlreadyRepaired
+                : isWritten ? RepairOutcome.Repaired
+                : RepairOutcome.DryRun,
+            Fsid = blocks.Fsid,
+            Uuid = new Guid(uuid, bigEndian: true),
+            Items = items,
+            Inodes = (long)super.InodeCount.Value,
+            DamagedBlocks = source.Blocks.DamagedBlocks + (source.Survey.IsGuessed ? 1 : 0),
+            AffectedFiles = context.AffectedFiles,
+            MetaBlocksUsed = blocks.NextBlkno,
+            MetaBlocksNeeded = TargetBlocks.NeededFor(blocks.NextBlkno),
+            WasScanned = source.Search is not null || source.Survey.IsGuessed,
+            AreRootsGuessed = source.Survey.IsGuessed,
+            FilesByDamage = context.FilesByDamage,
+            Notes = context.Notes,
+        };
+    }
+
+    // The blocks of a finished repair must survive even if this run needs fewer.
+    private static long ScratchOffsetOf(TargetBlocks blocks, RepairDevices devices, long chunk)
+    {
+        long offsetBytes = blocks.ScratchOffsetOf(chunk);
+        return devices.Finished is not { } finished
+            || (ulong)(offsetBytes / FormatConstants.LargeBlockBytes) > finished.MetaAlloc[1].Root.Ref.Blkno
+            ? offsetBytes
+            : throw new VolumeException(
+                FsError.TooSmall,
+                $"The repair to {devices.Target!.Name} has already finished. To list its files again, give it scratch "
+                + "space (--scratch).");
+    }
+
+    private static async ValueTask<(SuperBlock Super, long Items)> RebuildAsync(
+        RepairContext context,
+        RepairDevices devices,
+        SourceVolume source,
+        RebuildRecords records,
+        TargetBlocks blocks,
+        SuperBlock super)
+    {
+        var scratch = records.Scratch;
+        bool isGuessed = source.Survey.IsGuessed;
+
+        // The data device's super block does not know that the volume has grown.
+        ulong dataBlocks = isGuessed
+            ? (ulong)(devices.Data.SizeBytes / FormatConstants.SmallBlockBytes)
+            : super.TotalDataBlocks.Value;
+        await new InodeSalvage(context, source, records, super.FormatVersion, dataBlocks).RunAsync();
+        var sweep = new DataSweep(context, records);
+        await sweep.RunAsync(source, super.TotalDataBlocks, dataBlocks);
+
+        ulong nextIno = RebuildRecords.IsValidIno(super.NextIno) ? super.NextIno.Value : 0;
+        if (isGuessed || nextIno <= records.MaxIno)
+            nextIno = NextGroupOf(Math.Max(nextIno, records.MaxIno) + SkippedInos);
+        var names = new NameTree(context, records);
+        using (var byTarget = new RecordSorter(scratch))
+        {
+            await new EntrySalvage(context, records, source.Survey.Gaps, names).RunAsync(byTarget);
+            await names.BuildAsync(byTarget, nextIno);
+        }
+
+        var fsRoot = new TreeWriter(blocks, scratch, super.Seq);
+        var inodes = new InodeWriter(context, records, names, fsRoot, super.Seq, super.FormatVersion);
+        await inodes.RunAsync();
+        super.FsRoot = await fsRoot.FinishAsync();
+        super.SrchRoot = await new SrchWriter(blocks, scratch).WriteAsync(inodes.SrchEntries);
+        super.DataAlloc = await AllocatorWriter.WriteDataAsync(blocks, scratch, sweep.FreeItems, sweep.FreeBlocks);
+        super.TotalDataBlocks = sweep.TotalBlocks;
+        super.InodeCount = (ulong)inodes.Inodes;
+        super.NextIno = names.HasLostAndFound ? NextGroupOf(nextIno) : nextIno;
+        return (super, fsRoot.Items);
+    }
+
+    private static ulong NextGroupOf(ulong ino) => (ino | (FormatConstants.LockGroupSize - 1)) + 1;
+
+    // Everything but the trees and what they determine.
+    private static SuperBlock NewSuper(RepairContext context, RepairDevices devices, ulong seq)
+    {
+        var old = devices.Super;
+        var super = new SuperBlock
+        {
+            FormatVersion = old.FormatVersion,
+            Uuid = RepairUuid.Create(old.Uuid, seq, new Prng(context.Options.Seed).Fork("uuid")),
+            Seq = seq,
+            NextIno = old.NextIno,
+            TotalDataBlocks = Math.Max(old.TotalDataBlocks, FormatConstants.FirstDataBlkno),
+            QuorumConfig = old.QuorumConfig,
+        };
+        const int Zones = VolumeOptions.DataAllocZoneBlocks;
+        if ((old.VolumeOptions.SetBits & (1UL << Zones)) != 0)
+            (super.VolumeOptions.SetBits, super.VolumeOptions.Values[Zones]) = (1UL << Zones, old.VolumeOptions.Values[Zones]);
+        if (!devices.HasRoots)
+        {
+            context.Note(
+                "The super block is lost. Quorum slots, volume options and the data size are those that the data "
+                + "device recorded; repeat any later change with change-quorum-config or resize-devices.");
+        }
+
+        if (QuorumSlot.FaultOf(QuorumSlot.Of(old.QuorumConfig)) is not null)
+        {
+            super.QuorumConfig = QuorumSlot.ConfigOf([new QuorumSlot(0, 0x7f000001, 5000)], old.QuorumConfig.Version + 1);
+            context.Note("The quorum slots are lost, and were set to 0,127.0.0.1,5000. Run change-quorum-config.");
+        }
+
+        return super;
+    }
+}
