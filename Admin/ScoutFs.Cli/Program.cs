@@ -106,6 +106,7 @@ internal static class Program
             MkfsCommand.Create(),
             PrintCommand.Create(),
             CheckCommand.Create(),
+            RepairCommand.Create(),
             MetadumpCommand.Create(),
             ChangeQuorumConfigCommand.Create(),
             ChangeFormatVersionCommand.Create(),

@@ -464,6 +464,9 @@ internal sealed class ChangeArchiver
     private async Task<(InodeRecord? Record, TagChange? Tag)?> ArchiveInodeAsync(
         ulong fsid, InodeDescription file, CopyRecord? member, BusyBatch? busy, CancellationToken cancellationToken)
     {
+        // As a failure, it stays visible in the status until an administrator decides.
+        if (file.IsDamaged)
+            throw new VolumeCallException(VolumeFault.Refused, FilePlan.ForDamaged.Reason);
         var inode = file.Inode;
         ulong ino = inode.Ino;
         var old = InodeRecords.TagOf(file);

@@ -49,6 +49,8 @@ internal sealed class ExcludedPaths
     public async Task<FilePlan> PlanAsync(
         IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
     {
+        if (file.IsDamaged)
+            return FilePlan.ForDamaged;
         var plan = FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false);
         return plan.Step == FileStep.Copy && await CoversAsync(volume, file, cancellationToken)
             ? FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: true)

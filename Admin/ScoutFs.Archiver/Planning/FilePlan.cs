@@ -18,6 +18,13 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     /// <summary>Why an excluded file is not released.</summary>
     public const string ExcludedReason = "The configuration excludes it (archive.exclude).";
 
+    /// <summary>The plan for a file that a repair has marked. Its last record stays current, so its copy is
+    /// kept.</summary>
+    public static FilePlan ForDamaged { get; } = new(
+        FileStep.Leave,
+        "\"scoutfs repair\" found that its data may be wrong. Restore it, or accept it by removing the xattr "
+        + $"{InodeDescription.DamagedXattr}.");
+
     /// <summary>Decides what archiving does with an inode.</summary>
     /// <param name="inode">Its state.</param>
     /// <param name="tag">Its tag, or null.</param>

@@ -21,6 +21,12 @@ internal sealed record InodeDescription(
     /// <summary>The xattr of a pinned file. The catalogue records it like a user's, so a rebuild restores it.</summary>
     public const string PinXattr = "scoutfs.hide.srch.archiver-pin";
 
+    /// <summary>The xattr that <c>scoutfs repair</c> puts on a file whose data may be wrong.</summary>
+    public const string DamagedXattr = "scoutfs.hide.srch.damaged";
+
+    /// <summary>The archive may have better data than the file, so its state must not be archived.</summary>
+    public bool IsDamaged => Inode.IsFile && Xattrs.ContainsKey(DamagedXattr);
+
     /// <summary>It is a file whose data_version has no copy, so a relaxed read does not describe it reliably.</summary>
     public bool HasNewVersion => Inode.IsFile && Tag?.Copy?.Version != Inode.DataVersion;
 

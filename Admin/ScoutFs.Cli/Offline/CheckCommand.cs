@@ -128,6 +128,8 @@ internal static class CheckCommand
             console.Print($"not checked: {message}");
         foreach (var (name, value) in report.Statistics)
             console.Print(string.Create(CultureInfo.InvariantCulture, $"{value,14} {name}"));
+        if (report.Result == CheckResult.Findings)
+            console.Print("note: \"scoutfs repair\" writes a consistent metadata device; try it with --dry-run first.");
         string verdict = report.Result switch
         {
             CheckResult.Clean => "clean",

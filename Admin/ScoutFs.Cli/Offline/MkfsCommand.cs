@@ -188,7 +188,8 @@ internal static class MkfsCommand
         }
     }
 
-    private static void RequireEmpty(IBlockDevice device, IReadOnlyList<DeviceSignature> found)
+    /// <summary>Refuses a device on which signatures were found.</summary>
+    public static void RequireEmpty(IBlockDevice device, IReadOnlyList<DeviceSignature> found)
     {
         if (found.Count == 0)
             return;

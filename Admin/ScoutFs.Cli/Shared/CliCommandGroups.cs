@@ -36,8 +36,8 @@ internal static class CliCommandGroups
         ("Quota commands", ["quota-list", "quota-add", "quota-del", "quota-wipe", "quota-restore"]),
         ("Unmounted volume commands",
             [
-                "disks", "mkfs", "check", "print", "volume", "change-quorum-config", "change-format-version",
-                "prepare-empty-data-device", "metadump",
+                "disks", "mkfs", "check", "repair", "print", "volume", "change-quorum-config",
+                "change-format-version", "prepare-empty-data-device", "metadump",
             ]),
         ("Other commands", ["tour", "completion", "setup"]),
     ];

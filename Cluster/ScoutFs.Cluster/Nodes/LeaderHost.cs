@@ -171,7 +171,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
             if (_damage.Length > 0)
                 return;
             _damage = $"The leader found corrupt metadata{(fault.IsFound ? ": " + fault.Describe() : "")}. Unmount "
-                + "the volume on all nodes and run \"scoutfs check\".";
+                + "the volume on all nodes and run \"scoutfs check\", then \"scoutfs repair\".";
         }
 
         Damaged(_damage);

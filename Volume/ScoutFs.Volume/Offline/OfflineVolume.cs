@@ -7,6 +7,7 @@ using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Forest;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline;
@@ -157,8 +158,8 @@ public sealed class OfflineVolume : IDisposable
         if (fault.IsFound)
         {
             string advice = isMeta
-                ? "There is no other copy of the roots; do not write to this device and restore it from a backup."
-                : "It can be rewritten from the metadata device.";
+                ? "Do not write to this device; \"scoutfs repair\" can find the roots."
+                : "\"scoutfs repair\" rewrites it from the metadata device.";
             throw new VolumeException(
                 FsError.Corrupt,
                 $"The super block of {role} device {device.Name} is damaged ({fault.Describe()}). {advice}",
@@ -260,6 +261,15 @@ public sealed class OfflineVolume : IDisposable
             && meta.Header.Fsid == data.Header.Fsid && meta.FormatVersion == data.FormatVersion)
         {
             return;
+        }
+
+        if (meta.Header.Fsid == data.Header.Fsid && meta.FormatVersion == data.FormatVersion
+            && (RepairUuid.IsRepaired(meta.Uuid) || RepairUuid.IsRepaired(data.Uuid)))
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                "This is not the volume's current metadata device: a repair has replaced it, or did not finish writing "
+                + "it. Give the device that the last successful \"scoutfs repair\" wrote.");
         }
 
         throw new VolumeException(

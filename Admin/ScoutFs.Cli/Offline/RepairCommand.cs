@@ -1,0 +1,216 @@
+using System;
+using System.CommandLine;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Devices;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cli.Offline;
+
+/// <summary><c>repair</c>: writes a consistent metadata device from what is readable of the present one.</summary>
+internal static class RepairCommand
+{
+    private const int ExitFilesAffected = 1;
+    private const int ExitFailed = 2;
+    private const int MaxMemoryMib = 65536;
+
+    // The scratch file is sparse. Common filesystems allow this size.
+    private const ulong MaxScratchBytes = 15UL << 40;
+
+    /// <summary>The command.</summary>
+    public static Command Create()
+    {
+        var meta = CliArguments.Meta();
+        var data = CliArguments.Data();
+        var target = PathOption("--to", "NEWMETA", "The new metadata device or image file. Its contents are lost.");
+        var dryRun = Flag("--dry-run", "Report what a repair would do and how much space it needs. --to is optional.");
+        var takeOver = Flag("--take-over", "Accept a volume that was not cleanly unmounted. Every node must be down.");
+        var force = Flag("--force", "Overwrite other data on NEWMETA, and accept a data device without a super block.");
+        var keep = Flag(
+            "--keep-unproven",
+            "Keep file data that cannot be proven current. Such a file may then show data of another, lost file.");
+        var create = CliNumbers.SizeOption("SIZE", "--create");
+        create.Description = "Create NEWMETA as a sparse image file of this size, unless it exists.";
+        var report = PathOption("--report", "FILE", "Also write the report to this file, before the volume changes.");
+        var scratch = PathOption(
+            "--scratch",
+            "DIR",
+            "Sort in a file in this directory. [default: on NEWMETA; in a dry run, the temporary directory]");
+        var memory = new Option<int>("--memory-mib")
+        {
+            Description = $"Memory for sorting in MiB, 1 to {MaxMemoryMib}.",
+            DefaultValueFactory = _ => (int)(RepairOptions.DefaultMemoryBytes >> 20),
+        };
+        var json = CliJson.Option("Print one JSON document instead of text.");
+        var command = new CliCommand(
+            "repair",
+            "Writes a consistent metadata device from whatever is readable of a corrupt one. META is only read, and "
+            + "file data stays in place. It also moves the metadata of a sound volume to another device.")
+        {
+            Examples =
+            {
+                new("repair /dev/sdb /dev/sdc --dry-run", "List the affected files"),
+                new("repair /dev/sdb /dev/sdc --to /dev/sdd --report repair.txt", "Repair to a new metadata device"),
+            },
+            Notes =
+            {
+                "Unmount the volume on all nodes first. Afterward, mount NEWMETA with DATA; META no longer fits. An "
+                + "interrupted repair leaves the volume unchanged: run the same command again.",
+                "Exit codes: 0 no file is damaged; 1 the repair succeeded, and the files listed are damaged; 2 it "
+                + "failed or was refused.",
+            },
+        };
+        command.Add(meta);
+        command.Add(data);
+        foreach (var option in new Option[] { target, dryRun, takeOver, force, keep, create, report, scratch, memory, json })
+            command.Add(option);
+        memory.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int>() is < 1 or > MaxMemoryMib)
+                result.AddError($"{memory.Name} takes a number from 1 to {MaxMemoryMib}.");
+        });
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(target) is null && result.GetResult(dryRun) is not { Implicit: false })
+                result.AddError("name the new metadata device with --to, or use --dry-run");
+        });
+        command.OnRun(
+            (parse, console, cancellationToken) => RunAsync(
+                console,
+                new Request(
+                    parse.GetRequiredValue(meta),
+                    parse.GetRequiredValue(data),
+                    parse.GetValue(target),
+                    parse.GetValue(create),
+                    parse.GetValue(report),
+                    parse.GetValue(scratch),
+                    parse.GetValue(json)),
+                new RepairOptions
+                {
+                    Seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
+                    Now = console.Time.GetUtcNow(),
+                    IsDryRun = parse.GetValue(dryRun),
+                    TakeOver = parse.GetValue(takeOver),
+                    Force = parse.GetValue(force),
+                    KeepUnproven = parse.GetValue(keep),
+                    MemoryBytes = (long)parse.GetRequiredValue(memory) << 20,
+                },
+                cancellationToken),
+            ExitFailed);
+        return command;
+    }
+
+    private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
+
+    private static Option<string?> PathOption(string name, string helpName, string description)
+    {
+        var option = new Option<string?>(name) { HelpName = helpName, Description = description };
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens.Any(static token => token.Value.Length == 0))
+                result.AddError(CliArguments.EmptyMessage(name));
+        });
+        return option;
+    }
+
+    private static async Task<int> RunAsync(
+        CliConsole console, Request request, RepairOptions options, CancellationToken cancellationToken)
+    {
+        if (request.Target is null && !options.IsDryRun)
+            throw new VolumeException(FsError.Invalid, "Name the new metadata device with --to, or use --dry-run.");
+        RequireDistinct(request);
+
+        // Holding the old device keeps this host from mounting it, and shows whether the target is the same device.
+        var reading = DeviceOpenOptions.ForReading;
+        var writing = options.IsDryRun ? reading : DeviceOpenOptions.ForWriting;
+        await using var meta = Open(request.Meta, reading with { Exclusive = !options.IsDryRun });
+        await using var data = Open(request.Data, writing);
+        using var created = new MkfsImages();
+        bool isCreated = request is { CreateBytes: not null, Target: not null } && !Path.Exists(request.Target);
+        if (isCreated && !options.IsDryRun)
+            created.Create(request.Target!, request.CreateBytes!.Value);
+        await using var target = request.Target is null || (isCreated && options.IsDryRun)
+            ? null
+            : Open(request.Target, writing);
+        if (target is not null)
+            await RequireNoForeignDataAsync(console, target, options.Force, cancellationToken);
+        using var scratchFile = new MkfsImages();
+        await using var scratch = request.Scratch is null && !options.IsDryRun
+            ? null
+            : OpenScratch(scratchFile, request.Scratch ?? Path.GetTempPath(), (ulong)meta.SizeBytes);
+        using var output = new RepairOutput(console, request.IsJson, request.Report) { Committing = created.Keep };
+        var report = await CliProgress.RunAsync(console, isShown: true, async progress =>
+        {
+            output.Progress = progress;
+            try
+            {
+                return await VolumeRepair.RunAsync(
+                    meta, data, target, options with { Scratch = scratch, Observer = output }, cancellationToken);
+            }
+            catch (VolumeException failure) when (failure.Error == FsError.Io)
+            {
+                throw new VolumeException(
+                    FsError.Io, failure.Message + RawBlockDevice.ReasonOf(target ?? data, scratch ?? data));
+            }
+        });
+        output.Finish(report, request.Meta, request.Data, request.Target);
+        return report.FilesByDamage.Keys.Any(static kind => kind != FileDamage.Recovered) ? ExitFilesAffected : 0;
+    }
+
+    private static void RequireDistinct(Request request)
+    {
+        string?[] paths = [request.Meta, request.Data, request.Target, request.Report];
+        if (paths.OfType<string>().GroupBy(BlockDevices.FullNameOf).FirstOrDefault(same => same.Count() > 1) is { } twice)
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                $"{twice.First()} is given twice. A repair needs three devices: metadata, data, and new metadata.");
+        }
+    }
+
+    private static IBlockDevice Open(string path, DeviceOpenOptions options)
+    {
+        var opened = BlockDevices.Open(path, options);
+        return opened.Device ?? throw new VolumeException(
+            opened.Error,
+            opened.Error == FsError.DeviceBusy
+                ? $"{opened.Message} A repair needs an unmounted volume, and three different devices."
+                : opened.Message);
+    }
+
+    // The repair itself judges scoutfs super blocks, because it accepts its own unfinished result.
+    private static async Task RequireNoForeignDataAsync(
+        CliConsole console, IBlockDevice target, bool isForced, CancellationToken cancellationToken)
+    {
+        var found = (await CliSignatures.FindAsync(target, cancellationToken))
+            .Where(static signature => !CliSignatures.IsScoutFs(signature)).ToList();
+        if (!isForced)
+            MkfsCommand.RequireEmpty(target, found);
+        if (found.Count == 0)
+            return;
+        console.Note(
+            $"{target.Name} may keep old signatures ({CliSignatures.TextOf(found)}), which mislead other tools. To "
+            + $"remove them, erase it before the repair: {CliSignatures.EraseAdvice}.");
+    }
+
+    private static IBlockDevice OpenScratch(MkfsImages files, string directory, ulong metaBytes)
+    {
+        string path = Path.Combine(directory, $"scoutfs-repair-{RandomNumberGenerator.GetHexString(16, true)}");
+        files.Create(path, Math.Clamp(Math.Min(metaBytes, MaxScratchBytes) * 4, 1UL << 30, MaxScratchBytes));
+        var device = Open(path, DeviceOpenOptions.ForWriting);
+
+        // Unlinked now, it disappears even if the process is killed.
+        if (!OperatingSystem.IsWindows())
+            File.Delete(path);
+        return device;
+    }
+
+    private sealed record Request(
+        string Meta, string Data, string? Target, ulong? CreateBytes, string? Report, string? Scratch, bool IsJson);
+}

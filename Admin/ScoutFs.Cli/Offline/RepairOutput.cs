@@ -1,0 +1,221 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Text.Json;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Volume.Primitives;
+using FileMode = System.IO.FileMode;
+
+namespace ScoutFs.Cli.Offline;
+
+/// <summary>Streams the report of a repair to standard output and to a file, as text or as JSON.</summary>
+internal sealed class RepairOutput : IRepairObserver, IDisposable
+{
+    private const string Heading = "Affected files:";
+    private const string NoFiles = "No file is affected.";
+    private const string JsonStart = "{\"files\":[";
+
+    // A terminal shows the progress bar, so its lines wait until the end.
+    private const int MaxHeldLines = 10_000;
+
+    private static readonly (FileDamage Kind, string Name, string Meaning)[] Kinds =
+    [
+        (FileDamage.Lost, "lost", "gone; restore them from the archive or a backup"),
+        (FileDamage.DataLost, "data_lost", "lost ranges read as zeros"),
+        (FileDamage.Offline, "offline", "lost ranges are offline, and the archive brings them back"),
+        (FileDamage.Outdated, "outdated", "an older version; later changes are lost"),
+        (FileDamage.Unverified, "unverified", "later changes, or even the deletion, may be lost"),
+        (FileDamage.AttributesLost, "attributes_lost", "owner, permissions, times and size are made up"),
+        (FileDamage.XattrsLost, "xattrs_lost", "xattrs and ACLs may be missing or outdated"),
+        (FileDamage.EntriesLost, "entries_lost", "directory entries may be missing or outdated"),
+        (FileDamage.NameLost, "name_lost", "a hard link is lost; without any, the file is in lost+found"),
+        (FileDamage.Recovered, "recovered", "rebuilt from older or corrected blocks; no loss was found"),
+    ];
+
+    private static readonly string[] TypeNames = ["fifo", "chr", "dir", "blk", "reg", "lnk", "sock"];
+
+    private readonly CliConsole _console;
+    private readonly bool _isJson;
+    private readonly FileStream? _file;
+    private readonly MemoryStream _json = new();
+    private readonly List<string> _held = [];
+    private long _files;
+    private long _omitted;
+    private bool _isHolding;
+
+    /// <summary>Opens the report file, if there is one.</summary>
+    /// <exception cref="VolumeException">It exists and is not a report.</exception>
+    public RepairOutput(CliConsole console, bool isJson, string? path)
+    {
+        (_console, _isJson) = (console, isJson);
+        _isHolding = console.IsOutputTerminal && console.IsErrorTerminal && !isJson;
+        if (path is null)
+            return;
+        RequireReplaceable(path);
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        _file = new FileStream(path, options);
+    }
+
+    /// <summary>Shows the progress.</summary>
+    public CliProgress? Progress { get; set; }
+
+    /// <summary>Called before the volume switches to the new device.</summary>
+    public required Action Committing { get; init; }
+
+    /// <inheritdoc/>
+    public void OnProgress(string phase, long done, long total) => Progress?.Report(phase, done, total);
+
+    /// <inheritdoc/>
+    public void OnFile(AffectedFile file)
+    {
+        if (_files++ == 0)
+            WriteLine(_isJson ? JsonStart : Heading);
+        string? path = file.Path is null ? null : NameText.Printable(file.Path);
+        var names = Kinds.Where(kind => file.Damage.HasFlag(kind.Kind)).Select(static kind => kind.Name);
+        if (!_isJson)
+        {
+            WriteLine(Format($"  {string.Join(',', names),-24} {file.Ino,10}  {path ?? "(no path is known)"}"));
+            return;
+        }
+
+        WriteLine((_files > 1 ? "," : " ") + JsonOf(writer =>
+        {
+            writer.WriteNumber("ino", file.Ino);
+            writer.WriteString("type", file.Type is { } type ? TypeNames[(int)type] : null);
+            writer.WriteString("path", path);
+            WriteStrings(writer, "damage", names);
+        }));
+    }
+
+    /// <inheritdoc/>
+    public void OnCommitting()
+    {
+        _file?.Flush(flushToDisk: true);
+        _console.Output.Flush();
+        Committing();
+    }
+
+    /// <summary>Writes the summary.</summary>
+    public void Finish(RepairReport report, string metaPath, string dataPath, string? targetPath)
+    {
+        _isHolding = false;
+        _held.ForEach(_console.Output.WriteLine);
+        if (_omitted > 0)
+            _console.Print(Format($"  and {_omitted} more. To list all, repeat the command with --report."));
+        if (_isJson)
+            WriteLine((_files == 0 ? JsonStart : "") + "]," + JsonOf(writer => WriteSummary(writer, report))[1..]);
+        else
+            PrintSummary(report, metaPath, dataPath, targetPath);
+        _file?.Flush(flushToDisk: true);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _file?.Dispose();
+        _json.Dispose();
+    }
+
+    private static string Format(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    private static ulong BytesOf(ulong blocks) => blocks * FormatConstants.LargeBlockBytes;
+
+    // A second run replaces its report, but a slip must not overwrite a device or an image.
+    private static void RequireReplaceable(string path)
+    {
+        if (!Path.Exists(path))
+            return;
+        byte[] start = new byte[JsonStart.Length];
+        using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
+        string text = Encoding.Latin1.GetString(start, 0, stream.CanSeek ? stream.Read(start) : start.Length);
+        if (!new[] { Heading, NoFiles, JsonStart }.Any(known => known.StartsWith(text, StringComparison.Ordinal)))
+        {
+            throw new VolumeException(
+                FsError.Exists, $"{path} exists and is not the report of a repair. Choose another name for --report.");
+        }
+    }
+
+    private static void WriteStrings(Utf8JsonWriter writer, string property, IEnumerable<string> values)
+    {
+        writer.WriteStartArray(property);
+        foreach (string value in values)
+            writer.WriteStringValue(value);
+        writer.WriteEndArray();
+    }
+
+    private static void WriteSummary(Utf8JsonWriter writer, RepairReport report)
+    {
+        writer.WriteString("result", report.Outcome switch
+        {
+            RepairOutcome.Repaired => "repaired",
+            RepairOutcome.DryRun => "dry_run",
+            _ => "already_repaired",
+        });
+        writer.WriteString("fsid", report.Fsid.ToString("x16", CultureInfo.InvariantCulture));
+        writer.WriteString("uuid", report.Uuid);
+        writer.WriteNumber("items", report.Items);
+        writer.WriteNumber("inodes", report.Inodes);
+        writer.WriteNumber("damaged_blocks", report.DamagedBlocks);
+        writer.WriteBoolean("scanned", report.WasScanned);
+        writer.WriteBoolean("roots_guessed", report.AreRootsGuessed);
+        writer.WriteNumber("meta_bytes_used", BytesOf(report.MetaBlocksUsed));
+        writer.WriteNumber("meta_bytes_needed", BytesOf(report.MetaBlocksNeeded));
+        writer.WriteNumber("affected_files", report.AffectedFiles);
+        writer.WriteStartObject("files_by_damage");
+        foreach (var (kind, name, _) in Kinds.Where(kind => report.FilesByDamage.ContainsKey(kind.Kind)))
+            writer.WriteNumber(name, report.FilesByDamage[kind]);
+        writer.WriteEndObject();
+        WriteStrings(writer, "notes", report.Notes);
+    }
+
+    private void PrintSummary(RepairReport report, string metaPath, string dataPath, string? targetPath)
+    {
+        WriteLine(_files == 0 ? NoFiles : "");
+        foreach (var (kind, name, meaning) in Kinds.Where(kind => report.FilesByDamage.ContainsKey(kind.Kind)))
+            WriteLine(Format($"{report.FilesByDamage[kind],10} {name}: {meaning}"));
+        foreach (string note in report.Notes)
+            WriteLine($"note: {note}");
+        WriteLine(
+            Format($"{report.Inodes} inodes, {report.Items} items, {report.DamagedBlocks} corrupt blocks. The metadata ")
+            + $"takes {SizeText.Of(BytesOf(report.MetaBlocksUsed))}, and needs a device of "
+            + $"{SizeText.Of(BytesOf(report.MetaBlocksNeeded))} or more.");
+        WriteLine(NameText.Escape(report.Outcome switch
+        {
+            RepairOutcome.DryRun => "Dry run: nothing was written.",
+            RepairOutcome.Repaired => $"Repaired. Mount {targetPath} with {dataPath}; {metaPath} no longer fits.",
+            _ => $"Already repaired. Mount {targetPath} with {dataPath}; {metaPath} no longer fits.",
+        }));
+    }
+
+    private string JsonOf(Action<Utf8JsonWriter> writeMembers)
+    {
+        _json.SetLength(0);
+        using (var writer = CliJson.LineWriter(_json))
+        {
+            writer.WriteStartObject();
+            writeMembers(writer);
+            writer.WriteEndObject();
+        }
+
+        return Encoding.UTF8.GetString(_json.GetBuffer(), 0, (int)_json.Length);
+    }
+
+    private void WriteLine(string line)
+    {
+        _file?.Write(Encoding.UTF8.GetBytes(line + "\n"));
+        if (!_isHolding)
+            _console.Output.WriteLine(line);
+        else if (_held.Count < MaxHeldLines)
+            _held.Add(line);
+        else
+            _omitted++;
+    }
+}

@@ -1,0 +1,37 @@
+using System.Linq;
+using ScoutFs.PowerShell.Shared;
+
+namespace ScoutFs.PowerShell.Offline;
+
+/// <summary>The result of a repair.</summary>
+public sealed class RepairResult
+{
+    /// <summary>Reads what <c>repair --json</c> prints.</summary>
+    internal RepairResult(Json report)
+    {
+        IsRepaired = report["result"].Text != "dry_run";
+        InodeCount = report["inodes"].Number;
+        DamagedBlockCount = report["damaged_blocks"].Number;
+        NeededMetaBytes = report["meta_bytes_needed"].Number;
+        Files = [.. report["files"].Items.Select(file => new RepairedFile(file))];
+        Notes = [.. report["notes"].Items.Select(note => note.Text)];
+    }
+
+    /// <summary>The new device is now the volume's metadata device. False after a dry run.</summary>
+    public bool IsRepaired { get; }
+
+    /// <summary>Number of inodes of the repaired volume.</summary>
+    public ulong InodeCount { get; }
+
+    /// <summary>Number of corrupt metadata blocks that were found.</summary>
+    public ulong DamagedBlockCount { get; }
+
+    /// <summary>The minimum size of the new metadata device.</summary>
+    public ulong NeededMetaBytes { get; }
+
+    /// <summary>The affected files.</summary>
+    public RepairedFile[] Files { get; }
+
+    /// <summary>Messages about the volume as a whole.</summary>
+    public string[] Notes { get; }
+}

@@ -1,0 +1,74 @@
+using System.Management.Automation;
+using ScoutFs.PowerShell.Shared;
+
+namespace ScoutFs.PowerShell.Offline;
+
+/// <summary>Repair-ScoutFsVolume.</summary>
+[Cmdlet(VerbsDiagnostic.Repair, "ScoutFsVolume", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
+[OutputType(typeof(RepairResult))]
+[SameAs("repair")]
+[Example("(Repair-ScoutFsVolume $meta $data -DryRun).Files", "List the affected files without changing anything")]
+public sealed class RepairVolumeCommand : ScoutFsCmdlet
+{
+    /// <summary>Metadata device.</summary>
+    [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
+    [SameAs("repair META")]
+    public string MetaDevice { get; set; } = "";
+
+    /// <summary>Data device.</summary>
+    [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
+    [SameAs("repair DATA")]
+    public string DataDevice { get; set; } = "";
+
+    /// <summary>New metadata device.</summary>
+    [Parameter(Position = 2, HelpMessage = "The new metadata device or image file. Its contents are lost.")]
+    public string? NewMetaDevice { get; set; }
+
+    /// <summary>Only reports.</summary>
+    [Parameter(HelpMessage = "Report what a repair would do and how much space it needs.")]
+    public SwitchParameter DryRun { get; set; }
+
+    /// <summary>The volume was not cleanly unmounted.</summary>
+    [Parameter]
+    [SameAs("repair --take-over")]
+    public SwitchParameter TakeOver { get; set; }
+
+    /// <summary>Overwrites existing data.</summary>
+    [Parameter(HelpMessage = "Overwrite other data on the new device, and accept a data device without a super block.")]
+    public SwitchParameter Force { get; set; }
+
+    /// <summary>Keeps unproven data.</summary>
+    [Parameter]
+    [SameAs("repair --keep-unproven")]
+    public SwitchParameter KeepUnproven { get; set; }
+
+    /// <summary>Report file.</summary>
+    [Parameter(HelpMessage = "Also write the report to this file as JSON, before the volume changes.")]
+    public string? ReportPath { get; set; }
+
+    /// <summary>Scratch directory.</summary>
+    [Parameter(HelpMessage = "Sort in a file in this directory. Default: on the new device, or the temporary directory.")]
+    public string? ScratchPath { get; set; }
+
+    /// <inheritdoc/>
+    protected override void Run()
+    {
+        if (NewMetaDevice is null && !DryRun)
+            throw new ScoutFsException("Invalid", "Name the new metadata device with -NewMetaDevice, or use -DryRun.");
+        if (!DryRun && !ShouldProcess($"the volume on {MetaDevice} and {DataDevice}", $"Repair to {NewMetaDevice}"))
+            return;
+        WriteObject(new RepairResult(RunCommand(
+            "repair",
+            "--json",
+            NewMetaDevice is null ? null : $"--to={ResolveDevice(NewMetaDevice)}",
+            DryRun ? "--dry-run" : null,
+            TakeOver ? "--take-over" : null,
+            Force ? "--force" : null,
+            KeepUnproven ? "--keep-unproven" : null,
+            ReportPath is null ? null : $"--report={GetUnresolvedProviderPathFromPSPath(ReportPath)}",
+            ScratchPath is null ? null : $"--scratch={GetUnresolvedProviderPathFromPSPath(ScratchPath)}",
+            "--",
+            ResolveDevice(MetaDevice),
+            ResolveDevice(DataDevice))));
+    }
+}

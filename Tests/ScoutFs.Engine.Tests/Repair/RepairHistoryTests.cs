@@ -1,0 +1,194 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Testing;
+using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
+using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Engine.Tests.Repair;
+
+/// <summary>Repairs of volumes that the engine wrote, so that older versions of their blocks are on the device.
+/// </summary>
+public sealed class RepairHistoryTests : MountedFixture
+{
+    private const string Mark = "scoutfs.hide.srch.damaged";
+
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task Run_LogLeafLostAfterBlocksWereReused_GivesNoFileAnothersData(bool keepsUnproven)
+    {
+        ulong old = await MakeFileAsync("old", Random(40_000, 1));
+        await SyncAsync();
+        var early = await SnapshotAsync();
+        await UnlinkAsync("old");
+        await DrainAsync();
+        await RemountAsync();
+        ulong reuser = await MakeFileAsync("reuser", Random(40_000, 2));
+        await SyncAsync();
+        var volume = await SnapshotAsync();
+        Assert.That(BlknoOf(volume, reuser), Is.EqualTo(BlknoOf(early, old)));
+
+        // Only the version of the log in which the old file exists is left, in a free block.
+        KeepOnly(volume, early, early.Logs.Single().ItemRoot.Ref.Blkno);
+        var run = await new RepairRun().RunAsync(
+            volume.Meta, volume.Data, RepairRun.Options with { KeepUnproven = keepsUnproven });
+
+        Assert.That(run.DamageOf(old).HasFlag(FileDamage.Unverified), Is.True, string.Join('\n', run.Lines));
+        Assert.That(await ContentsAsync(run, volume, old), Is.EqualTo(keepsUnproven ? Random(40_000, 2) : new byte[40_000]));
+    }
+
+    [Test]
+    public async Task Run_ExtentsLost_ArchivedFileGoesOfflineAndOtherIsMarked()
+    {
+        ulong archived = await MakeFileAsync("archived", Random(40_000));
+        ulong other = await MakeFileAsync("other", Random(40_000));
+        (ulong version, ulong otherVersion) = (await VersionAsync(archived), await VersionAsync(other));
+        await SetXattrAsync(
+            archived,
+            "scoutfs.hide.srch.archiver",
+            FormattableString.Invariant($$$"""{"copy":{"key":"k","version":{{{version}}},"size":40000}}"""));
+        await SyncAsync();
+        var volume = await SnapshotAsync();
+        foreach (var extent in volume.LiveItems().Where(IsExtent))
+            volume.RemoveLive(extent.Key);
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(run.Lines, Is.EqualTo(new[] { "/archived: Offline", "/other: DataLost" }));
+        using var repaired = await OfflineVolume.OpenAsync(run.Target, volume.Data, 4 << 20, None);
+        using var reader = new VolumeReader(repaired);
+        var (offline, marked) = (await reader.GetInodeAsync(archived, None), await reader.GetInodeAsync(other, None));
+        Assert.That((offline.DataVersion.Value, offline.OfflineBlocks.Value), Is.EqualTo((version, 10UL)));
+        Assert.That(marked.DataVersion.Value, Is.GreaterThan(otherVersion + 1_000_000));
+        Assert.That(marked.MetaSeq.Value, Is.GreaterThan(volume.Super.Seq.Value));
+        Assert.That(await reader.FindXattrAsync(other, Name(Mark), None), Is.Not.Null);
+        Assert.That(await reader.FindXattrAsync(archived, Name(Mark), None), Is.Null);
+    }
+
+    [Test]
+    public async Task Run_StaleSuperBlock_FindsTheLaterCommits()
+    {
+        _ = await MakeFileAsync("first", Random(5000));
+        await SyncAsync();
+        byte[] stale = VolumeEditor.ReadSmall((await SnapshotAsync()).Meta, FormatConstants.SuperBlkno);
+        ulong last = 0;
+        for (ulong i = 0; i < 3; i++)
+        {
+            last = await MakeFileAsync($"later{i}", Random(5000, i));
+            await SyncAsync();
+        }
+
+        await Node.UnmountAsync();
+        var volume = await SnapshotAsync();
+        await StartAsync();
+        volume.Meta.Write(65536, stale);
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(run.Report.AreRootsGuessed, Is.True);
+        Assert.That(await ContentsAsync(run, volume, last), Is.EqualTo(Random(5000, 2)));
+    }
+
+    [Test]
+    public async Task Run_AnyLogLeafLost_KeepsOrReportsEveryFile()
+    {
+        var files = new Dictionary<ulong, byte[]>();
+        for (int i = 0; i < 400; i++)
+        {
+            byte[] contents = Random(100 + (i * 37), (ulong)i);
+            files[await MakeFileAsync($"f{i}", contents)] = contents;
+            if (i % 50 == 49)
+                await SyncAsync();
+        }
+
+        var sound = await SnapshotAsync();
+        var log = sound.Logs.Single().ItemRoot;
+        int recovered = 0;
+        foreach (ulong blkno in sound.BlocksAt(log, 0).Append(log.Ref.Blkno).Append(sound.Super.LogsRoot.Ref.Blkno))
+        {
+            var volume = sound.Fork();
+            volume.WriteLarge(blkno, Random(65536), isChecksumRenewed: false);
+            var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+            bool isLeaf = sound.BlocksAt(log, 0).Contains(blkno);
+            using var repaired = await OfflineVolume.OpenAsync(run.Target, volume.Data, 4 << 20, None);
+            using var reader = new VolumeReader(repaired);
+            foreach (var (ino, contents) in files)
+            {
+                var damage = run.DamageOf(ino);
+                recovered += damage == FileDamage.Recovered ? 1 : 0;
+                if (!isLeaf || damage is FileDamage.None or FileDamage.Recovered)
+                    Assert.That((await ContentsAsync(reader, ino)).SequenceEqual(contents), Is.True, $"{blkno}: {ino}");
+            }
+        }
+
+        Assert.That(recovered, Is.Positive);
+    }
+
+    [Test]
+    public async Task Run_OnADeviceThatTheVolumeUsedBefore_IgnoresItsOldBlocks()
+    {
+        ulong deleted = await MakeFileAsync("deleted", Random(5000));
+        await SyncAsync();
+        var first = await SnapshotAsync();
+        var second = await new RepairRun().RunAsync(first.Meta, first.Data);
+        var node = await TestNode.StartAsync(second.Target, first.Data);
+        Assert.That(await node.Fs.UnlinkAsync(Root, Name("deleted"), false, None), Is.EqualTo(FsError.None));
+        _ = await node.Mount.Deletion.DrainAsync();
+        await node.UnmountAsync();
+        _ = await VolumeRepair.RunAsync(second.Target, first.Data, first.Meta, RepairRun.Options with { Force = true }, None);
+        first.Meta.Write(65536, new byte[4096]);
+
+        var third = await new RepairRun().RunAsync(first.Meta, first.Data);
+
+        Assert.That(third.DamageOf(deleted), Is.EqualTo(FileDamage.None));
+        Assert.That(third.Report.Inodes, Is.EqualTo(1));
+    }
+
+    private static bool IsExtent(VolumeEditorItem item) => item.Key.Zone == KeyZone.Fs && item.Key.Type == KeyType.DataExtent;
+
+    private static ulong BlknoOf(VolumeEditor volume, ulong ino) => Disk.Ref<DataExtentItem>(
+        volume.LiveItems().Single(item => IsExtent(item) && item.Key.First == ino).Value.AsSpan()).Blkno;
+
+    // Destroys every leaf with items but that of the fs root, and copies one from an earlier state to a free block.
+    private static void KeepOnly(VolumeEditor volume, VolumeEditor early, ulong leaf)
+    {
+        foreach (ulong blkno in volume.Meta.AllocatedOffsets().Select(static offset => (ulong)offset / 65536).Where(
+            blkno => blkno > 1 && blkno != volume.Super.FsRoot.Ref.Blkno
+                && Disk.Ref<BlockHeader>(volume.ReadLarge(blkno).AsSpan()).Magic == (uint)BlockMagic.Btree
+                && volume.ItemsOf(blkno).Exists(static item => item.Key.Zone <= KeyZone.Fs)).ToList())
+        {
+            volume.WriteLarge(blkno, new byte[65536], isChecksumRenewed: false);
+        }
+
+        byte[] block = early.ReadLarge(leaf);
+        Disk.Ref<BlockHeader>(block.AsSpan()).Blkno = 150_000;
+        volume.WriteLarge(150_000, block);
+    }
+
+    private static async Task<byte[]> ContentsAsync(RepairRun run, VolumeEditor volume, ulong ino)
+    {
+        using var repaired = await OfflineVolume.OpenAsync(run.Target, volume.Data, 4 << 20, None);
+        using var reader = new VolumeReader(repaired);
+        return await ContentsAsync(reader, ino);
+    }
+
+    private static async Task<byte[]> ContentsAsync(VolumeReader reader, ulong ino)
+    {
+        var inode = await reader.GetInodeAsync(ino, None);
+        byte[] bytes = new byte[inode.Size];
+        _ = await new FileContents(reader, ino, inode).ReadAsync(0, bytes, None);
+        return bytes;
+    }
+
+    // The devices as a crash would leave them now.
+    private async Task<VolumeEditor> SnapshotAsync() => new(
+        await VolumeEditorDevice.CopyAsync((MemoryBlockDevice)Meta, None),
+        await VolumeEditorDevice.CopyAsync((MemoryBlockDevice)Data, None));
+}

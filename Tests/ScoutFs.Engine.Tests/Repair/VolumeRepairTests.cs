@@ -1,0 +1,382 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json.Nodes;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Testing;
+using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Engine.Tests.Repair;
+
+/// <summary>Repairs of volumes that were built item by item, and of those that Linux wrote.</summary>
+public sealed class VolumeRepairTests
+{
+    private const ulong Root = FormatConstants.RootIno;
+    private const long SuperOffset = 65536;
+
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    private static IReadOnlyDictionary<string, ulong> Inos => SampleVolume.Busy.Inos;
+
+    [TestCase("g0-empty")]
+    [TestCase("g1-basic")]
+    [TestCase("g4-archive")]
+    [TestCase("g8-srch")]
+    public async Task Run_GoldenVolume_KeepsTheManifestAndTakesWrites(string name)
+    {
+        var golden = await GoldenVolume.LoadAsync(name);
+        string[] before = await RepairRun.ManifestAsync(golden.Meta, golden.DataDevice);
+
+        // Little memory, so that everything is sorted on the target in several passes.
+        var run = await new RepairRun().RunAsync(
+            golden.Meta, golden.DataDevice, RepairRun.Options with { MemoryBytes = 1 << 20 });
+
+        Assert.That(run.Lines, Is.Empty);
+        Assert.That(run.Report.WasScanned, Is.False);
+        Assert.That(await RepairRun.ManifestAsync(run.Target, golden.DataDevice), Is.EqualTo(before));
+        var node = await TestNode.StartAsync(run.Target, golden.DataDevice);
+        var creator = new Volume.Inodes.Creator(0, 0, node.Fs.Now, 0);
+        var (error, ino, _) = await node.Fs.CreateAsync(Root, "new"u8.ToArray(), 0x81a4, 0, default, creator, None);
+        Assert.That(error, Is.EqualTo(FsError.None));
+        Assert.That((await node.Fs.WriteAsync(ino, 0, new byte[70000], false, false, None)).Item2, Is.EqualTo(70000));
+        await node.UnmountAsync();
+        await MountedFixture.CheckAsync(run.Target, golden.DataDevice);
+    }
+
+    [TestCase("g1-basic")]
+    [TestCase("g4-archive")]
+    [TestCase("g8-srch")]
+    public async Task Run_SuperBlockDestroyed_FindsTheRoots(string name)
+    {
+        var golden = await GoldenVolume.LoadAsync(name);
+        string[] before = await RepairRun.ManifestAsync(golden.Meta, golden.DataDevice);
+        _ = await golden.Meta.WriteAsync(SuperOffset, AlignedBuffer.Create(4096), None);
+
+        var run = await new RepairRun().RunAsync(golden.Meta, golden.DataDevice);
+
+        Assert.That(run.Report.AreRootsGuessed, Is.True);
+        Assert.That(run.Lines, Is.Empty);
+        Assert.That(await RepairRun.ManifestAsync(run.Target, golden.DataDevice), Is.EqualTo(before));
+    }
+
+    [Test]
+    public async Task Run_MergeInProgress_KeepsItemsAndSettings()
+    {
+        var volume = SampleVolume.Busy.Edit();
+        var old = volume.Super;
+        var (run, repaired) = await RepairAsync(volume.Fork());
+
+        Assert.That(run.Lines, Is.Empty);
+        Assert.That(ItemsOf(repaired), Is.EqualTo(ItemsOf(volume)));
+        var super = repaired.Super;
+        Assert.That(Disk.Bytes(in super.QuorumConfig).SequenceEqual(Disk.Bytes(in old.QuorumConfig)), Is.True);
+        Assert.That(Disk.Bytes(in super.VolumeOptions).SequenceEqual(Disk.Bytes(in old.VolumeOptions)), Is.True);
+        Assert.That((super.Header.Fsid, super.NextIno), Is.EqualTo((old.Header.Fsid, old.NextIno)));
+    }
+
+    [Test]
+    public async Task Run_FormatVersion1_KeepsIt()
+    {
+        var (run, repaired) = await RepairAsync(SampleVolume.Plain.Edit());
+        Assert.That(run.Lines, Is.Empty);
+        Assert.That(repaired.Super.FormatVersion.Value, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Run_RootOfFsRootDestroyed_FindsEveryLeaf()
+    {
+        var volume = SampleVolume.Plain.Edit();
+        var items = ItemsOf(volume);
+        Assert.That(volume.Super.FsRoot.Height, Is.GreaterThan(1));
+        Destroy(volume, volume.Super.FsRoot.Ref.Blkno);
+
+        var (run, repaired) = await RepairAsync(volume);
+
+        Assert.That(run.Lines, Is.Empty);
+        Assert.That(ItemsOf(repaired), Is.EqualTo(items));
+    }
+
+    [Test]
+    public async Task Run_SwappedAndFlippedLeaves_LosesNothing()
+    {
+        var volume = SampleVolume.Busy.Edit();
+        var items = ItemsOf(volume);
+        var leaves = volume.BlocksAt(volume.Super.FsRoot, 0);
+        (byte[] first, byte[] second) = (volume.ReadLarge(leaves[^1]), volume.ReadLarge(leaves[^5]));
+        volume.WriteLarge(leaves[^1], second, isChecksumRenewed: false);
+        volume.WriteLarge(leaves[^5], first, isChecksumRenewed: false);
+        volume.EditLarge(leaves[^3], static block => block[62000] ^= 0x10, isChecksumRenewed: false);
+
+        var (run, repaired) = await RepairAsync(volume);
+
+        Assert.That(run.Report.FilesByDamage.Keys, Is.EqualTo(new[] { FileDamage.Recovered }));
+        Assert.That(run.Report.DamagedBlocks, Is.EqualTo(3));
+        Assert.That(ItemsOf(repaired), Is.EqualTo(items));
+    }
+
+    [Test]
+    public async Task Run_AnyBlockDestroyed_ReportsEveryInodeThatDiffers()
+    {
+        var sound = SampleVolume.Busy.Edit();
+        var before = InodesOf(sound);
+        int lossless = 0;
+        foreach (ulong blkno in sound.ForestRoots.Append(sound.Super.LogsRoot).Append(sound.Super.LogMerge)
+            .SelectMany(root => Enumerable.Range(0, root.Height).SelectMany(level => sound.BlocksAt(root, level))))
+        {
+            var volume = sound.Fork();
+            Destroy(volume, blkno);
+            var (run, repaired) = await RepairAsync(volume);
+            var after = InodesOf(repaired);
+            var changed = before.Where(inode => inode.Key != Root && inode.Key != Inos["orphan"]
+                && after.TryGetValue(inode.Key, out string? items) && items != inode.Value);
+            Assert.That(
+                changed.Where(inode => run.DamageOf(inode.Key) is FileDamage.None or FileDamage.Recovered)
+                    .Select(static inode => inode.Key),
+                Is.Empty,
+                $"block {blkno}");
+            lossless += run.Files.Count == 0 ? 1 : 0;
+        }
+
+        Assert.That(lossless, Is.GreaterThan(10));
+    }
+
+    [TestCase(KeyType.Dirent)]
+    [TestCase(KeyType.Readdir)]
+    [TestCase(KeyType.LinkBackref)]
+    public async Task Run_OneItemOfAnEntryLeft_RebuildsTheOthers(byte kept)
+    {
+        var volume = SampleVolume.Busy.Edit();
+        var items = ItemsOf(volume);
+        foreach (var key in EntryKeys(volume, Inos["many/f007"]).Where(key => key.Type != kept))
+            volume.RemoveLive(key);
+
+        var (run, repaired) = await RepairAsync(volume);
+
+        Assert.That(run.Lines, Is.Empty);
+        Assert.That(ItemsOf(repaired), Is.EqualTo(items));
+    }
+
+    [Test]
+    public async Task Run_NameLost_MovesTheDirectoryToLostAndFound()
+    {
+        var volume = SampleVolume.Busy.Edit();
+        ulong inner = Inos["docs/inner"];
+        Array.ForEach(EntryKeys(volume, inner), volume.RemoveLive);
+
+        var (run, _) = await RepairAsync(volume);
+
+        Assert.That(run.Lines, Is.EqualTo(new[] { "/docs: EntriesLost", $"/lost+found/#{inner}: NameLost" }));
+        Assert.That(await PathsAsync(run, volume), Does.Contain($"/lost+found/#{inner}/empty"));
+    }
+
+    [Test]
+    public async Task Run_DirectoryCycle_IsBroken()
+    {
+        var volume = SampleVolume.Busy.Edit();
+        (ulong docs, ulong inner) = (Inos["docs"], Inos["docs/inner"]);
+        var keys = EntryKeys(volume, docs);
+        var backref = volume.FindLive(keys[2])!;
+        Array.ForEach(keys, volume.RemoveLive);
+        volume.Insert(volume.Super.FsRoot, backref with { Key = Keys.LinkBackref(docs, inner, 77) });
+
+        var (run, _) = await RepairAsync(volume);
+
+        Assert.That(run.Lines, Does.Contain($"/lost+found/#{docs}: NameLost"));
+        Assert.That(await PathsAsync(run, volume), Does.Contain($"/lost+found/#{docs}/inner/empty"));
+    }
+
+    [Test]
+    public async Task Run_RandomlyEditedItems_GivesAConsistentVolume()
+    {
+        int repaired = 0;
+        for (ulong seed = 1; seed <= 150; seed++)
+        {
+            var volume = (seed % 3 == 0 ? SampleVolume.Busy : SampleVolume.Tiny).Edit();
+            var mutator = new VolumeEditorMutator(volume, new Prng(seed));
+            for (ulong i = 0; i <= seed % 4; i++)
+                mutator.Mutate();
+            try
+            {
+                _ = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+                repaired++;
+            }
+            catch (VolumeException)
+            {
+                Assert.That(string.Join("; ", mutator.Log), Does.Contain("super").IgnoreCase);
+            }
+        }
+
+        Assert.That(repaired, Is.GreaterThan(120));
+    }
+
+    [Test]
+    public async Task Run_StoppedAtAnyWrite_LeavesOneMountableDeviceAndCanBeRepeated()
+    {
+        var items = ItemsOf(SampleVolume.Tiny.Edit());
+        for (int allowed = 0; ; allowed++)
+        {
+            var volume = SampleVolume.Tiny.Edit();
+            var run = new RepairRun();
+            var budget = new[] { allowed };
+            try
+            {
+                _ = await VolumeRepair.RunAsync(
+                    volume.Meta, new Stopping(volume.Data, budget), new Stopping(run.Target, budget), RepairRun.Options, None);
+            }
+            catch (VolumeException exception) when (exception.Error == FsError.Io)
+            {
+                Assert.That(budget[0], Is.Negative);
+            }
+
+            Assert.That(await FitsAsync(volume.Meta, volume.Data), Is.Not.EqualTo(await FitsAsync(run.Target, volume.Data)));
+            _ = await run.RunAsync(volume.Meta, volume.Data, RepairRun.Options with { Seed = 2 });
+            Assert.That(ItemsOf(await EditAsync(run, volume)), Is.EqualTo(items));
+            Assert.That(await FitsAsync(volume.Meta, volume.Data), Is.False);
+            Assert.That(volume.Meta.ChangedOffsets(), Is.Empty);
+            Assert.That(volume.Data.ChangedOffsets(), Is.EqualTo(new[] { SuperOffset }));
+            if (budget[0] < 0)
+                continue;
+            Assert.That(run.Report.Outcome, Is.EqualTo(RepairOutcome.AlreadyRepaired));
+            return;
+        }
+    }
+
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task Run_FromAReplacedDevice_IsRefused(bool isSuperDestroyed)
+    {
+        var volume = SampleVolume.Plain.Edit();
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+        await (await TestNode.StartAsync(run.Target, volume.Data)).UnmountAsync();
+        if (isSuperDestroyed)
+            volume.Meta.Write(SuperOffset, new byte[4096]);
+
+        Assert.That(Refusal(volume.Meta, volume.Data, RepairRun.NewTarget()), Does.Contain("no longer").Or.Contain("no current"));
+        Assert.That(Refusal(volume.Meta, volume.Data, run.Target), Does.Contain("no longer").Or.Contain("own devices"));
+        Assert.That(await FitsAsync(run.Target, volume.Data), Is.True);
+    }
+
+    [Test]
+    public async Task Run_Mistakes_AreRefusedWithoutAWrite()
+    {
+        var volume = SampleVolume.Busy.Edit();
+        var (otherMeta, otherData) = await TestNode.FormatAsync();
+        var target = RepairRun.NewTarget();
+        var plain = RepairRun.Options;
+
+        Assert.That(Refusal(volume.Meta, volume.Data, target, plain with { TakeOver = false }), Does.Contain("--take-over"));
+        Assert.That(Refusal(volume.Data, volume.Meta, target), Does.Contain("is a data device"));
+        Assert.That(Refusal(volume.Meta, volume.Meta, target), Does.Contain("is a metadata device"));
+        Assert.That(Refusal(volume.Meta, otherData, target), Does.Contain("different volumes"));
+        Assert.That(Refusal(volume.Meta, volume.Data, volume.Meta), Does.Contain("own devices"));
+        Assert.That(Refusal(volume.Meta, RepairRun.NewTarget(), target, plain), Does.Contain("--force"));
+        Assert.That(Refusal(volume.Meta, volume.Data, volume.Data), Does.Contain("own devices"));
+        Assert.That(Refusal(volume.Meta, volume.Data, otherMeta, plain), Does.Contain("another scoutfs volume"));
+        Assert.That(Refusal(RepairRun.NewTarget(), volume.Data, target), Does.Contain("no current metadata"));
+        Assert.That(Refusal(volume.Meta, volume.Data, new MemoryBlockDevice("small", 1 << 29)), Does.Contain("at least"));
+        var dry = await VolumeRepair.RunAsync(volume.Meta, volume.Data, target, plain with { IsDryRun = true }, None);
+
+        Assert.That(dry.Outcome, Is.EqualTo(RepairOutcome.DryRun));
+        Assert.That(target.AllocatedChunks, Is.Zero);
+        Assert.That(volume.Meta.ChangedOffsets().Concat(volume.Data.ChangedOffsets()), Is.Empty);
+        Assert.That(await FitsAsync(otherMeta, otherData), Is.True);
+    }
+
+    [Test]
+    public async Task Run_UnreadableSectors_LosesOnlyWhatTheyHeld()
+    {
+        var volume = SampleVolume.Busy.Edit();
+        var items = ItemsOf(volume);
+        long unused = ((long)volume.BlocksAt(volume.Super.FsRoot, 0)[^1] * 65536) + 32768;
+        long parent = (long)volume.Super.FsRoot.Ref.Blkno.Value * 65536;
+
+        var run = await new RepairRun().RunAsync(new Unreadable(volume.Meta, [unused, parent]), volume.Data);
+
+        Assert.That(run.Report.DamagedBlocks, Is.EqualTo(1));
+        Assert.That(
+            ItemsOf(await EditAsync(run, volume)).Where(static item => item.Contains(".28.", StringComparison.Ordinal)),
+            Is.SubsetOf(items));
+        Assert.That(run.Report.FilesByDamage.Keys, Has.No.Member(FileDamage.Lost));
+    }
+
+    private static string Refusal(IBlockDevice meta, IBlockDevice data, IBlockDevice target, RepairOptions? options = null) =>
+        Assert.ThrowsAsync<VolumeException>(async () => await VolumeRepair.RunAsync(
+            meta, data, target, options ?? RepairRun.Options with { Force = true }, None))!.Message;
+
+    private static async Task<bool> FitsAsync(IBlockDevice meta, IBlockDevice data)
+    {
+        try
+        {
+            _ = await OfflineVolume.ReadSupersAsync(meta, data, AlignedBuffer.Create(4096), None);
+            return true;
+        }
+        catch (VolumeException)
+        {
+            return false;
+        }
+    }
+
+    private static void Destroy(VolumeEditor volume, ulong blkno) =>
+        volume.WriteLarge(blkno, new byte[FormatConstants.LargeBlockBytes], isChecksumRenewed: false);
+
+    private static async Task<(RepairRun Run, VolumeEditor Repaired)> RepairAsync(VolumeEditor volume)
+    {
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+        return (run, await EditAsync(run, volume));
+    }
+
+    private static async Task<VolumeEditor> EditAsync(RepairRun run, VolumeEditor volume) =>
+        new(await VolumeEditorDevice.CopyAsync(run.Target, None), volume.Data);
+
+    private static async Task<IEnumerable<string>> PathsAsync(RepairRun run, VolumeEditor volume) =>
+        (await RepairRun.ManifestAsync(run.Target, volume.Data))
+        .Select(static line => "/" + ((string)JsonNode.Parse(line)!["path"]!).TrimStart('/'));
+
+    // The checker verifies totals. Inodes of the short form are padded.
+    private static string[] ItemsOf(VolumeEditor volume) =>
+        [.. volume.LiveItems().Where(static item => item.Key.Zone != KeyZone.XattrTotal).Select(TextOf)];
+
+    private static string TextOf(VolumeEditorItem item) => $"{item.Key} {Convert.ToHexString(item.Value).TrimEnd('0')}";
+
+    private static Dictionary<ulong, string> InodesOf(VolumeEditor volume) => volume.LiveItems()
+        .Where(static item => item.Key.Zone == KeyZone.Fs)
+        .GroupBy(static item => item.Key.First.Value)
+        .ToDictionary(static items => items.Key, static items => string.Join('\n', items.Select(TextOf)));
+
+    // The dirent, readdir and back reference items of an inode's only name.
+    private static ItemKey[] EntryKeys(VolumeEditor volume, ulong ino)
+    {
+        var backref = volume.LiveItems().Single(item =>
+            item.Key.Zone == KeyZone.Fs && item.Key.First == ino && item.Key.Type == KeyType.LinkBackref);
+        var header = Disk.Ref<DirentHeader>(backref.Value.AsSpan());
+        ulong directory = backref.Key.Second;
+        return [Keys.Dirent(directory, header.Hash, header.Pos), Keys.Readdir(directory, header.Pos), backref.Key];
+    }
+
+    // Fails every write and flush once the shared budget is used up.
+    private sealed class Stopping(IBlockDevice device, int[] budget) : PassingDevice(device)
+    {
+        public override ValueTask<FsError> WriteAsync(
+            long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken) =>
+            --budget[0] < 0 ? new(FsError.Io) : base.WriteAsync(offsetBytes, buffer, cancellationToken);
+
+        public override ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) =>
+            --budget[0] < 0 ? new(FsError.Io) : base.FlushAsync(cancellationToken);
+    }
+
+    private sealed class Unreadable(IBlockDevice device, long[] sectors) : PassingDevice(device)
+    {
+        public override ValueTask<FsError> ReadAsync(
+            long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
+            sectors.Any(sector => sector >= offsetBytes && sector < offsetBytes + buffer.Length)
+                ? new(FsError.Io)
+                : base.ReadAsync(offsetBytes, buffer, cancellationToken);
+    }
+}
