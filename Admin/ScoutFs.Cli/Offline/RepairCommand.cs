@@ -68,7 +68,8 @@ internal static class RepairCommand
         };
         command.Add(meta);
         command.Add(data);
-        foreach (var option in new Option[] { target, dryRun, takeOver, force, keep, create, report, scratch, memory, json })
+        Option[] options = [target, dryRun, takeOver, force, keep, create, report, scratch, memory, json];
+        foreach (var option in options)
             command.Add(option);
         memory.Validators.Add(result =>
         {
@@ -166,7 +167,8 @@ internal static class RepairCommand
     private static void RequireDistinct(Request request)
     {
         string?[] paths = [request.Meta, request.Data, request.Target, request.Report];
-        if (paths.OfType<string>().GroupBy(BlockDevices.FullNameOf).FirstOrDefault(same => same.Count() > 1) is { } twice)
+        var groups = paths.OfType<string>().GroupBy(BlockDevices.FullNameOf);
+        if (groups.FirstOrDefault(static same => same.Count() > 1) is { } twice)
         {
             throw new VolumeException(
                 FsError.Invalid,

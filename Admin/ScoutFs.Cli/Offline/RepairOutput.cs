@@ -184,8 +184,8 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         foreach (string note in report.Notes)
             WriteLine($"note: {note}");
         WriteLine(
-            Format($"{report.Inodes} inodes, {report.Items} items, {report.DamagedBlocks} corrupt blocks. The metadata ")
-            + $"takes {SizeText.Of(BytesOf(report.MetaBlocksUsed))}, and needs a device of "
+            Format($"{report.Inodes} inodes, {report.Items} items, {report.DamagedBlocks} corrupt blocks. ")
+            + $"The metadata takes {SizeText.Of(BytesOf(report.MetaBlocksUsed))}, and needs a device of "
             + $"{SizeText.Of(BytesOf(report.MetaBlocksNeeded))} or more.");
         WriteLine(NameText.Escape(report.Outcome switch
         {

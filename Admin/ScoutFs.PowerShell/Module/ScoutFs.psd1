@@ -70,6 +70,7 @@
         'Remove-ScoutFsIdMap'
         'Remove-ScoutFsPin'
         'Remove-ScoutFsQuotaRule'
+        'Repair-ScoutFsVolume'
         'Request-ScoutFsRecall'
         'Resize-ScoutFsVolume'
         'Restore-ScoutFsFile'

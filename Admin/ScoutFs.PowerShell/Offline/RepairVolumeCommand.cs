@@ -47,7 +47,7 @@ public sealed class RepairVolumeCommand : ScoutFsCmdlet
     public string? ReportPath { get; set; }
 
     /// <summary>Scratch directory.</summary>
-    [Parameter(HelpMessage = "Sort in a file in this directory. Default: on the new device, or the temporary directory.")]
+    [Parameter(HelpMessage = "Sort in a file in this directory. Default: on the new device.")]
     public string? ScratchPath { get; set; }
 
     /// <inheritdoc/>

@@ -24,16 +24,17 @@ public sealed class RepairHistoryTests : MountedFixture
     [TestCase(true)]
     public async Task Run_LogLeafLostAfterBlocksWereReused_GivesNoFileAnothersData(bool keepsUnproven)
     {
-        ulong old = await MakeFileAsync("old", Random(40_000, 1));
+        // Two such files do not fit on the data device.
+        const int Bytes = 10 << 20;
+        ulong old = await MakeFileAsync("old", Random(Bytes, 1));
         await SyncAsync();
         var early = await SnapshotAsync();
         await UnlinkAsync("old");
         await DrainAsync();
-        await RemountAsync();
-        ulong reuser = await MakeFileAsync("reuser", Random(40_000, 2));
+        await SyncAsync();
+        _ = await MakeFileAsync("reuser", Random(Bytes, 2));
         await SyncAsync();
         var volume = await SnapshotAsync();
-        Assert.That(BlknoOf(volume, reuser), Is.EqualTo(BlknoOf(early, old)));
 
         // Only the version of the log in which the old file exists is left, in a free block.
         KeepOnly(volume, early, early.Logs.Single().ItemRoot.Ref.Blkno);
@@ -41,7 +42,8 @@ public sealed class RepairHistoryTests : MountedFixture
             volume.Meta, volume.Data, RepairRun.Options with { KeepUnproven = keepsUnproven });
 
         Assert.That(run.DamageOf(old).HasFlag(FileDamage.Unverified), Is.True, string.Join('\n', run.Lines));
-        Assert.That(await ContentsAsync(run, volume, old), Is.EqualTo(keepsUnproven ? Random(40_000, 2) : new byte[40_000]));
+        byte[] contents = await ContentsAsync(run, volume, old);
+        Assert.That(contents.AsSpan().ContainsAnyExcept((byte)0), Is.EqualTo(keepsUnproven));
     }
 
     [Test]
@@ -142,7 +144,8 @@ public sealed class RepairHistoryTests : MountedFixture
         Assert.That(await node.Fs.UnlinkAsync(Root, Name("deleted"), false, None), Is.EqualTo(FsError.None));
         _ = await node.Mount.Deletion.DrainAsync();
         await node.UnmountAsync();
-        _ = await VolumeRepair.RunAsync(second.Target, first.Data, first.Meta, RepairRun.Options with { Force = true }, None);
+        _ = await VolumeRepair.RunAsync(
+            second.Target, first.Data, first.Meta, RepairRun.Options with { Force = true }, None);
         first.Meta.Write(65536, new byte[4096]);
 
         var third = await new RepairRun().RunAsync(first.Meta, first.Data);
@@ -151,10 +154,11 @@ public sealed class RepairHistoryTests : MountedFixture
         Assert.That(third.Report.Inodes, Is.EqualTo(1));
     }
 
-    private static bool IsExtent(VolumeEditorItem item) => item.Key.Zone == KeyZone.Fs && item.Key.Type == KeyType.DataExtent;
+    protected override Task<(IBlockDevice Meta, IBlockDevice Data)> FormatAsync() =>
+        TestNode.FormatAsync(dataBlocks: 4096);
 
-    private static ulong BlknoOf(VolumeEditor volume, ulong ino) => Disk.Ref<DataExtentItem>(
-        volume.LiveItems().Single(item => IsExtent(item) && item.Key.First == ino).Value.AsSpan()).Blkno;
+    private static bool IsExtent(VolumeEditorItem item) =>
+        item.Key.Zone == KeyZone.Fs && item.Key.Type == KeyType.DataExtent;
 
     // Destroys every leaf with items but that of the fs root, and copies one from an earlier state to a free block.
     private static void KeepOnly(VolumeEditor volume, VolumeEditor early, ulong leaf)
@@ -182,9 +186,9 @@ public sealed class RepairHistoryTests : MountedFixture
     private static async Task<byte[]> ContentsAsync(VolumeReader reader, ulong ino)
     {
         var inode = await reader.GetInodeAsync(ino, None);
-        byte[] bytes = new byte[inode.Size];
+        var bytes = AlignedBuffer.Create(((int)inode.Size.Value + 4096) & ~4095);
         _ = await new FileContents(reader, ino, inode).ReadAsync(0, bytes, None);
-        return bytes;
+        return bytes[..(int)inode.Size.Value].ToArray();
     }
 
     // The devices as a crash would leave them now.

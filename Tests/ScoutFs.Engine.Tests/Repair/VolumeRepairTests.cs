@@ -42,10 +42,11 @@ public sealed class VolumeRepairTests
         Assert.That(run.Report.WasScanned, Is.False);
         Assert.That(await RepairRun.ManifestAsync(run.Target, golden.DataDevice), Is.EqualTo(before));
         var node = await TestNode.StartAsync(run.Target, golden.DataDevice);
-        var creator = new Volume.Inodes.Creator(0, 0, node.Fs.Now, 0);
+        var creator = new Volume.Inodes.Creator(4242, 4242, node.Fs.Now, 0);
         var (error, ino, _) = await node.Fs.CreateAsync(Root, "new"u8.ToArray(), 0x81a4, 0, default, creator, None);
         Assert.That(error, Is.EqualTo(FsError.None));
-        Assert.That((await node.Fs.WriteAsync(ino, 0, new byte[70000], false, false, None)).Item2, Is.EqualTo(70000));
+        var written = await node.Fs.WriteAsync(ino, 0, new byte[70000], false, false, None);
+        Assert.That(written, Is.EqualTo((FsError.None, 70000)));
         await node.UnmountAsync();
         await MountedFixture.CheckAsync(run.Target, golden.DataDevice);
     }
@@ -138,7 +139,7 @@ public sealed class VolumeRepairTests
                 && after.TryGetValue(inode.Key, out string? items) && items != inode.Value);
             Assert.That(
                 changed.Where(inode => run.DamageOf(inode.Key) is FileDamage.None or FileDamage.Recovered)
-                    .Select(static inode => inode.Key),
+                    .Select(inode => $"{inode.Value}\nbecame {run.DamageOf(inode.Key)}\n{after[inode.Key]}"),
                 Is.Empty,
                 $"block {blkno}");
             lossless += run.Files.Count == 0 ? 1 : 0;
@@ -209,7 +210,8 @@ public sealed class VolumeRepairTests
             }
             catch (VolumeException)
             {
-                Assert.That(string.Join("; ", mutator.Log), Does.Contain("super").IgnoreCase);
+                // The super blocks do not fit each other or the devices.
+                Assert.That(volume.Data.ChangedOffsets(), Has.Count.LessThan(2));
             }
         }
 
@@ -228,14 +230,19 @@ public sealed class VolumeRepairTests
             try
             {
                 _ = await VolumeRepair.RunAsync(
-                    volume.Meta, new Stopping(volume.Data, budget), new Stopping(run.Target, budget), RepairRun.Options, None);
+                    volume.Meta,
+                    new Stopping(volume.Data, budget),
+                    new Stopping(run.Target, budget),
+                    RepairRun.Options,
+                    None);
             }
             catch (VolumeException exception) when (exception.Error == FsError.Io)
             {
                 Assert.That(budget[0], Is.Negative);
             }
 
-            Assert.That(await FitsAsync(volume.Meta, volume.Data), Is.Not.EqualTo(await FitsAsync(run.Target, volume.Data)));
+            bool isSwitched = await FitsAsync(run.Target, volume.Data);
+            Assert.That(await FitsAsync(volume.Meta, volume.Data), Is.Not.EqualTo(isSwitched));
             _ = await run.RunAsync(volume.Meta, volume.Data, RepairRun.Options with { Seed = 2 });
             Assert.That(ItemsOf(await EditAsync(run, volume)), Is.EqualTo(items));
             Assert.That(await FitsAsync(volume.Meta, volume.Data), Is.False);
@@ -258,8 +265,8 @@ public sealed class VolumeRepairTests
         if (isSuperDestroyed)
             volume.Meta.Write(SuperOffset, new byte[4096]);
 
-        Assert.That(Refusal(volume.Meta, volume.Data, RepairRun.NewTarget()), Does.Contain("no longer").Or.Contain("no current"));
-        Assert.That(Refusal(volume.Meta, volume.Data, run.Target), Does.Contain("no longer").Or.Contain("own devices"));
+        await RefusedAsync("no longer|no current", volume.Meta, volume.Data, RepairRun.NewTarget());
+        await RefusedAsync("no longer|own devices", volume.Meta, volume.Data, run.Target);
         Assert.That(await FitsAsync(run.Target, volume.Data), Is.True);
     }
 
@@ -267,20 +274,21 @@ public sealed class VolumeRepairTests
     public async Task Run_Mistakes_AreRefusedWithoutAWrite()
     {
         var volume = SampleVolume.Busy.Edit();
-        var (otherMeta, otherData) = await TestNode.FormatAsync();
+        var (otherMeta, otherData) = (RepairRun.NewTarget(), RepairRun.NewTarget());
+        await TestNode.FormatAsync(otherMeta, otherData, seed: 77);
         var target = RepairRun.NewTarget();
         var plain = RepairRun.Options;
 
-        Assert.That(Refusal(volume.Meta, volume.Data, target, plain with { TakeOver = false }), Does.Contain("--take-over"));
-        Assert.That(Refusal(volume.Data, volume.Meta, target), Does.Contain("is a data device"));
-        Assert.That(Refusal(volume.Meta, volume.Meta, target), Does.Contain("is a metadata device"));
-        Assert.That(Refusal(volume.Meta, otherData, target), Does.Contain("different volumes"));
-        Assert.That(Refusal(volume.Meta, volume.Data, volume.Meta), Does.Contain("own devices"));
-        Assert.That(Refusal(volume.Meta, RepairRun.NewTarget(), target, plain), Does.Contain("--force"));
-        Assert.That(Refusal(volume.Meta, volume.Data, volume.Data), Does.Contain("own devices"));
-        Assert.That(Refusal(volume.Meta, volume.Data, otherMeta, plain), Does.Contain("another scoutfs volume"));
-        Assert.That(Refusal(RepairRun.NewTarget(), volume.Data, target), Does.Contain("no current metadata"));
-        Assert.That(Refusal(volume.Meta, volume.Data, new MemoryBlockDevice("small", 1 << 29)), Does.Contain("at least"));
+        await RefusedAsync("--take-over", volume.Meta, volume.Data, target, plain with { TakeOver = false });
+        await RefusedAsync("is a data device", volume.Data, volume.Meta, target);
+        await RefusedAsync("is a metadata device", volume.Meta, volume.Meta, target);
+        await RefusedAsync("different volumes", volume.Meta, otherData, target);
+        await RefusedAsync("own devices", volume.Meta, volume.Data, volume.Meta);
+        await RefusedAsync("--force", volume.Meta, RepairRun.NewTarget(), target, plain);
+        await RefusedAsync("own devices", volume.Meta, volume.Data, volume.Data);
+        await RefusedAsync("another scoutfs volume", volume.Meta, volume.Data, otherMeta, plain);
+        await RefusedAsync("no current metadata", RepairRun.NewTarget(), volume.Data, target);
+        await RefusedAsync("at least", volume.Meta, volume.Data, new MemoryBlockDevice("small", 1 << 29));
         var dry = await VolumeRepair.RunAsync(volume.Meta, volume.Data, target, plain with { IsDryRun = true }, None);
 
         Assert.That(dry.Outcome, Is.EqualTo(RepairOutcome.DryRun));
@@ -306,9 +314,13 @@ public sealed class VolumeRepairTests
         Assert.That(run.Report.FilesByDamage.Keys, Has.No.Member(FileDamage.Lost));
     }
 
-    private static string Refusal(IBlockDevice meta, IBlockDevice data, IBlockDevice target, RepairOptions? options = null) =>
-        Assert.ThrowsAsync<VolumeException>(async () => await VolumeRepair.RunAsync(
-            meta, data, target, options ?? RepairRun.Options with { Force = true }, None))!.Message;
+    private static async Task RefusedAsync(
+        string pattern, IBlockDevice meta, IBlockDevice data, IBlockDevice target, RepairOptions? options = null)
+    {
+        var refusal = await Assert.ThrowsAsync<VolumeException>(async () => await VolumeRepair.RunAsync(
+            meta, data, target, options ?? RepairRun.Options with { Force = true }, None));
+        Assert.That(refusal!.Message, Does.Match(pattern));
+    }
 
     private static async Task<bool> FitsAsync(IBlockDevice meta, IBlockDevice data)
     {

@@ -69,7 +69,8 @@ internal sealed class RepairDevices
     public async ValueTask ClaimTargetAsync(ulong firstSeq)
     {
         _block.Span.Clear();
-        Disk.Ref<BlockHeader>(_block.Span) = HeaderOf(UnfinishedMagic, FormatConstants.SuperBlkno) with { Seq = firstSeq };
+        Disk.Ref<BlockHeader>(_block.Span) =
+            HeaderOf(UnfinishedMagic, FormatConstants.SuperBlkno) with { Seq = firstSeq };
         await WriteAsync(Target!, FormatConstants.SuperBlkno);
         await FlushAsync(Target!);
     }
@@ -167,7 +168,9 @@ internal sealed class RepairDevices
             + "rebuild the volume from its archive.",
             FsError.Corrupt);
         HasRoots = meta is not null;
-        if (data is { } other && other.Header.Fsid != _super.Header.Fsid)
+        if (data is { } other && (other.Header.Fsid != _super.Header.Fsid
+            || !(RepairUuid.AreEqual(other.Uuid, _super.Uuid) || RepairUuid.IsRepaired(other.Uuid)
+                || RepairUuid.IsRepaired(_super.Uuid))))
         {
             throw Refusal(
                 $"The devices belong to different volumes: {Meta.Name} to {OfflineVolume.FormatUuid(_super)}, "
@@ -177,7 +180,7 @@ internal sealed class RepairDevices
         if (data is null && !RepairUuid.AreEqual(dataRemains.Uuid, _super.Uuid) && !_context.Options.Force)
         {
             throw Refusal(
-                $"{Data.Name} has no super block that shows it to be the data device of {Meta.Name}. Check the path. If "
+                $"{Data.Name} has no super block that shows it to belong to {Meta.Name}. Check the path. If "
                 + "it is right, and no other repair has replaced that metadata device, use --force.");
         }
 
@@ -194,7 +197,7 @@ internal sealed class RepairDevices
         if (_super.TotalDataBlocks > (ulong)(Data.SizeBytes / SmallBytes))
         {
             throw Refusal(
-                $"The data device {Data.Name} has {Data.SizeBytes} bytes, but the volume needs {_super.TotalDataBlocks} "
+                $"{Data.Name} has {Data.SizeBytes} bytes, but the volume's data needs {_super.TotalDataBlocks} "
                 + "blocks of 4096 bytes. Give the whole device; a truncated copy cannot be used.",
                 FsError.TooSmall);
         }
@@ -218,7 +221,7 @@ internal sealed class RepairDevices
             || (found is { } same && isOurs && (!IsMeta(same) || RepairUuid.AreEqual(same.Uuid, _super.Uuid))))
         {
             throw Refusal(
-                $"{Target!.Name} is one of the volume's own devices, or a copy of one. The repair needs a third device. "
+                $"{Target!.Name} is one of the volume's own devices, or a copy of one. The repair needs a third. "
                 + "If it is a copy that you no longer need, erase its first megabyte.");
         }
 

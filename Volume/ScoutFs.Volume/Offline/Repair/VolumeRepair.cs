@@ -160,8 +160,9 @@ public static class VolumeRepair
             QuorumConfig = old.QuorumConfig,
         };
         const int Zones = VolumeOptions.DataAllocZoneBlocks;
-        if ((old.VolumeOptions.SetBits & (1UL << Zones)) != 0)
-            (super.VolumeOptions.SetBits, super.VolumeOptions.Values[Zones]) = (1UL << Zones, old.VolumeOptions.Values[Zones]);
+        super.VolumeOptions.SetBits = old.VolumeOptions.SetBits & (1UL << Zones);
+        if (super.VolumeOptions.SetBits != 0)
+            super.VolumeOptions.Values[Zones] = old.VolumeOptions.Values[Zones];
         if (!devices.HasRoots)
         {
             context.Note(
@@ -171,7 +172,7 @@ public static class VolumeRepair
 
         if (QuorumSlot.FaultOf(QuorumSlot.Of(old.QuorumConfig)) is not null)
         {
-            super.QuorumConfig = QuorumSlot.ConfigOf([new QuorumSlot(0, 0x7f000001, 5000)], old.QuorumConfig.Version + 1);
+            super.QuorumConfig = QuorumSlot.ConfigOf([new(0, 0x7f000001, 5000)], old.QuorumConfig.Version + 1);
             context.Note("The quorum slots are lost, and were set to 0,127.0.0.1,5000. Run change-quorum-config.");
         }
 

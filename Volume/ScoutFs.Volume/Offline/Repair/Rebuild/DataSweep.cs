@@ -84,8 +84,9 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
         for (int at = leaf.First(); at != 0 && leaf.Item(at).Key.Zone == KeyZone.FreeByLocation; at = leaf.Next(at))
         {
             (ulong last, ulong count) = (leaf.Item(at).Key.First, leaf.Item(at).Key.Second);
+            ulong first = last - count + 1;
             if (last < deviceBlocks && count > 0 && count <= last)
-                records.Claims.AddStruct(DataClaim.KeyOf(last - count + 1), new DataClaim(last - count + 1, count, ClaimKind.Free));
+                records.Claims.AddStruct(DataClaim.KeyOf(first), new DataClaim(first, count, ClaimKind.Free));
         }
     }
 
@@ -174,9 +175,8 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
         }
         else
         {
-            records.AddFact(
-                claim.Ino,
-                new InodeFact { CutFirst = first, CutCount = count, CutFlags = claim.Flags, Damage = FileDamage.Recovered });
+            var cut = new InodeFact { CutFirst = first, CutCount = count, CutFlags = claim.Flags };
+            records.AddFact(claim.Ino, cut with { Damage = FileDamage.Recovered });
         }
     }
 

@@ -39,7 +39,9 @@ internal sealed class EntrySalvage(RepairContext context, RebuildRecords records
             {
                 var entry = _group[i];
                 byTarget.AddStruct(
-                    Keys.LinkBackref(entry.Link.Ino, key.First, entry.Pos), entry.Link with { Ino = key.First }, entry.Name);
+                    Keys.LinkBackref(entry.Link.Ino, key.First, entry.Pos),
+                    entry.Link with { Ino = key.First },
+                    entry.Name);
             }
 
             _groupCount = 0;
@@ -122,7 +124,8 @@ internal sealed class EntrySalvage(RepairContext context, RebuildRecords records
             && IsExplained(Keys.Readdir(directory, entry.Pos))
             && IsExplained(Keys.LinkBackref(entry.Link.Ino, directory, entry.Pos)));
 
-        bool IsExplained(in ItemKey key) => (entry.ItemTypes & BitOf(key.Type)) != 0 || gaps.Admits(key, entry.Link.Seq);
+        bool IsExplained(in ItemKey key) =>
+            (entry.ItemTypes & BitOf(key.Type)) != 0 || gaps.Admits(key, entry.Link.Seq);
     }
 
     private bool Accepts(ulong ino, ref InodeRecord directory, Entry entry)

@@ -66,7 +66,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
 
         // Items are ordered by their last block. Of two that overlap, one has replaced the other.
         var extent = new Extent(last - count + 1, count, blkno, blkno == 0 ? Offline : item.Flags, version);
-        for (; _extents.Count > 0 && _extents[^1].First + _extents[^1].Count > extent.First; _extents.RemoveAt(Count - 1))
+        for (; Count > 0 && _extents[^1].First + _extents[^1].Count > extent.First; _extents.RemoveAt(Count - 1))
         {
             var other = _extents[^1].Version;
             bool isOtherBetter = other.IsCertain != version.IsCertain ? other.IsCertain : other.Seq >= version.Seq;
@@ -160,7 +160,8 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
         }
 
         records.Attached.AddStruct(
-            Keys.DataExtent(_ino, extent.First + extent.Count - 1, extent.Count), new DataExtentItem { Flags = Offline });
+            Keys.DataExtent(_ino, extent.First + extent.Count - 1, extent.Count),
+            new DataExtentItem { Flags = Offline });
     }
 
     private void Claim(in Extent extent, ClaimKind kind)

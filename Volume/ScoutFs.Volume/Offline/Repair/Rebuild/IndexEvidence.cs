@@ -74,15 +74,17 @@ internal sealed class IndexEvidence(ScratchSpace scratch, ForestGaps gaps) : IDi
         {
             if (itemType != type)
                 continue;
-            if (itemSeq == seq && !version.IsDeleted && version.IsCertain)
+            bool isLive = version.IsCertain && !version.IsDeleted;
+            if (itemSeq == seq && isLive)
                 return Currency.Current;
             isListed |= itemSeq == seq && !version.IsDeleted;
             if (version.IsCertain || !needsProof)
-                isReplaced |= itemSeq == seq ? version.IsDeleted : itemSeq > seq || (version.IsCertain && !version.IsDeleted);
+                isReplaced |= itemSeq == seq ? version.IsDeleted : itemSeq > seq || isLive;
         }
 
         var key = new ItemKey(KeyZone.InodeIndex, 0, type, seq, _ino);
-        return isReplaced || (!isListed && !gaps.MayHide(new KeyRange(key, key))) ? Currency.Outdated : Currency.Unknown;
+        isReplaced |= !isListed && !gaps.MayHide(new KeyRange(key, key));
+        return isReplaced ? Currency.Outdated : Currency.Unknown;
     }
 
     /// <inheritdoc/>

@@ -13,6 +13,7 @@ namespace ScoutFs.Volume.Offline.Repair.Rebuild;
 internal sealed class InodeSalvage
 {
     private const int MaxWaitingExtents = 1024;
+    private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
     private readonly RepairContext _context;
     private readonly SourceVolume _source;
@@ -305,7 +306,8 @@ internal sealed class InodeSalvage
                 _file.Damage = FileDamage.Recovered;
             }
 
-            if (inode.NextXattrId > 0 && _gaps.MayHide(KeyRange.OfInode(_ino, KeyType.Xattr, KeyType.Xattr), SettledSeq))
+            var xattrs = KeyRange.OfInode(_ino, KeyType.Xattr, KeyType.Xattr);
+            if (inode.NextXattrId > 0 && _gaps.MayHide(xattrs, SettledSeq))
                 _file.Damage |= FileDamage.XattrsLost;
         }
 
@@ -324,7 +326,8 @@ internal sealed class InodeSalvage
     private void Invent()
     {
         var copy = _xattrs.FindCopy();
-        uint typeBits = _ino == FormatConstants.RootIno || _seen.HasEntries || _seen.IsNamedDirectory ? FileMode.Directory
+        bool isDirectory = _ino == FormatConstants.RootIno || _seen.HasEntries || _seen.IsNamedDirectory;
+        uint typeBits = isDirectory ? FileMode.Directory
             : _seen.TargetBytes > 0 ? FileMode.Symlink
             : _extents.WrittenEnd > 0 || copy is not null ? FileMode.Regular
             : 0;
@@ -333,7 +336,7 @@ internal sealed class InodeSalvage
             return;
         ref var inode = ref _file.Inode;
         ulong blocks = _extents.WrittenEnd;
-        inode.Size = Math.Min(blocks, long.MaxValue / FormatConstants.SmallBlockBytes) * FormatConstants.SmallBlockBytes;
+        inode.Size = Math.Min(blocks, long.MaxValue / BlockBytes) * BlockBytes;
         inode.OnlineBlocks = blocks;
         if (copy is not { } archived)
             return;
@@ -366,7 +369,8 @@ internal sealed class InodeSalvage
         ref var inode = ref _file.Inode;
         bool isDataUnchanged = !isInvented && _seen.Currency == Currency.Outdated && _xattrs.FindCopy() is null
             && _index.Judge(KeyType.DataSeq, inode.DataSeq, needsProof: true) == Currency.Current;
-        _extents.End(ref _file, new ExtentEvidence(isInvented ? null : _seen.Currency, _seen.InodeSeq, isDataUnchanged));
+        var evidence = new ExtentEvidence(isInvented ? null : _seen.Currency, _seen.InodeSeq, isDataUnchanged);
+        _extents.End(ref _file, evidence);
         _file.CanRecall = inode.OfflineBlocks > 0;
 
         // Parsing the tag is slow, and only a file that may lose an extent needs it.

@@ -46,7 +46,8 @@ internal sealed class InodeWriter(
     {
         RecordSorter[] inputs =
         [
-            records.Inodes, records.InventedDirectories, records.Facts, records.Attached, records.Links, records.Extents,
+            records.Inodes, records.InventedDirectories, records.Facts, records.Attached, records.Links,
+            records.Extents,
         ];
         using (_reader = await RecordReader.OpenAsync(records.Scratch, inputs))
         {
@@ -69,7 +70,8 @@ internal sealed class InodeWriter(
 
     private async ValueTask WriteInodeAsync()
     {
-        (_ino, _file, _sums, _recallBlocks, _mark, _link, _extent) = (_reader.Key.First, default, default, 0, null, null, default);
+        (_ino, _file, _sums, _extent) = (_reader.Key.First, default, default, default);
+        (_recallBlocks, _mark, _link) = (0, null, null);
         bool isUnreported = false;
         for (; _reader.IsAt(_ino) && _reader.Key.Type < KeyType.Inode; await _reader.AdvanceAsync())
         {
@@ -181,7 +183,8 @@ internal sealed class InodeWriter(
             records.Indexes.Add(Keys.Orphan(_ino));
         Inodes++;
         return tree.AddAsync(
-            Keys.Inode(_ino), Disk.Bytes(in inode)[..(formatVersion >= 2 ? InodeItem.Version2Bytes : InodeItem.Version1Bytes)]);
+            Keys.Inode(_ino),
+            Disk.Bytes(in inode)[..(formatVersion >= 2 ? InodeItem.Version2Bytes : InodeItem.Version1Bytes)]);
     }
 
     private void FinishDirectory(bool isLinked)

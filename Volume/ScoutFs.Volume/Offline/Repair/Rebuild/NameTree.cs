@@ -36,6 +36,9 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
     /// <summary>Whether lost+found was created.</summary>
     public bool HasLostAndFound => _lostAndFoundName.Length > 0;
 
+    /// <summary>The length of the name of lost+found; 0 if it was not created.</summary>
+    public ulong AddedRootBytes => (ulong)_lostAndFoundName.Length;
+
     /// <summary>Notes an entry of the root directory, so that lost+found does not collide with it.</summary>
     public void SeeRootEntry(ulong pos, ReadOnlySpan<byte> name)
     {
@@ -138,8 +141,9 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
         var name = reader.Tail<LinkRecord>();
         if (!file.Exists)
         {
+            var lostName = new ItemKey(KeyZone.Fs, ino, RebuildRecords.LostNameType, directory);
             if (link.IsCertain || !file.IsDeleted)
-                records.Facts.AddStruct(new ItemKey(KeyZone.Fs, ino, RebuildRecords.LostNameType, directory), link, name);
+                records.Facts.AddStruct(lostName, link, name);
             return;
         }
 
@@ -168,8 +172,9 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
         bool isLost = isNameless || (file.IsDirectory && links.Count > 1)
             || (!isInvented && (links.Count < recorded || (links.HasDoubtful && links.Count > recorded)));
         var damage = isLost ? FileDamage.NameLost : links.HasDoubtful ? FileDamage.Recovered : FileDamage.None;
+        uint count = isNameless ? 1 : links.Count;
         if (links.Count != recorded || damage != FileDamage.None)
-            records.AddFact(ino, new InodeFact { SetsLinks = true, Links = isNameless ? 1 : links.Count, Damage = damage });
+            records.AddFact(ino, new InodeFact { SetsLinks = true, Links = count, Damage = damage });
     }
 
     private async ValueTask LinkDirectoriesAsync()
@@ -224,15 +229,12 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
             for (int number = 2; _takenNames.Contains(name); number++)
                 name = string.Create(CultureInfo.InvariantCulture, $"{LostAndFound}.{number}");
             _lostAndFoundName = Encoding.ASCII.GetBytes(name);
-            AddEntry(FormatConstants.RootIno, _rootPos, _lostAndFoundIno, (byte)DirentType.Directory, _lostAndFoundName);
-            AddedRootBytes = (ulong)name.Length;
+            AddEntry(
+                FormatConstants.RootIno, _rootPos, _lostAndFoundIno, (byte)DirentType.Directory, _lostAndFoundName);
         }
 
         AddEntry(_lostAndFoundIno, _lostAndFoundPos++, ino, type, NameOfNameless(ino));
     }
-
-    /// <summary>The length of the name of lost+found; 0 if it was not created.</summary>
-    public ulong AddedRootBytes { get; private set; }
 
     private void AddEntry(ulong directory, ulong pos, ulong ino, byte type, ReadOnlySpan<byte> name)
     {

@@ -47,7 +47,7 @@ internal sealed class XattrSalvage(RecordSorter into)
             HasDropped |= xattr.Length > 0;
             (xattr.Key, xattr.Version, xattr.Length) = (key, version, 0);
         }
-        else if (xattr.Length != key.Fourth * PartBytes || key.Second != xattr.Key.Second || key.Third != xattr.Key.Third
+        else if (xattr.Length != key.Fourth * PartBytes || key with { Fourth = 0 } != xattr.Key
             || (version.Seq != xattr.Version.Seq && !(version.IsCertain && xattr.Version.IsCertain)))
         {
             // Without proof, only parts that were written together belong to one value.

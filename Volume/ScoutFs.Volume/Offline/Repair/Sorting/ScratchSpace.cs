@@ -107,5 +107,6 @@ internal sealed class ScratchSpace
     private static uint ChecksumOf(ReadOnlySpan<byte> chunk, int slot) =>
         Crc32C.Compute(chunk[ChecksumBytes..]) ^ (uint)slot;
 
-    private long OffsetOf(int slot) => _offsetOf?.Invoke(slot - _memorySlots) ?? (long)(slot - _memorySlots) * ChunkBytes;
+    private long OffsetOf(int slot) =>
+        _offsetOf?.Invoke(slot - _memorySlots) ?? (long)(slot - _memorySlots) * ChunkBytes;
 }

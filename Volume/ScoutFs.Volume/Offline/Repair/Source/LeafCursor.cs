@@ -39,6 +39,9 @@ internal sealed class LeafCursor
     /// <summary>Its condition.</summary>
     public BlockState State { get; private set; }
 
+    /// <summary>Whether it was read from its own location.</summary>
+    public bool IsInPlace { get; private set; }
+
     /// <summary>Whether it is a leaf that can be used.</summary>
     public bool IsAtLeaf => Level == 0 && State != BlockState.Lost;
 
@@ -57,6 +60,7 @@ internal sealed class LeafCursor
         State = await _blocks.ReadAsync(next.Ref, BlockMagic.Btree, _buffer);
         if (State != BlockState.Lost && !TryEnter())
             State = BlockState.Lost;
+        IsInPlace = State != BlockState.Lost && !_blocks.IsMisplaced(next.Ref);
         return true;
     }
 

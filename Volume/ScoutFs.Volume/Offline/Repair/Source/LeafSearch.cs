@@ -97,7 +97,7 @@ internal sealed class LeafSearch
     private void Load(ulong location, BtreeBlock leaf, RecordSorter into)
     {
         var origin = _current.Contains(location) ? ItemOrigin.Found
-            : !_survey.Free.Contains(leaf.Header.Header.Blkno) && !_survey.Reachable.Contains(leaf.Header.Header.Blkno)
+            : !_survey.IsAccounted(leaf.Header.Header.Blkno)
                 && _survey.Gaps.IsBelowLostParent(LeafSummary.RangeOf(leaf)) ? ItemOrigin.Unaccounted
             : ItemOrigin.Freed;
         ulong leafSeq = LeafSummary.Of(leaf).MaxSeq;
@@ -131,7 +131,8 @@ internal sealed class LeafSearch
             return;
         _candidates.Add(location);
         Candidates++;
-        if (isUnclaimed && state == BlockState.Valid && _survey.KnowsFreeBlocks && _survey.Gaps.IsBelowLostParent(range))
+        if (isUnclaimed && state == BlockState.Valid && _survey.KnowsFreeBlocks
+            && _survey.Gaps.IsBelowLostParent(range))
         {
             _explained.Add(location);
             _unclaimed.Add((range, location));
@@ -152,7 +153,7 @@ internal sealed class LeafSearch
             return;
         bool areAllFound = true;
         for (ulong blkno = FormatConstants.FirstMetaBlkno; blkno < _blocks.TotalBlocks && areAllFound; blkno++)
-            areAllFound = _survey.Reachable.Contains(blkno) || _survey.Free.Contains(blkno) || _explained.Contains(blkno);
+            areAllFound = _explained.Contains(blkno) || _survey.IsAccounted(blkno);
         if (trees.Count == 1)
             areAllFound &= RemoveOverlapping() == 0;
         if (areAllFound)

@@ -79,7 +79,8 @@ internal sealed class RootSearch
         var others = Sum(other.Leaves.Except(tree.Leaves));
         if (tree.Missing != other.Missing && own.MaxSeq == others.MaxSeq)
             return tree.Missing < other.Missing;
-        return (own.MaxSeq, tree.Root.Level, -own.Items).CompareTo((others.MaxSeq, other.Root.Level, -others.Items)) > 0;
+        var age = (own.MaxSeq, tree.Root.Level, -own.Items);
+        return age.CompareTo((others.MaxSeq, other.Root.Level, -others.Items)) > 0;
     }
 
     private void Visit(ulong location, ReadOnlySpan<byte> bytes, BlockState state)

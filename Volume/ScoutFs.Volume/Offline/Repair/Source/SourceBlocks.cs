@@ -62,6 +62,9 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
         _damaged.Clear();
     }
 
+    /// <summary>Whether a block is known to be somewhere else than its reference says.</summary>
+    public bool IsMisplaced(in BlockRef reference) => _misplaced.ContainsKey((reference.Blkno, reference.Seq));
+
     /// <summary>Reads a referenced block, from wherever it is known to be.</summary>
     public async ValueTask<BlockState> ReadAsync(BlockRef reference, BlockMagic magic, Memory<byte> block)
     {
@@ -116,8 +119,12 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
             while (next < end)
             {
                 int count = 0;
-                while (count < ScanBlocks && next + (ulong)count < end && skipped?.Contains(next + (ulong)count) != true)
+                while (count < ScanBlocks && next + (ulong)count < end
+                    && skipped?.Contains(next + (ulong)count) != true)
+                {
                     count++;
+                }
+
                 if (count > 0)
                     await ScanAsync(next, buffer[..(count * BlockBytes)], visit);
                 next += (ulong)Math.Max(count, 1);

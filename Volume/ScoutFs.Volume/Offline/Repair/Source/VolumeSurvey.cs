@@ -109,6 +109,9 @@ internal sealed class VolumeSurvey
         return survey;
     }
 
+    /// <summary>Whether a block is known to be reachable or free.</summary>
+    public bool IsAccounted(ulong blkno) => Reachable.Contains(blkno) || Free.Contains(blkno);
+
     private static bool TryRead<T>(ReadOnlySpan<byte> value, out T item)
         where T : unmanaged
     {
@@ -194,7 +197,8 @@ internal sealed class VolumeSurvey
         if (gaps.IsEmpty)
             return;
         Gaps.Logs.Add(gaps);
-        if (!log.BloomRef.IsNone && await _blocks.ReadAsync(log.BloomRef, BlockMagic.Bloom, _buffer) == BlockState.Valid)
+        var bloom = log.BloomRef;
+        if (!bloom.IsNone && await _blocks.ReadAsync(bloom, BlockMagic.Bloom, _buffer) == BlockState.Valid)
             gaps.Bloom = _buffer.ToArray();
     }
 
@@ -353,8 +357,8 @@ internal sealed class VolumeSurvey
         if (!await cursor.MoveNextAsync())
             return false;
 
-        // What is in the place of a lost block may be an older version of something.
-        (cursor.State == BlockState.Lost ? Free : into).Add(cursor.Blkno);
+        // What is in the place of a lost block may be an older version of something, or another lost block.
+        (cursor.IsInPlace ? into : Free).Add(cursor.Blkno);
         _context.Progress("reading the trees", ++_blocksRead, 0);
         return true;
     }

@@ -54,7 +54,8 @@ internal sealed class SrchWriter(TargetBlocks blocks, ScratchSpace scratch)
             _file.First = entry;
         if (_leaf.EntryNr == 0)
             _leaf.First = entry;
-        _leaf.EntryBytes += (uint)SrchEntryCodec.Encode(_encoded.AsSpan((int)_leaf.EntryBytes.Value), _leaf.Tail, entry);
+        var into = _encoded.AsSpan((int)_leaf.EntryBytes.Value);
+        _leaf.EntryBytes += (uint)SrchEntryCodec.Encode(into, _leaf.Tail, entry);
         _file.Last = _leaf.Last = _leaf.Tail = entry;
         _leaf.EntryNr++;
         _file.Entries++;

@@ -90,7 +90,8 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
         if (isWritten && _batched > 0)
         {
             long offsetBytes = (long)(NextBlkno - (ulong)_batched) * BlockBytes;
-            var error = await device!.Blocking.WriteAsync(offsetBytes, _batch[..(_batched * BlockBytes)], context.Cancellation);
+            var error = await device!.Blocking.WriteAsync(
+                offsetBytes, _batch[..(_batched * BlockBytes)], context.Cancellation);
             context.Require(error, device, "write");
         }
 
@@ -103,7 +104,9 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
         if (_scratchBlocks > 0 && device!.IsDiscarding)
         {
             _ = await device.DiscardAsync(
-                (long)(TotalBlocks - _scratchBlocks) * BlockBytes, (long)_scratchBlocks * BlockBytes, context.Cancellation);
+                (long)(TotalBlocks - _scratchBlocks) * BlockBytes,
+                (long)_scratchBlocks * BlockBytes,
+                context.Cancellation);
         }
 
         _scratchBlocks = 0;
@@ -115,7 +118,7 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
             return;
         throw _scratchBlocks == 0 ? TooSmall(NextBlkno) : new VolumeException(
             FsError.TooSmall,
-            $"{device!.Name} is too small for both the metadata and the scratch data of the repair. Use a larger device, "
+            $"{device!.Name} is too small for both the metadata and the scratch data. Use a larger device, "
             + "or give the repair other scratch space (--scratch).");
     }
 
