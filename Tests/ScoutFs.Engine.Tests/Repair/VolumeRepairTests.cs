@@ -127,6 +127,7 @@ public sealed class VolumeRepairTests
     {
         var sound = SampleVolume.Busy.Edit();
         var before = InodesOf(sound);
+        var orphans = before.Keys.Where(ino => sound.Inode(ino).Nlink == 0).ToHashSet();
         int lossless = 0;
         foreach (ulong blkno in sound.ForestRoots.Append(sound.Super.LogsRoot).Append(sound.Super.LogMerge)
             .SelectMany(root => Enumerable.Range(0, root.Height).SelectMany(level => sound.BlocksAt(root, level))))
@@ -135,7 +136,7 @@ public sealed class VolumeRepairTests
             Destroy(volume, blkno);
             var (run, repaired) = await RepairAsync(volume);
             var after = InodesOf(repaired);
-            var changed = before.Where(inode => inode.Key != Root && inode.Key != Inos["orphan"]
+            var changed = before.Where(inode => inode.Key != Root && !orphans.Contains(inode.Key)
                 && after.TryGetValue(inode.Key, out string? items) && items != inode.Value);
             Assert.That(
                 changed.Where(inode => run.DamageOf(inode.Key) is FileDamage.None or FileDamage.Recovered)

@@ -159,6 +159,8 @@ public static class VolumeRepair
             TotalDataBlocks = Math.Max(old.TotalDataBlocks, FormatConstants.FirstDataBlkno),
             QuorumConfig = old.QuorumConfig,
         };
+        foreach (ref var slot in (Span<InetAddress>)super.QuorumConfig.Slots)
+            slot = slot.Family == InetAddress.FamilyIPv4 ? slot : default;
         const int Zones = VolumeOptions.DataAllocZoneBlocks;
         super.VolumeOptions.SetBits = old.VolumeOptions.SetBits & (1UL << Zones);
         if (super.VolumeOptions.SetBits != 0)
@@ -170,7 +172,7 @@ public static class VolumeRepair
                 + "device recorded; repeat any later change with change-quorum-config or resize-devices.");
         }
 
-        if (QuorumSlot.FaultOf(QuorumSlot.Of(old.QuorumConfig)) is not null)
+        if (QuorumSlot.FaultOf(QuorumSlot.Of(super.QuorumConfig)) is not null)
         {
             super.QuorumConfig = QuorumSlot.ConfigOf([new(0, 0x7f000001, 5000)], old.QuorumConfig.Version + 1);
             context.Note("The quorum slots are lost, and were set to 0,127.0.0.1,5000. Run change-quorum-config.");
