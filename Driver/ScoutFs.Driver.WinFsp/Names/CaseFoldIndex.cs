@@ -21,6 +21,7 @@ internal sealed class CaseFoldIndex
     private ulong _firstPos;
     private ulong _lastPos;
     private ulong _nextPos;
+    private long _generation = 1;
 
     /// <summary>Held while reading the directory to extend the index.</summary>
     public AsyncMutex FillLock { get; } = new();
@@ -99,6 +100,14 @@ internal sealed class CaseFoldIndex
             return FindAfterLocked(hash, 0) == 0 ? _nextPos : 0;
     }
 
+    /// <summary>Returns a number that changes when the index is emptied; 0 unless all names below a position are
+    /// indexed.</summary>
+    public long GenerationAt(ulong nextPos)
+    {
+        lock (_mutex)
+            return _nextPos >= nextPos ? _generation : 0;
+    }
+
     /// <summary>Empties the index.</summary>
     /// <param name="tooLargeBytes">The size of a directory that is too large; 0 to rebuild the index.</param>
     public void Clear(ulong tooLargeBytes)
@@ -109,6 +118,7 @@ internal sealed class CaseFoldIndex
             NameBytes = 0;
             (_firstPos, _lastPos, _nextPos) = (0, 0, 0);
             TooLargeBytes = tooLargeBytes;
+            _generation++;
         }
     }
 

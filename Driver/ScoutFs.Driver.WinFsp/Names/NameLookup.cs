@@ -123,12 +123,11 @@ internal sealed class NameLookup
         var (error, parent) = await _fs.GetAttributesAsync(directory, cancellationToken);
         if (error != FsError.None)
             return new FoundName(error);
-        (error, var index) = await GetIndexAsync(directory, parent, cancellationToken);
-        if (error != FsError.None)
-            return new FoundName(error);
-        return index is null || spelling.Contains('~', StringComparison.Ordinal)
-            ? await FindAsync(directory, spelling.AsMemory(), buffer, false, cancellationToken)
-            : await FindOldestAsync(directory, index, spelling.AsMemory(), buffer, false, cancellationToken);
+        var found = await FindIndexedAsync(directory, parent, spelling.AsMemory(), buffer, false, cancellationToken);
+        bool mayBeAlias = spelling.Contains('~', StringComparison.Ordinal);
+        return found is { } known && (!mayBeAlias || known.Error is not (FsError.None or FsError.NotFound))
+            ? known
+            : await FindAsync(directory, spelling.AsMemory(), buffer, false, cancellationToken);
     }
 
     /// <summary>Predicts from the index alone the position of a name that does not exist in any case.</summary>
@@ -167,11 +166,37 @@ internal sealed class NameLookup
             }
         }
 
-        (error, var index) = await GetIndexAsync(directory, missing.Item, cancellationToken);
-        if (error != FsError.None || index is null)
-            return error == FsError.None ? missing : new FoundName(error);
-        var found = await FindOldestAsync(directory, index, spelling, buffer, isOpening, cancellationToken);
-        return found.Error == FsError.NotFound ? missing : found with { NextPos = missing.NextPos };
+        var indexed = await FindIndexedAsync(directory, missing.Item, spelling, buffer, isOpening, cancellationToken);
+        return indexed is { Error: not FsError.NotFound } found ? found with { NextPos = missing.NextPos } : missing;
+    }
+
+    // Returns null if the directory has no index. A miss counts only if no other request has emptied the index to
+    // rebuild it.
+    private async ValueTask<FoundName?> FindIndexedAsync(
+        ulong directory,
+        InodeItem item,
+        ReadOnlyMemory<char> spelling,
+        byte[] buffer,
+        bool isOpening,
+        CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (error, index) = await GetIndexAsync(directory, item, cancellationToken);
+            if (error != FsError.None || index is null)
+                return error == FsError.None ? null : new FoundName(error);
+            long generation = index.GenerationAt(item.NextReaddirPos);
+            var found = await FindOldestAsync(directory, index, spelling, buffer, isOpening, cancellationToken);
+            if (found.Error != FsError.NotFound
+                || (generation != 0 && generation == index.GenerationAt(item.NextReaddirPos)))
+            {
+                return found;
+            }
+
+            (error, item) = await _fs.GetAttributesAsync(directory, cancellationToken);
+            if (error != FsError.None)
+                return new FoundName(error);
+        }
     }
 
     /// <summary>Returns the Windows name of a listed entry, which is an alias if an older name hides it.</summary>

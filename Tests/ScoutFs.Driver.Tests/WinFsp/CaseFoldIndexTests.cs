@@ -52,6 +52,18 @@ internal sealed class CaseFoldIndexTests : MountedFixture
     }
 
     [Test]
+    public void GenerationAt_AcrossARebuild_Changes()
+    {
+        var index = new CaseFoldIndex { NextPos = 10 };
+        long before = index.GenerationAt(10);
+        index.Clear(tooLargeBytes: 0);
+        index.NextPos = 5;
+        Assert.That((before, index.GenerationAt(10)), Is.EqualTo((1L, 0L)));
+        index.NextPos = 10;
+        Assert.That(index.GenerationAt(10), Is.GreaterThan(before));
+    }
+
+    [Test]
     public async Task GetAsync_CanceledInALongRead_ResumesAndReadsOnce()
     {
         const int names = 1_200_000;

@@ -76,8 +76,8 @@ internal static class DirectorySoak
         await MeasureAsync(
             "lookup, other case", Calls, isTooLarge ? NtStatus.ObjectNameNotFound : NtStatus.Success,
             _ => FindAsync(AnyName().ToUpperInvariant()));
-        await MeasureAsync("miss", Calls, NtStatus.ObjectNameNotFound, call => FindAsync($@"\{call} is missing"));
-        await MeasureAsync("create", Calls, NtStatus.Success, call => CreateAsync($@"\{call} is new"));
+        await MeasureAsync("miss", Calls, NtStatus.ObjectNameNotFound, call => FindAsync($"{AnyName()}.{call}"));
+        await MeasureAsync("create", Calls, NtStatus.Success, call => CreateAsync($"{AnyName()}.{call}"));
         if (!isTooLarge)
         {
             await MeasureAsync(
