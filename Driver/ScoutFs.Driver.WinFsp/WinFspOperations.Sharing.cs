@@ -52,16 +52,20 @@ internal sealed partial class WinFspOperations
         claim = default;
         if (bits == ShareBits.None)
             return true;
-        if (bits.HasFlag(ShareBits.Writes) && InodeAccess.IsRegular(lookup.Found.ItemRef))
+        if ((bits & ShareBits.Writes) != 0 && InodeAccess.IsRegular(lookup.Found.ItemRef))
         {
             if (_singleWriter.Find() is not { } patterns)
                 return false;
-            if (patterns.Find(lookup.Name) is not null)
-                bits |= SingleWriterBits;
+            bool isListed = patterns.Find(lookup.Name) is not null;
+
+            // The asynchronous path warns that the file is unprotected.
+            if (isListed && !_shares!.IsServed)
+                return false;
+            bits |= isListed ? SingleWriterBits : 0;
         }
 
         claim = new ShareClaim(new ShareKey(lookup.Found.Ino), bits);
-        if ((bits.HasFlag(SingleWriterBits) && !_shares!.IsServed) || !_shares!.TryAcquire(claim))
+        if (!_shares!.TryAcquire(claim))
             return false;
         if (lookup.ChangeStamp == _fs.ChangeStamp)
             return true;

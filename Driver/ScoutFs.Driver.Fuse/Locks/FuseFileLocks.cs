@@ -16,7 +16,8 @@ namespace ScoutFs.Driver.Fuse.Locks;
 /// RELEASE.</remarks>
 /// <param name="locks">The mount's file locks.</param>
 /// <param name="deadline">The kernel's request timeout.</param>
-internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline)
+/// <param name="writers">Excludes writers on Windows nodes.</param>
+internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline, SingleWriterClaims writers)
 {
     private const int Deadlock = 35;
     private const int NoLocks = 37;
@@ -50,6 +51,18 @@ internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline)
 
         bool waits = request.Header.Opcode == FuseOpcode.SetLockWait;
         long startedMs = Environment.TickCount64;
+        var error = wanted.Kind == FileLockKind.Flock
+            ? FsError.None
+            : await writers.ClaimAsync(wanted.Ino, arguments.Handle, waits, request.Interrupted);
+        if (error != FsError.None)
+        {
+            if (error == FsError.Cancelled)
+                Reply(request, FileLockResult.Cancelled, startedMs);
+            else
+                request.Reply(error);
+            return;
+        }
+
         var (result, holder) = await locks.LockAsync(wanted, waits, request.Interrupted);
         for (int attempt = 1; await IsConflictGoneAsync(result, holder, attempt); attempt++)
             (result, holder) = await locks.LockAsync(wanted, waits, request.Interrupted);
@@ -91,7 +104,11 @@ internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline)
     }
 
     /// <summary>Releases the locks of the open file that a RELEASE names.</summary>
-    public void OnRelease(FuseRequest request) => _owners.OnRelease(request.Header.Node, request.Arguments<ulong>());
+    public void OnRelease(FuseRequest request)
+    {
+        _owners.OnRelease(request.Header.Node, request.Arguments<ulong>());
+        writers.OnRelease(request.Arguments<ulong>());
+    }
 
     // A process that has closed a file must find its locks gone, although close(2) does not wait for RELEASE.
     private ValueTask<bool> IsConflictGoneAsync(FileLockResult result, in FileLock holder, int attempt) =>

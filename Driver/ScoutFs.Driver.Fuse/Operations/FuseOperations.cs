@@ -87,7 +87,7 @@ internal sealed partial class FuseOperations
         }
 
         if (options.HasClusterFileLocks && fs.FileLocks is { } fileLocks)
-            _fileLocks = new FuseFileLocks(fileLocks, Deadline);
+            _fileLocks = new FuseFileLocks(fileLocks, Deadline, new SingleWriterClaims(fs, fs.Shares!));
         _deferred = new DeferredWriteback(fs, files, _pendingWrites);
         _caches = new FuseFileCaches(fs, files, _deferred, notifier) { Pages = _pages, Leases = _leases };
         _mtimeGuard = new MtimeGuard(files);

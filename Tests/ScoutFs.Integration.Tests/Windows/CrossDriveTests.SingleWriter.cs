@@ -8,11 +8,13 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using NUnit.Framework;
 using ScoutFs.Driver;
+using ScoutFs.Driver.WinFsp;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Win32;
+using AccessRights = ScoutFs.Driver.WinFsp.Security.AccessRights;
 using FileMode = System.IO.FileMode;
 
 namespace ScoutFs.Integration.Tests.Windows;
@@ -42,6 +44,7 @@ internal sealed partial class CrossDriveTests
         await FollowNamesAsync(drives[0], drives[1], cancellationToken);
         await FollowListAsync(drives, cancellationToken);
         await CountInTurnsAsync(drives, cancellationToken);
+        await OpenCheaplyAsync(drives[0], @"\count.db", cancellationToken);
 
         var held = Open(drives[0], @"X:\Shop0.sqlite", ReadWrite);
         var (leader, obstacle) = await drives.Single(static drive => drive.Node!.IsLeading).Node!
@@ -152,6 +155,68 @@ internal sealed partial class CrossDriveTests
                 turn++;
             }
         }
+    }
+
+    // FileStream.Lock takes a POSIX lock without waiting.
+    private static async Task TakeTurnsWithLinuxAsync(WindowsDrive drive, string[] places)
+    {
+        if (!OperatingSystem.IsLinux())
+            return;
+        drive.Write(@"X:\both.db", "text");
+        drive.Write(@"X:\both.txt", "text");
+        var held = Open(drive, @"X:\both.db", ReadWrite);
+        var unlisted = Open(drive, @"X:\both.txt", ReadWrite);
+        await using (var first = OpenOnLinux(places[0], "both.db"))
+        await using (var second = OpenOnLinux(places[1], "both.db"))
+        await using (var text = OpenOnLinux(places[0], "both.txt"))
+        {
+            Assert.That(TryLock(text, 0), Is.True);
+            Assert.That(TryLock(first, 0), Is.False);
+            Expect(drive.Calls.CloseHandle(held), drive.Calls.CloseHandle(unlisted));
+            Assert.That(TryOpen(drive, @"X:\both.db", ReadWrite), Is.Zero, "Linux has it open, but not locked");
+            Assert.That((TryLock(first, 0), TryLock(second, 1)), Is.EqualTo((true, true)));
+            Assert.That(TryOpen(drive, @"X:\both.db", ReadWrite), Is.EqualTo(SharingViolation));
+        }
+
+        for (long start = Environment.TickCount64; TryOpen(drive, @"X:\both.db", ReadWrite) != 0; await Task.Delay(20))
+            Assert.That(Environment.TickCount64 - start, Is.LessThan(WaitTimeout.TotalMilliseconds));
+
+        static FileStream OpenOnLinux(string place, string name) =>
+            new(Path.Combine(place, name), FileMode.Open, FileAccess.ReadWrite, ShareAll);
+    }
+
+    private static bool TryLock(FileStream file, long offset)
+    {
+        const int tryAgain = 11;
+        try
+        {
+            if (OperatingSystem.IsLinux())
+                file.Lock(offset, 1);
+            return true;
+        }
+        catch (IOException exception) when (exception.HResult == tryAgain)
+        {
+            return false;
+        }
+    }
+
+    // An open whose share mode is granted allocates no more than in standalone mode.
+    private static async Task OpenCheaplyAsync(WindowsDrive drive, string path, CancellationToken cancellationToken)
+    {
+        const int maxBytes = 200;
+        using var windows = new WinFspOperations(
+            drive.Node!.Fs, new WinFspOptions { MountPoint = "Y:" }, TimeProvider.System);
+        long fewestBytes = long.MaxValue;
+        for (int round = 0; round < 50; round++)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            var opening = windows.OpenAsync(path, OpenOptions.None, AccessRights.WriteData, 1, cancellationToken);
+            if (opening.IsCompleted)
+                fewestBytes = Math.Min(fewestBytes, GC.GetAllocatedBytesForCurrentThread() - before);
+            windows.Close((await opening).Value.File);
+        }
+
+        Assert.That(fewestBytes, Is.LessThanOrEqualTo(maxBytes));
     }
 
     private sealed class MessageLog : ILogger

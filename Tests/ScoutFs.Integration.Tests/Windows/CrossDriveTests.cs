@@ -85,6 +85,8 @@ internal sealed partial class CrossDriveTests
                 Assert.That(drive.GetFacts(@"X:\from linux").Size, Is.EqualTo($"answer {i}".Length));
             }
 
+            await TakeTurnsWithLinuxAsync(drive, places);
+
             // A program of Windows that watches hears of what Linux does.
             var root = Open(drive, @"X:\", Rights.AllRead, flags: OpenFlags.BackupSemantics);
             var watch = drive.Kernel.Watch(root, NotifyFilter.ChangeFileName, includesBelow: false);
