@@ -156,7 +156,7 @@ internal static class Program
           Measures the block reads, CPU time and memory of Windows lookups, misses and creates in one directory of a
           synthetic volume.
 
-          --names      default 10000000
+          --names      at least 2000; default 10000000
 
         soak posix [--calls N] [--seconds N] [--seed S] [--dir DIR] [--program SCOUTFS] [--options MOUNT_OPTIONS]
                    [--load compare|crosswise]

@@ -31,7 +31,7 @@ internal static class DirectorySoak
     {
         [] => 10_000_000,
         ["--names", var text] when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int names)
-            && names is > 0 and <= 100_000_000 => names,
+            && names is >= Calls and <= 100_000_000 => names,
         _ => null,
     };
 
@@ -76,8 +76,8 @@ internal static class DirectorySoak
         await MeasureAsync(
             "lookup, other case", Calls, isTooLarge ? NtStatus.ObjectNameNotFound : NtStatus.Success,
             _ => FindAsync(AnyName().ToUpperInvariant()));
-        await MeasureAsync("miss", Calls, NtStatus.ObjectNameNotFound, call => FindAsync($"{AnyName()}.{call}"));
-        await MeasureAsync("create", Calls, NtStatus.Success, call => CreateAsync($"{AnyName()}.{call}"));
+        await MeasureAsync("miss", Calls, NtStatus.ObjectNameNotFound, call => FindAsync(NewName(call, 'P')));
+        await MeasureAsync("create", Calls, NtStatus.Success, call => CreateAsync(NewName(call, 'p')));
         if (!isTooLarge)
         {
             await MeasureAsync(
@@ -89,6 +89,13 @@ internal static class DirectorySoak
         await node.UnmountAsync();
 
         string AnyName() => '\\' + Encoding.ASCII.GetString(SyntheticShape.NameOf(prng.NextInt32(names)));
+
+        // The on-disk hash keeps similar names together, so only a name like the others falls among their entries.
+        string NewName(int call, char zero)
+        {
+            string name = Encoding.ASCII.GetString(SyntheticShape.NameOf((int)((long)call * names / Calls)));
+            return $@"\{name[..^1]}{(char)(name[^1] - '0' + zero)}";
+        }
 
         async Task<NtStatus> FindAsync(string path) =>
             (await windows.GetSecurityByNameAsync(path, wantsDescriptor: true, None)).Status;
