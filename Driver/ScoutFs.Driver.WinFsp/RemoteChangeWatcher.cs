@@ -67,7 +67,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     /// <summary>Starts watching a file or directory that an application has opened.</summary>
     public void Watch(ulong ino)
     {
-        // Whoever added the first inode has sent the wakeup.
+        // The call that added the first inode has sent the wakeup.
         lock (_mutex)
         {
             if (!_waiting.Add(ino) || _waiting.Count > 1)
