@@ -33,7 +33,7 @@ internal sealed class LockOwners(IFileLocks locks)
                 return owner.Kind;
 
             // The kernel has reused the address of an open file whose RELEASE is still under way.
-            _ = Remove(ino, owner);
+            _ = RemoveAsync(ino, owner);
             return null;
         }
     }
@@ -67,7 +67,9 @@ internal sealed class LockOwners(IFileLocks locks)
                     owner.ReleaseDueMs = Environment.TickCount64 + ReleaseDelayMs;
             }
 
-            return Find(ino, process, isFlock: false) is { } closing ? Remove(ino, closing) : Task.CompletedTask;
+            return Find(ino, process, isFlock: false) is { } closing
+                ? RemoveAsync(ino, closing)
+                : Task.CompletedTask;
         }
     }
 
@@ -82,7 +84,7 @@ internal sealed class LockOwners(IFileLocks locks)
             for (int i = owners.Count - 1; i >= 0; i--)
             {
                 if (owners[i].Handle == handle)
-                    _ = Remove(ino, owners[i]);
+                    _ = RemoveAsync(ino, owners[i]);
             }
         }
     }
@@ -123,7 +125,7 @@ internal sealed class LockOwners(IFileLocks locks)
         return null;
     }
 
-    private Task Remove(ulong ino, Owner owner)
+    private Task RemoveAsync(ulong ino, Owner owner)
     {
         var owners = _byInode[ino];
         _ = owners.Remove(owner);

@@ -119,6 +119,6 @@ internal static partial class FileLockStatus
         "{Limitation} Do not use a database from several nodes until all of them, and the leader, support file locks")]
     private static partial void LogLimited(ILogger log, string limitation);
 
-    [LoggerMessage(6101, LogLevel.Information, "File locks apply between all nodes again")]
+    [LoggerMessage(6101, LogLevel.Information, "The leader supports file locks, and reports no mount without them")]
     private static partial void LogRestored(ILogger log);
 }
