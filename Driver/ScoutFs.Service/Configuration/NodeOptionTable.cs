@@ -203,9 +203,8 @@ internal static class NodeOptionTable
             "1: allows shared mmap in cluster mode on Linux"),
         new(
             "file_locks", "auto, cluster or local",
-            (options, text) => Enum.TryParse<FileLockScope>(text, ignoreCase: true, out var scope)
-                && Enum.IsDefined(scope) && scope.ToString().ToLowerInvariant() == text
-                ? options with { FileLocks = scope }
+            (options, text) => text is "auto" or "cluster" or "local"
+                ? options with { FileLocks = Enum.Parse<FileLockScope>(text, ignoreCase: true) }
                 : null,
             options => options.IsCluster && OperatingSystem.IsLinux()
                 ? options.FileLocks.ToString().ToLowerInvariant()

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Tests.Clusters;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
@@ -210,7 +211,7 @@ internal sealed class FileLockMachine(SimCluster cluster, SimMember[] nodes, ulo
         public FileLockMode[][] Modes { get; } =
             [.. Enumerable.Range(0, Files).Select(static _ => new FileLockMode[Bytes])];
 
-        public IFileLocks Locks => Node.Node.FileLocks;
+        public FileLockClient Locks => Node.Node.FileLocks;
 
         public FileLock Whole(ulong ino, FileLockMode mode) => new(ino, Kind, mode, 0, Bytes - 1, Id, (uint)Id + 100);
 

@@ -54,7 +54,7 @@ internal sealed class EarlierLeaderTests
     {
         await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
-        await MoveLeaderAsync(0, nodes);
+        await MoveLeaderAsync(1, nodes);
         var earlier = await cluster.MountAsync(2, features: LinkFeatures.None);
         var (lenient, strict) = (nodes[0].Node.FileLocks, nodes[1].Node.FileLocks);
         strict.IsStrict = true;

@@ -118,7 +118,8 @@ internal sealed class SharedDatabase(SoakVolume[] nodes)
     private void AwaitWriters(int[] writers)
     {
         LockSoak.WaitUntil(() => writers.All(node => _runs[node].IsCompleted), DescribeStall);
-        Task.WaitAll([.. writers.Select(node => _runs[node])]);
+        if (writers.Select(node => _runs[node].Exception).FirstOrDefault(static one => one is not null) is { } failure)
+            throw new SoakFailure($"SQLite has failed: {failure.Message}");
     }
 
     private string DescribeStall() =>

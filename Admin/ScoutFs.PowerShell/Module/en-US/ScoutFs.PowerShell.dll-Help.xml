@@ -1536,6 +1536,53 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsFileLock</command:name>
+      <maml:description>
+        <maml:para>Lists the flock, POSIX and OFD locks that applications on this host hold or wait for on a Linux cluster mount, waiting ones first.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsFileLock</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the flock, POSIX and OFD locks that applications on this host hold or wait for on a Linux cluster mount, waiting ones first. Windows, and Linux in standalone mode, keep their locks in the kernel, so the list is empty there.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsFileLock</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Clusters.FileLock</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: List the processes that wait for a lock, and the mounts that block them</maml:title>
+        <dev:code>Get-ScoutFsFileLock -Volume /mnt/archive | Where-Object WaitsFor</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsFileVersion</command:name>
       <maml:description>
         <maml:para>Lists the archived versions of a file, or of all files below a directory, including deleted ones.</maml:para>
