@@ -32,7 +32,7 @@ internal sealed class LockOwners(IFileLocks locks)
             if (owner.Kind == FileLockKind.Posix || owner.Handle == handle)
                 return owner.Kind;
 
-            // The kernel has reused the address of an open file whose RELEASE is still under way.
+            // The kernel has reused the address of an open file whose RELEASE is still in flight.
             _ = RemoveAsync(ino, owner);
             return null;
         }
