@@ -17,6 +17,7 @@ using ScoutFs.Soak.Locks;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Soak.Names;
 using ScoutFs.Soak.Posix;
+using ScoutFs.Soak.Repair;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
@@ -178,6 +179,15 @@ internal static class Program
 
           --measure    instead, measure uncontended locks, close and contended handoffs; needs an idle machine
 
+        soak repair [--seeds FIRST[-LAST]] [--checker PROGRAM] [--every N]
+
+          Damages copies of volumes in memory, repairs them, and compares each result and its report with the original.
+          Some repairs are killed and repeated. Prints every seed that fails.
+
+          --seeds      default 1-10000
+          --checker    a second checker, run as PROGRAM META DATA, such as Tests/volcheck/volcheck.py
+          --every      run it on the result of every Nth seed; default 50
+
         soak faults [H-1 ...]
 
           Plants known bugs in a copy of the sources, builds it, and checks that the tests detect each one.
@@ -222,6 +232,8 @@ internal static class Program
                 && rest is [] or ["--measure"] or ["--dir", _] or ["--measure", "--dir", _]:
                 return LockSoak.Run(
                     rest is [.., "--dir", _] ? rest[^1] : Path.GetTempPath(), measures: rest is ["--measure", ..]);
+            case [RepairSoak.Verb, .. var rest] when RepairSoak.Parse(rest) is { } soak:
+                return soak.Run();
             case [FaultSoak.Verb, .. var rest]:
                 return FaultSoak.Run(rest);
             case ["archive", .. var rest]
