@@ -194,7 +194,7 @@ internal sealed class Discarder
     // Thin disks unmap only whole pages of their own, which can be tens of megabytes and span two regions.
     private (ulong From, ulong End) ReachOf(in FreeExtent region)
     {
-        ulong beside = _knowsHoles ? 0 : Freed.RegionBlocks;
+        ulong beside = _knowsHoles ? 0 : (ulong)(FreedRegions.MinRegionBytes / _blockBytes);
         return (Math.Max(region.Start - Math.Min(region.Start, beside), _firstBlkno), region.End + beside);
     }
 

@@ -5,10 +5,14 @@ using System.Threading;
 namespace ScoutFs.Volume.Allocation;
 
 /// <summary>Tracks the regions of a device with freed blocks that may still occupy backing storage.</summary>
-/// <remarks>Uses three bits per 64 MiB region, regardless of how much is freed. Thread-safe.</remarks>
+/// <remarks>Uses three bits per region, regardless of how much is freed. Regions have 64 MiB, or more on devices above
+/// 64 TiB, so that the map never exceeds 384 KiB. Thread-safe.</remarks>
 public sealed class FreedRegions
 {
-    private const long RegionBytes = 64 << 20;
+    /// <summary>The size of a region in bytes, on all but very large devices.</summary>
+    public const long MinRegionBytes = 64 << 20;
+
+    private const long MaxRegions = 1 << 20;
 
     // Regions are returned in runs, so that the caller scans past the ends (for whole disk pages) only once per run.
     private const int MaxPerRun = 8;
@@ -30,9 +34,12 @@ public sealed class FreedRegions
     /// <param name="blockBytes">The block size of the device's free extents.</param>
     public FreedRegions(long sizeBytes, int blockBytes)
     {
-        RegionBlocks = (ulong)(RegionBytes / blockBytes);
+        long regionBytes = MinRegionBytes;
+        while (sizeBytes / regionBytes > MaxRegions)
+            regionBytes *= 2;
+        RegionBlocks = (ulong)(regionBytes / blockBytes);
         _totalBlocks = (ulong)(sizeBytes / blockBytes);
-        int words = (int)((sizeBytes / RegionBytes / 64) + 1);
+        int words = (int)((sizeBytes / regionBytes / 64) + 1);
         _fresh = new ulong[words];
         _resting = new ulong[words];
         _due = new ulong[words];
