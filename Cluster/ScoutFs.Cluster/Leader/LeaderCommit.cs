@@ -18,7 +18,7 @@ namespace ScoutFs.Cluster.Leader;
 /// The commit runs when no request is waiting or there is no capacity for another holder, so concurrent holders share
 /// one commit.</para>
 /// <para><b>Abort.</b> An error after a change rolls back everything since the last commit: dirty blocks are dropped
-/// and the tables are restored. All holders that shared the commit receive the error, which is safe because requests
+/// and the tables are restored. All holders that shared the commit receive an error, which is safe because requests
 /// are repeatable. No change needs its own undo logic.</para>
 /// <para><b>Failed writes.</b> After a failed write, the superblock may or may not be on the device, so the blocks that
 /// it references must not change. The commit is frozen, and the next holder first rewrites all of it.</para>
@@ -292,8 +292,9 @@ internal sealed class LeaderCommit : IDisposable
         transaction.OnReleased();
         if (error != FsError.None || !IsDirty)
         {
+            // The corruption may be in a tree that the other holders do not need. If they do, their retry finds it.
             if (error != FsError.None && hasChanged)
-                Abort(error);
+                Abort(error is FsError.Corrupt or FsError.Stale ? FsError.Io : error);
             await ReleaseAsync();
             return error;
         }

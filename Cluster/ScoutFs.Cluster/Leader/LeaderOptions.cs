@@ -18,6 +18,9 @@ public sealed record LeaderOptions
     /// <remarks>Ignored while <see cref="LeaderServer.MayHaveLinux"/> returns true.</remarks>
     public bool OpensAhead { get; init; } = true;
 
+    /// <summary>The leader itself merges the parts of a log merge that change few blocks.</summary>
+    public bool MergesSparseParts { get; init; } = true;
+
     /// <summary>Number of 64 KiB metadata blocks that space-consuming changes must leave free; null: derived from the
     /// volume.</summary>
     public ulong? ReservedMetaBlocks { get; init; }

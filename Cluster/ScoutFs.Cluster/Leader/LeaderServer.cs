@@ -56,7 +56,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         _logTrees = new LogTreesService(commit, _mergeStart, new SpaceRebalancer(peers, time), Recovery, options);
         _clients = new MountedClients(commit, peers, Recovery, options, time);
         _logFreeing = new LogTreeFreer(commit, options, time);
-        _logMerge = new LogMergeCoordinator(commit, _logFreeing);
+        _logMerge = new LogMergeCoordinator(commit, _logFreeing, options);
         _mergeStart.IsFreeing = () => !_logFreeing.Idle.IsCompleted;
         _srch = new SrchCoordinator(commit);
         _clients.AddJobs(_srch);

@@ -16,6 +16,9 @@ namespace ScoutFs.Cluster.Leader;
 /// them.</para>
 /// <para>A long splice restarts its transaction. All items are then reread, so any later request can continue the
 /// splice.</para>
+/// <para>A request costs three commits and a list of free blocks, however little it merges. On a large volume,
+/// scattered changes each have a parent of their own, so the leader merges such sparse parts itself, many in one
+/// commit. It does so only while no request or result exists, because it may split or join any parent.</para>
 /// </remarks>
 internal sealed class LogMergeCoordinator : ILeaderJobs
 {
@@ -31,16 +34,37 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     // Blocks that one step of splicing may need: two paths of fs_root, two lists, and items.
     private const int StepBlocks = 160;
 
+    // A part that dirties more blocks than this is worth a request.
+    private const int SparseBlocks = 32;
+
+    // The leader commits after merging this many blocks itself, because other requests wait while it reads them.
+    private const int SparseCommitBlocks = 64;
+
+    // After this many commits it responds, so that the mount can stop.
+    private const int MaxSparseCommits = 64;
+
+    private const int SparseWindowBytes = 32 << 10;
+
     private static readonly ItemKey StatusKey = new(KeyZone.MergeStatus, 0, 0);
 
     private readonly LeaderCommit _commit;
     private readonly LogTreeFreer _freeing;
+    private readonly bool _mergesSparse;
+
+    // Owned by the holder. The second is the seq of a merge in which the leader failed to merge a part itself.
+    private readonly MergeInputs _inputs = new();
+    private ulong _failedSeq;
+
+    // A caller is between two commits of sparse parts. Others get no work, so that they do not queue up to do the same.
+    private volatile bool _isMergingSparse;
 
     /// <summary>Creates the coordinator.</summary>
     /// <param name="commit">Runs transactions on the leader's trees.</param>
     /// <param name="freeing">Started when merged trees are ready to be freed.</param>
-    public LogMergeCoordinator(LeaderCommit commit, LogTreeFreer freeing)
+    /// <param name="options">The leader's options.</param>
+    public LogMergeCoordinator(LeaderCommit commit, LogTreeFreer freeing, LeaderOptions options)
     {
+        _mergesSparse = options.MergesSparseParts;
         _commit = commit;
         _freeing = freeing;
     }
@@ -109,10 +133,10 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (request.Rid == rid && request.Seq == key.Second ? FsError.None : FsError.Corrupt, request);
     }
 
-    private static async ValueTask<(FsError Error, LogMergeRequest Request)> GetAsync(
+    private async ValueTask<(FsError Error, LogMergeRequest Request)> GetAsync(
         LeaderTransaction transaction, ulong rid)
     {
-        while (true)
+        for (int sparseCommits = 0; ;)
         {
             if (!transaction.Clients.ContainsKey(rid))
                 return (FsError.Isolated, default);
@@ -127,21 +151,30 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
                 return (FsError.None, default);
             }
 
-            if (error != FsError.None)
+            if (error != FsError.None || _isMergingSparse)
                 return (error, default);
-            (error, var step, request) = await SweepAsync(transaction, rid, status);
+            bool mayMerge = _mergesSparse && sparseCommits < MaxSparseCommits;
+            (error, var step, request) = await SweepAsync(transaction, rid, status, mayMerge);
             if (error != FsError.None || step == Step.Done)
                 return (error, request);
             if (step == Step.Restart)
                 error = await transaction.RestartAsync();
+            if (step == Step.Merged && transaction.RemainingBlocks <= LeaderCommit.HoldBlocks - SparseCommitBlocks)
+            {
+                sparseCommits++;
+                _isMergingSparse = true;
+                error = await transaction.RestartAsync();
+                _isMergingSparse = false;
+            }
+
             if (error != FsError.None)
                 return (error, default);
         }
     }
 
     // Performs one step of the sweep: a range, a request or a splice.
-    private static async ValueTask<(FsError Error, Step Step, LogMergeRequest Request)> SweepAsync(
-        LeaderTransaction transaction, ulong rid, LogMergeStatus status)
+    private async ValueTask<(FsError Error, Step Step, LogMergeRequest Request)> SweepAsync(
+        LeaderTransaction transaction, ulong rid, LogMergeStatus status, bool mayMerge)
     {
         var (error, isFound, range) = await FindRangeAsync(transaction, status.NextRangeKey);
         if (error != FsError.None)
@@ -159,17 +192,53 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             return (FsError.None, Step.Done, default);
         if (transaction.RemainingBlocks < StepBlocks)
             return (FsError.None, Step.Restart, default);
-        (error, bool hasItems, var start) = await FindItemAsync(transaction, status.Seq, range);
+        (error, bool hasItems, var start) = await _inputs.FindItemAsync(transaction, status.Seq, range);
         if (error == FsError.None)
             error = await transaction.RemoveAsync(LeaderTree.LogMerge, RangeKey(range.Start));
         if (error != FsError.None || !hasItems)
             return (error, Step.Again, default);
+        if (mayMerge && status.NrRequests + status.NrComplete == 0 && status.Seq != _failedSeq
+            && transaction.Super.FsRoot.Height > 2 && transaction.FreeBlocks > 2 * transaction.ReservedBlocks)
+        {
+            (error, var remain) = await MergeSparseAsync(transaction, status.Seq, range, start);
+            if (error != FsError.None || remain is null)
+                return (error, Step.Merged, default);
+            start = remain.Value;
+        }
+
         (error, var request) = await RequestAsync(transaction, rid, status, range, start);
         return (error, Step.Done, request);
     }
 
+    // Merges the part of the range that is under one parent of leaves, and requeues the rest. If the part turns out not
+    // to be sparse, returns its first unmerged key instead.
+    private async ValueTask<(FsError Error, ItemKey? Remain)> MergeSparseAsync(
+        LeaderTransaction transaction, ulong inputSeq, LogMergeRange range, ItemKey start)
+    {
+        var root = transaction.Super.FsRoot;
+        var (error, subtree) = await transaction.Trees.FindSubtreeAsync(root, start, CancellationToken.None);
+        if (error != FsError.None)
+            return (transaction.FailTrees(error), null);
+        var end = range.End < subtree.End ? range.End : subtree.End;
+        var limits = new MergeLimits(false, transaction.Writer.DirtyBlocks + SparseBlocks, (2 * root.Height) + 4);
+        using var merge = new BtreeMerge(
+            transaction.Cache, transaction.Writer, transaction.Allocator, SparseWindowBytes);
+        var result = await merge.MergeAsync(_inputs.RootsUpTo(end), root, start, end, limits, CancellationToken.None);
+        if (result.Error != FsError.None)
+        {
+            // The error rolls back other holders too, so mounts get the rest of this merge.
+            _failedSeq = inputSeq;
+            return (result.Error, null);
+        }
+
+        transaction.Super.FsRoot = result.Root;
+        if (result.Remain is null && range.End > end)
+            error = await AddRangeAsync(transaction, inputSeq, After(end), range.End);
+        return (error, result.Remain);
+    }
+
     // Creates a request for the part of the range that is under one parent of leaves.
-    private static async ValueTask<(FsError Error, LogMergeRequest Request)> RequestAsync(
+    private async ValueTask<(FsError Error, LogMergeRequest Request)> RequestAsync(
         LeaderTransaction transaction, ulong rid, LogMergeStatus status, LogMergeRange range, ItemKey start)
     {
         var (error, subtree) = await transaction.Trees.FindSubtreeAsync(
@@ -203,7 +272,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (error, request);
     }
 
-    private static async ValueTask<FsError> CommitAsync(
+    private async ValueTask<FsError> CommitAsync(
         LeaderTransaction transaction, ulong rid, LogMergeComplete complete)
     {
         if (!transaction.Clients.ContainsKey(rid))
@@ -237,7 +306,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     }
 
     // Undoes a request: requeues its range and frees its blocks.
-    private static async ValueTask<FsError> UndoRequestAsync(LeaderTransaction transaction, LogMergeRequest request)
+    private async ValueTask<FsError> UndoRequestAsync(LeaderTransaction transaction, LogMergeRequest request)
     {
         var (error, status) = await transaction.ReadAsync<LogMergeStatus>(LeaderTree.LogMerge, StatusKey);
         if (error == FsError.None)
@@ -255,7 +324,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     }
 
     // Splices the results into fs_root one by one. No request may be outstanding.
-    private static async ValueTask<(FsError Error, Step Step)> SpliceAsync(
+    private async ValueTask<(FsError Error, Step Step)> SpliceAsync(
         LeaderTransaction transaction, LogMergeStatus status)
     {
         var (error, completes) = await ReadCompletesAsync(transaction);
@@ -316,7 +385,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             : error;
     }
 
-    private static async ValueTask<FsError> EndOneAsync(
+    private async ValueTask<FsError> EndOneAsync(
         LeaderTransaction transaction, ulong inputSeq, LogMergeComplete complete)
     {
         var error = await transaction.RemoveAsync(LeaderTree.LogMerge, CompleteKey(complete.Seq));
@@ -423,38 +492,15 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (transaction.ErrorOf(cursor, status), isFound, best);
     }
 
-    // Finds the lowest key of any input within a range.
-    private static async ValueTask<(FsError Error, bool IsFound, ItemKey Key)> FindItemAsync(
-        LeaderTransaction transaction, ulong inputSeq, LogMergeRange range)
-    {
-        var minKey = range.End;
-        bool isFound = false;
-        using var cursor = new BtreeCursor(transaction.Cache);
-        foreach (var log in Inputs(transaction, inputSeq))
-        {
-            cursor.SetRoot(log.ItemRoot);
-            var status = await cursor.SeekAsync(range.Start, CancellationToken.None);
-            if (status == BtreeStatus.Corrupt)
-                return (transaction.ErrorOf(cursor, status), false, default);
-            if (status == BtreeStatus.Found && cursor.Key <= minKey)
-            {
-                minKey = cursor.Key;
-                isFound = true;
-            }
-        }
-
-        return (FsError.None, isFound, minKey);
-    }
-
     // Ranges whose starts differ only in the zone have the same item key. On a collision, the start advances to the
     // first input item; a range without items needs no merge.
-    private static async ValueTask<FsError> AddRangeAsync(
+    private async ValueTask<FsError> AddRangeAsync(
         LeaderTransaction transaction, ulong inputSeq, ItemKey start, ItemKey end)
     {
         var range = new LogMergeRange { Start = start, End = end };
         if (await IsTakenAsync(transaction, range.Start))
         {
-            var (error, isFound, first) = await FindItemAsync(transaction, inputSeq, range);
+            var (error, isFound, first) = await _inputs.FindItemAsync(transaction, inputSeq, range);
             if (error != FsError.None || !isFound)
                 return error;
             range.Start = first;
@@ -475,6 +521,9 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     {
         // Reread the items.
         Again,
+
+        // The leader has merged a part itself; reread the items.
+        Merged,
 
         // Commit, then reread the items.
         Restart,

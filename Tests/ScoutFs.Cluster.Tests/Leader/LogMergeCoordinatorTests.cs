@@ -40,6 +40,8 @@ internal sealed class LogMergeCoordinatorTests
     public async Task Merge_IntoATreeOfThreeLevels_HandsOutPartsThatGoOn()
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, 12_000_000);
+        world.Options = world.Options with { MergesSparseParts = false };
+        await world.RestartAsync();
         var mounts = await MountAsync(world, 3);
         for (int i = 0; i < 18; i++)
             await mounts[i % 3].RunAsync(world.Leader, 1000, 0, blocksPerFile: 250);

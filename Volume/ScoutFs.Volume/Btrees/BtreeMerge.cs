@@ -36,6 +36,7 @@ public sealed class BtreeMerge : IDisposable
     private readonly BtreeWriter _trees;
     private readonly int _windowBytes;
     private readonly Window _window = new();
+    private readonly List<Input> _inputs = [];
 
     /// <summary>Creates a merge.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
@@ -71,9 +72,12 @@ public sealed class BtreeMerge : IDisposable
         CancellationToken cancellationToken)
     {
         _counters.Add(Counter.BtreeMerge);
+        _inputs.Clear();
+        foreach (var input in inputs)
+            _inputs.Add(new Input(input, ItemKey.Min, _inputs.Count));
         while (true)
         {
-            var (error, windowEnd) = await ReadWindowAsync(inputs, start, end, cancellationToken);
+            var (error, windowEnd) = await ReadWindowAsync(start, end, cancellationToken);
             if (error != FsError.None)
                 return new MergeResult(error, root, start);
             if (!_window.Combine(windowEnd, _counters))
@@ -106,15 +110,19 @@ public sealed class BtreeMerge : IDisposable
 
     // Fills the window with all items from start to the end that is returned.
     private async ValueTask<(FsError Error, ItemKey End)> ReadWindowAsync(
-        IReadOnlyList<BtreeRoot> inputs, ItemKey start, ItemKey end, CancellationToken cancellationToken)
+        ItemKey start, ItemKey end, CancellationToken cancellationToken)
     {
         _window.Clear();
-        int share = Math.Max(Math.Min(MinShareBytes, _windowBytes), _windowBytes / Math.Max(1, inputs.Count));
-        foreach (var input in inputs)
+        int share = Math.Max(Math.Min(MinShareBytes, _windowBytes), _windowBytes / Math.Max(1, _inputs.Count));
+
+        // Mounts mostly change different keys, so the first trees lower the end below the items of all others.
+        _inputs.Sort();
+        for (int i = 0; i < _inputs.Count && _inputs[i].Next <= end; i++)
         {
-            _cursor.SetRoot(input);
+            _cursor.SetRoot(_inputs[i].Root);
             int limit = _window.Bytes + share;
             var status = await _cursor.SeekAsync(start, cancellationToken);
+            _inputs[i] = _inputs[i] with { Next = status == BtreeStatus.Found ? _cursor.Key : ItemKey.Max };
             while (status == BtreeStatus.Found && _cursor.Key <= end)
             {
                 _window.Add(_cursor.Item, _cursor.Value);
@@ -285,6 +293,12 @@ public sealed class BtreeMerge : IDisposable
                 _valueBytes += entry.Length;
             }
         }
+    }
+
+    // The tree has no unmerged item before Next.
+    private readonly record struct Input(BtreeRoot Root, ItemKey Next, int Index) : IComparable<Input>
+    {
+        public int CompareTo(Input other) => Next != other.Next ? Next.CompareTo(other.Next) : Index - other.Index;
     }
 
     private readonly record struct Entry(ItemKey Key, ulong Seq, int Offset, ushort Length, byte Flags);
