@@ -43,7 +43,7 @@ internal sealed class LogMergeStart
     /// <summary>Whether blocks of merged trees are still being freed.</summary>
     public Func<bool> IsFreeing { get; set; } = static () => false;
 
-    /// <summary>How long a request waits for other mounts to finalize; may change at any time.</summary>
+    /// <summary>How long a request waits for the next mount to finalize; may change at any time.</summary>
     public TimeSpan Wait { get; set; }
 
     /// <summary>Finalizes the caller's tree if that is due, and starts the merge if no other tree is active.</summary>
@@ -56,6 +56,8 @@ internal sealed class LogMergeStart
     {
         long start = _time.GetTimestamp();
         var delay = MinBackoff;
+        long progressAt = start;
+        int fewestActive = int.MaxValue;
         while (true)
         {
             var (error, _) = await transaction.ReadAsync<LogMergeStatus>(LeaderTree.LogMerge, StatusKey);
@@ -78,7 +80,7 @@ internal sealed class LogMergeStart
             error = await FinalizeOrphansAsync(transaction, rid);
             if (error != FsError.None)
                 return error;
-            var (sawFinalized, othersActive) = Scan(transaction, rid);
+            var (sawFinalized, _) = Scan(transaction, rid);
             if (!Wants(transaction, rid) && !sawFinalized)
                 return FsError.None;
             SendSyncs(transaction, rid);
@@ -87,10 +89,16 @@ internal sealed class LogMergeStart
             error = await LogTreesRelease.FinalizeAsync(transaction, rid, isGone: false);
             if (error != FsError.None)
                 return error;
-            (_, othersActive) = Scan(transaction, rid);
+            var (_, active) = Scan(transaction, rid);
+            bool othersActive = active > 0;
             if (!othersActive)
                 return await StartAsync(transaction);
-            if (_time.GetElapsedTime(start) > Wait)
+
+            // Finalizing hundreds of mounts takes longer than the timeout. If the first gave up and opened new trees
+            // before the last were done, no merge would ever start.
+            if (active < fewestActive)
+                (fewestActive, progressAt) = (active, _time.GetTimestamp());
+            if (_time.GetElapsedTime(progressAt) > Wait)
             {
                 transaction.Counters.Add(Counter.LogMergeWaitTimeout);
                 return FsError.None;
@@ -115,14 +123,14 @@ internal sealed class LogMergeStart
         return ForceFinalize || (transaction.TryLastLogTrees(rid, out var own) && IsWorthMerging(own));
     }
 
-    private static (bool SawFinalized, bool OthersActive) Scan(LeaderTransaction transaction, ulong rid)
+    private static (bool SawFinalized, int OthersActive) Scan(LeaderTransaction transaction, ulong rid)
     {
         bool sawFinalized = false;
-        bool othersActive = false;
+        int othersActive = 0;
         foreach (var log in LeaderState.LastOfEach(transaction.Logs))
         {
             sawFinalized |= log.IsFinalized;
-            othersActive |= !log.IsFinalized && log.Rid != rid;
+            othersActive += !log.IsFinalized && log.Rid != rid ? 1 : 0;
         }
 
         return (sawFinalized, othersActive);

@@ -314,6 +314,35 @@ internal sealed class LogTreesServiceTests
     }
 
     [Test]
+    public void LargeTree_BesideMountsThatTogetherOutlastTheTimeout_StartsAMerge()
+    {
+        var scheduler = new SimScheduler();
+        scheduler.Run(async () =>
+        {
+            var time = new SimTime(scheduler);
+            await using var world = await LeaderWorld.CreateAsync(600_000, 8_000_000, scheduler: scheduler);
+            world.Options = world.Options with { LogMergeWait = TimeSpan.FromMilliseconds(500) };
+            await world.RestartAsync();
+            var mounts = new List<TestMount>();
+            for (ulong rid = 1; rid <= 5; rid++)
+            {
+                mounts.Add(await world.MountAsync(rid));
+                await mounts[^1].RunAsync(world.Leader, 20, 0);
+            }
+
+            world.Leader.MergeStart.ForceFinalize = true;
+            var opened = await Task.WhenAll(mounts.Select(async (mount, index) =>
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(300 * index), time);
+                return await mount.OpenAsync(world.Leader);
+            }));
+            Assert.That(opened, Is.All.EqualTo(FsError.None));
+            Assert.That(world.Counters[Counter.LogMergeWaitTimeout], Is.Zero);
+            Assert.That(world.Counters[Counter.LogMergeStart], Is.EqualTo(1));
+        });
+    }
+
+    [Test]
     public void Open_BlocksScarceWhileAMergeRuns_IsHeldBack()
     {
         var scheduler = new SimScheduler();

@@ -291,7 +291,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     public void AddLoop(Func<CancellationToken, Task> loop) => _loops.Add(RunLoopAsync(loop));
 
     /// <summary>Starts a commit at the leader's request.</summary>
-    public void OnSyncLogTrees() => _ = Transaction.CommitAsync(CancellationToken.None).AsTask();
+    public void OnSyncLogTrees() => _ = Transaction.CommitOnRequestAsync();
 
     /// <summary>Fills a bitmap of the inodes of a lock group that this mount uses.</summary>
     public void ReadOpenInodes(ulong group, Span<byte> bits)

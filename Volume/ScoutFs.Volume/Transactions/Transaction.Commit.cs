@@ -93,6 +93,18 @@ public sealed partial class Transaction
         return await durable.OrCancelledAsync(cancellationToken);
     }
 
+    /// <summary>Commits at the leader's request. May be called with the mount lock held.</summary>
+    /// <remarks>The leader asks once for each transaction, and its request can overtake the response that opens that
+    /// transaction. A log merge starts only if no mount misses the request.</remarks>
+    internal async Task CommitOnRequestAsync()
+    {
+        bool mayMeanNext;
+        lock (_gate)
+            mayMeanNext = _running is not null && (_isCommitSent || _durable.Task.IsCompleted);
+        if (await CommitAsync(CancellationToken.None) == FsError.None && mayMeanNext)
+            _ = await CommitAsync(CancellationToken.None);
+    }
+
     /// <summary>Refills <see cref="DataSpace"/> from the data_avail tree. Called without the mount lock.</summary>
     internal async ValueTask<FsError> TakeDataAsync(CancellationToken cancellationToken)
     {
