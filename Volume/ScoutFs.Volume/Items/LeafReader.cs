@@ -18,9 +18,12 @@ namespace ScoutFs.Volume.Items;
 /// </remarks>
 public sealed class LeafReader
 {
+    private const int BloomReadAhead = 32;
+
     private readonly BlockCache _cache;
     private readonly List<Source> _logs = [];
     private readonly List<Leaf> _leaves = [];
+    private readonly PriorityQueue<Leaf, Leaf> _heap = new(Comparer<Leaf>.Create(Leaf.Compare));
     private BtreeRoot _logsRoot;
     private bool _hasLogs;
 
@@ -50,7 +53,7 @@ public sealed class LeafReader
                 error = await AddLeafAsync(roots.FsRoot, key, cancellationToken);
             for (int i = 0; i < _logs.Count && error == FsError.None; i++)
             {
-                (error, bool mayHave) = await TestBloomAsync(_logs[i].BloomRef, probe, cancellationToken);
+                (error, bool mayHave) = await TestBloomAsync(i, probe, cancellationToken);
                 if (error == FsError.None && mayHave)
                     error = await AddLeafAsync(_logs[i].ItemRoot, key, cancellationToken);
             }
@@ -108,12 +111,18 @@ public sealed class LeafReader
     }
 
     private async ValueTask<(FsError Error, bool MayHave)> TestBloomAsync(
-        BlockRef bloomRef, BloomProbe probe, CancellationToken cancellationToken)
+        int index, BloomProbe probe, CancellationToken cancellationToken)
     {
+        var bloomRef = _logs[index].BloomRef;
         BlockLease lease;
         while (!_cache.TryGet(bloomRef, BlockMagic.Bloom, out lease))
         {
-            var result = await _cache.LoadAsync(bloomRef, BlockMagic.Bloom, cancellationToken);
+            // Each mount has a bloom block, and all of them are needed, so they are read concurrently.
+            var loading = _cache.LoadAsync(bloomRef, BlockMagic.Bloom, cancellationToken);
+            int end = Math.Min(_logs.Count, index + Math.Min(BloomReadAhead, _cache.CapacityBlocks / 8));
+            for (int next = index + 1; next < end; next++)
+                _cache.Prefetch(_logs[next].BloomRef, BlockMagic.Bloom);
+            var result = await loading;
             Fault = result.Corruption;
             if (result.Error != FsError.None)
                 return (result.Error, false);
@@ -134,7 +143,7 @@ public sealed class LeafReader
             switch (status)
             {
                 case BtreeStatus.Found:
-                    _leaves.Add(new Leaf(lease, start, end));
+                    _leaves.Add(new Leaf(lease, start, end, _leaves.Count));
                     return FsError.None;
                 case BtreeStatus.End:
                     return FsError.None;
@@ -151,37 +160,37 @@ public sealed class LeafReader
         }
     }
 
-    // There are few leaves, so a linear search finds the smallest key.
+    // In an inode index, every mount's log tree has a leaf. The newest version of a key leaves the heap first.
     private void Merge(in ItemKey start, in ItemKey end, ItemBatch items)
     {
+        _heap.Clear();
         foreach (var leaf in _leaves)
-            leaf.Seek(start, end);
-        while (true)
         {
-            Leaf? best = null;
-            foreach (var leaf in _leaves)
-            {
-                if (leaf.Offset == 0)
-                    continue;
-                int order = best is null ? -1 : ItemKey.Compare(leaf.Item.Key, best.Item.Key);
-                if (order < 0 || (order == 0 && leaf.Item.Seq.Value > best!.Item.Seq.Value))
-                    best = leaf;
-            }
+            leaf.Seek(start, end);
+            if (leaf.Offset != 0)
+                _heap.Enqueue(leaf, leaf);
+        }
 
-            if (best is null)
-                return;
-            var key = best.Item.Key;
-            if ((best.Item.Flags & BtreeItem.FlagDeletion) == 0)
-                items.Add(key, best.Item.Seq, best.Value);
-            foreach (var leaf in _leaves)
-                leaf.Skip(key, end);
+        bool isFirst = true;
+        var previous = default(ItemKey);
+        while (_heap.TryPeek(out var best, out _))
+        {
+            ref readonly var item = ref best.Item;
+            if ((isFirst || item.Key != previous) && (item.Flags & BtreeItem.FlagDeletion) == 0)
+                items.Add(item.Key, item.Seq, best.Value);
+            (isFirst, previous) = (false, item.Key);
+            _ = _heap.Dequeue();
+            best.Advance(end);
+            if (best.Offset != 0)
+                _heap.Enqueue(best, best);
         }
     }
 
     private readonly record struct Source(BtreeRoot ItemRoot, BlockRef BloomRef);
 
-    private sealed class Leaf(BlockLease lease, ItemKey start, ItemKey end) : IDisposable
+    private sealed class Leaf(BlockLease lease, ItemKey start, ItemKey end, int rank) : IDisposable
     {
+        private readonly int _rank = rank;
         private BlockLease _lease = lease;
 
         public ItemKey Start { get; } = start;
@@ -194,16 +203,25 @@ public sealed class LeafReader
 
         public ReadOnlySpan<byte> Value => new BtreeBlock(_lease.Bytes).Value(Item);
 
+        // By key, then newest first. Among equal seqs, fs_root comes first.
+        public static int Compare(Leaf left, Leaf right)
+        {
+            ref readonly var one = ref left.Item;
+            ref readonly var other = ref right.Item;
+            int order = ItemKey.Compare(one.Key, other.Key);
+            if (order == 0)
+                order = other.Seq.Value.CompareTo(one.Seq.Value);
+            return order != 0 ? order : left._rank - right._rank;
+        }
+
         public void Seek(in ItemKey first, in ItemKey last)
         {
             Offset = new BtreeBlock(_lease.Bytes).LowerBound(first);
             StopBehind(last);
         }
 
-        public void Skip(in ItemKey key, in ItemKey last)
+        public void Advance(in ItemKey last)
         {
-            if (Offset == 0 || Item.Key != key)
-                return;
             Offset = new BtreeBlock(_lease.Bytes).Next(Offset);
             StopBehind(last);
         }

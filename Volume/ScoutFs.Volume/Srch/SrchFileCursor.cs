@@ -246,7 +246,9 @@ public sealed class SrchFileCursor : IDisposable
             _cache, null, _file, block, 0, out _leaf, out _needed, out _neededMagic);
         if (status == BtreeStatus.Corrupt)
             return Fail(CorruptionSite.SrchCursorNoBlock, _file.Ref.Blkno);
-        if (status == BtreeStatus.NeedBlock && _readAheadBlocks > 0 && _neededMagic == BlockMagic.SrchLeaf)
+
+        // The binary search has no use for the leaves that follow a probe.
+        if (status == BtreeStatus.NeedBlock && _neededMagic == BlockMagic.SrchLeaf && _low >= _high)
             ReadAhead(block);
         if (status == BtreeStatus.Found)
         {
