@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Synthetic;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Offline.Check;
 using ScoutFs.Volume.Tests.Planting;
@@ -42,6 +43,28 @@ internal sealed class CrossCheckTests
         Assert.That(answer.Crash, Is.Null);
         Assert.That(answer.Lines, Is.Empty);
         Assert.That((await CheckAsync(volume)).Findings, Is.Empty);
+    }
+
+    [Test]
+    public async Task SyntheticVolume_WithTallTrees_IsCleanForVolcheck()
+    {
+        var session = Session();
+        var volume = new SyntheticVolume(new SyntheticShape(300) { Fanout = 7, FillPercent = 2 });
+        var directory = Directory.CreateTempSubdirectory();
+        try
+        {
+            string meta = Path.Combine(directory.FullName, "meta");
+            string data = Path.Combine(directory.FullName, "data");
+            volume.Meta.Export(meta);
+            volume.Data.Export(data);
+            var answer = await session.CheckAsync(meta, data);
+            Assert.That(answer.Crash, Is.Null);
+            Assert.That(answer.Lines, Is.Empty);
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
     }
 
     [TestCaseSource(typeof(GoldenVolume), nameof(GoldenVolume.Names))]

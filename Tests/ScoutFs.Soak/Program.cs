@@ -18,6 +18,7 @@ using ScoutFs.Soak.Mounted;
 using ScoutFs.Soak.Names;
 using ScoutFs.Soak.Posix;
 using ScoutFs.Soak.Repair;
+using ScoutFs.Soak.Scale;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
@@ -188,6 +189,13 @@ internal static class Program
           --checker    a second checker, run as PROGRAM META DATA, such as Tests/volcheck/volcheck.py
           --every      run it on the result of every Nth seed; default 50
 
+        soak scale [PART]
+
+          Measures the engine on synthetic volumes, and fails if a cost grows faster than its bound.
+
+          PART         files: 10^6, 10^9 and 10^12 files; mounts: 1 to 500 mounts, with 4 GB of memory;
+                       space: metadata per file; check: the speed and memory of a check; default: all
+
         soak faults [H-1 ...]
 
           Plants known bugs in a copy of the sources, builds it, and checks that the tests detect each one.
@@ -234,6 +242,8 @@ internal static class Program
                     rest is [.., "--dir", _] ? rest[^1] : Path.GetTempPath(), measures: rest is ["--measure", ..]);
             case [RepairSoak.Verb, .. var rest] when RepairSoak.Parse(rest) is { } soak:
                 return soak.Run();
+            case [ScaleSoak.Verb, .. var rest] when rest is [] or ["files" or "mounts" or "space" or "check"]:
+                return ScaleSoak.Run(rest.FirstOrDefault());
             case [FaultSoak.Verb, .. var rest]:
                 return FaultSoak.Run(rest);
             case ["archive", .. var rest]

@@ -19,6 +19,8 @@ public sealed class SyntheticDevice : IBlockDevice, IAllocatedRanges
 {
     private const int PageBytes = SimPage.SizeBytes;
 
+    private static readonly byte[] Zeros = new byte[PageBytes];
+
     private readonly int _blockBytes;
     private readonly long _computedBytes;
     private readonly BlockFormula _formula;
@@ -86,7 +88,11 @@ public sealed class SyntheticDevice : IBlockDevice, IAllocatedRanges
         {
             _bytesWritten += buffer.Length;
             for (int at = 0; at < buffer.Length; at += PageBytes)
-                _overlay.Set((offsetBytes + at) / PageBytes, new SimPage(buffer.Slice(at, PageBytes).ToArray(), 0));
+            {
+                var page = buffer.Span.Slice(at, PageBytes);
+                byte[] copy = page.ContainsAnyExcept((byte)0) ? page.ToArray() : Zeros;
+                _overlay.Set((offsetBytes + at) / PageBytes, new SimPage(copy, 0));
+            }
         }
 
         return new(FsError.None);
