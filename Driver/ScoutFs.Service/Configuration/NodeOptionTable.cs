@@ -113,7 +113,7 @@ internal static class NodeOptionTable
             (options, value) => options.WithEngine(
                 engine => engine with { LogMergeWaitTimeout = TimeSpan.FromMilliseconds(value) }),
             options => (ulong)options.Engine.LogMergeWaitTimeout.TotalMilliseconds,
-            "how long the leader waits for the next mount to commit before it postpones a merge") with { IsChangeable = true },
+            "how long the leader waits for the next mount to commit before a merge") with { IsChangeable = true },
         new(
             "metadev_path", "a path",
             (options, text) => text.Length > 0 ? options with { MetaPath = text } : null,

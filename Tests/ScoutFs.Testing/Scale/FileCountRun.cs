@@ -16,9 +16,9 @@ namespace ScoutFs.Testing.Scale;
 /// <remarks>
 /// "Cached" repeats an operation in one place. "Uncached" empties the block cache before each operation, and goes to a
 /// random place. "Scattered" goes to random places and leaves the caches alone. An operation's bound is one block per
-/// btree level for each path from a root to a leaf that it needs, plus up to one block, because a range may span two leaves
-/// and a small volume finds more blocks cached. Mount and failover also fill lists of free blocks. Their bounds allow for a large volume doing that
-/// entirely from fragments, which a small one has too few of.
+/// btree level for each path from a root to a leaf that it needs, plus up to one block, because a range may span two
+/// leaves and a small volume finds more blocks cached. Mount and failover also fill lists of free blocks. Their bounds
+/// allow for a large volume doing that entirely from fragments, which a small one has too few of.
 /// </remarks>
 /// <param name="world">A world with three voters.</param>
 /// <param name="operations">Scattered operations of each kind; other counts are in proportion.</param>

@@ -57,7 +57,8 @@ public sealed class ScaleWorld : IFencing
     public SimTime Time { get; }
 
     /// <summary>The nodes that are mounted.</summary>
-    public IEnumerable<ClusterNode> Nodes => _nodes.Where(static one => one.Peer.IsThere).Select(static one => one.Node);
+    public IEnumerable<ClusterNode> Nodes =>
+        _nodes.Where(static one => one.Peer.IsThere).Select(static one => one.Node);
 
     internal LeaderServer Leader => Nodes.First(static node => node.IsLeading).Leader!;
 
