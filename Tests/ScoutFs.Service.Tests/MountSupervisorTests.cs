@@ -43,6 +43,26 @@ public sealed class MountSupervisorTests
     }
 
     [Test]
+    public async Task Volume_ThatWasMountedAndFails_IsRestartedAtOnceButNotInALoop(
+        [Values(ExitCodes.Failed, ExitCodes.NotClean, 137)] int code)
+    {
+        var (first, second) = (TestChild.Mounted(), TestChild.Mounted());
+        first.End(code);
+        second.End(code);
+        Prepare(first, second);
+        Assert.That(await CountStartsWithoutDelayAsync(), Is.EqualTo(2));
+    }
+
+    [Test]
+    public async Task Volume_ThatFailsBeforeItIsMounted_IsNotRestartedAtOnce([Values] bool isCrash)
+    {
+        var child = isCrash ? new TestChild() : TestChild.Failed("There is no disk yet.", ExitCodes.Failed);
+        child.End(134);
+        Prepare(child);
+        Assert.That(await CountStartsWithoutDelayAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
     public async Task Volume_ThatSomebodyUnmounted_StaysSo()
     {
         var child = TestChild.Mounted();
@@ -103,6 +123,16 @@ public sealed class MountSupervisorTests
     private Task RunAsync(CancellationToken force = default) => new MountSupervisor(
         "test", Start, TimeSpan.FromSeconds(1), new HastyTime(), NullLogger.Instance).RunAsync(_stop.Token, force);
 
+    // The children have already ended, so the supervisor runs synchronously until its first delay.
+    private async Task<int> CountStartsWithoutDelayAsync()
+    {
+        var running = new MountSupervisor("test", Start, TimeSpan.Zero, new StoppedTime(), NullLogger.Instance)
+            .RunAsync(_stop.Token);
+        await _stop.CancelAsync();
+        await running;
+        return _countStarts;
+    }
+
     private TestChild Start()
     {
         _ = Interlocked.Increment(ref _countStarts);
@@ -113,5 +143,13 @@ public sealed class MountSupervisorTests
     {
         while (Volatile.Read(ref _countStarts) < count)
             await Task.Delay(5);
+    }
+
+    private sealed class StoppedTime : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
     }
 }

@@ -42,6 +42,9 @@ internal sealed class QuorumPeerSender : IDisposable
         _journal = journal;
     }
 
+    /// <summary>Called when the voter has acknowledged a message; must not block.</summary>
+    public required Action Acknowledged { get; init; }
+
     /// <summary>The token that authenticates this node's datagrams; 0 until the voter has received it.</summary>
     public ulong Token => _hasAnswered ? _token : 0;
 
@@ -95,6 +98,7 @@ internal sealed class QuorumPeerSender : IDisposable
                     ToWire(message), new CallOptions(cancellationToken: timeout.Token));
                 _ = await call;
                 _hasAnswered = true;
+                Acknowledged();
             }
             catch (Exception)
             {

@@ -172,7 +172,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
                 return;
             if (!_lines.TryGetValue(to, out line))
             {
-                line = new QuorumPeerSender(_dialer.Open(to), _fsid, _journal);
+                line = OpenLine(to);
                 _lines.Add(to, line);
             }
         }
@@ -374,6 +374,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             return true;
         if (!QuorumMessage.TryRead(datagram, _fsid, receiver.Slots, out var message))
             return false;
+        receiver.OnContact(message.From);
         _tokens.Receive(message, QuorumMessage.TokenOf(datagram));
         return true;
     }
@@ -391,6 +392,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         lock (_mutex)
             _ = _links.Remove(link);
     }
+
+    private QuorumPeerSender OpenLine(QuorumSlot to) =>
+        new(_dialer.Open(to), _fsid, _journal) { Acknowledged = () => _receiver?.OnContact(to.Nr) };
 
     private void OnDatagram(ReadOnlySpan<byte> datagram, IPAddress from)
     {

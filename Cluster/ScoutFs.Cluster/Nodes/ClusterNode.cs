@@ -285,6 +285,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     void INodeReceiver.OnMessage(in QuorumMessage message) => _voter?.Receive(message);
 
+    void INodeReceiver.OnContact(int slot) => _voter?.OnContact(slot);
+
     void INodeReceiver.OnUnprotectedMessage(in QuorumMessage message) => _voter?.ReceiveUnauthenticated(message);
 
     ValueTask<string> INodeReceiver.FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken) =>

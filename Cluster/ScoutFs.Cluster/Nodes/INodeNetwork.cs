@@ -91,6 +91,10 @@ public interface INodeReceiver
     /// <summary>A valid message from the voter of another slot.</summary>
     void OnMessage(in QuorumMessage message);
 
+    /// <summary>The voter of another slot has sent or acknowledged a message over a connection. A datagram does not
+    /// count, because it may pass a firewall that rejects connections.</summary>
+    void OnContact(int slot);
+
     /// <summary>A valid but unauthenticated message, as sent by kernel-module voters.</summary>
     void OnUnprotectedMessage(in QuorumMessage message);
 

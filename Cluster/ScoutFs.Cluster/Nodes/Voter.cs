@@ -35,6 +35,12 @@ internal sealed class Voter : IDisposable
     // Well below the shortest exit timeout.
     private static readonly TimeSpan PulseInterval = TimeSpan.FromMilliseconds(250);
 
+    // A slot that has been out of contact for this long may already see this node's port as closed.
+    private static readonly TimeSpan ContactOverdue = 3 * QuorumMember.HeartbeatInterval;
+
+    // By this time, keepalives have closed a session that a firewall has reset at the other end only.
+    private static readonly TimeSpan ContactExpiry = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan ElectionReportInterval = TimeSpan.FromMinutes(1);
 
     private readonly NodeContext _parts;
@@ -60,6 +66,7 @@ internal sealed class Voter : IDisposable
     private readonly Lock _mutex = new();
     private readonly Queue<QuorumMessage> _messages = new();
     private readonly long[] _heard = new long[FormatConstants.QuorumSlots];
+    private readonly TimeSpan?[] _contactAt = new TimeSpan?[FormatConstants.QuorumSlots];
     private TaskCompletionSource? _sleep;
     private bool _isWoken;
     private bool _isExiting;
@@ -116,6 +123,13 @@ internal sealed class Voter : IDisposable
         }
 
         Wake();
+    }
+
+    /// <summary>Records that a connection to or from a slot works. Thread-safe.</summary>
+    public void OnContact(int slot)
+    {
+        lock (_mutex)
+            _contactAt[slot] = Now;
     }
 
     /// <summary>Queues an unauthenticated message if its slot has a kernel-module member.</summary>
@@ -235,17 +249,36 @@ internal sealed class Voter : IDisposable
     // not awaited, so that a slow disk does not delay heartbeats.
     private void Pulse()
     {
-        if (!_parts.Network.IsProbed || !(_connector.HasLostLeader || _leadership.Term?.HasMissingMounts == true))
+        bool isOverdue = IsContactOverdue();
+        if (!_parts.Network.IsProbed
+            || !(isOverdue || _connector.HasLostLeader || _leadership.Term?.HasMissingMounts == true))
         {
             _pulseDue = null;
             return;
         }
 
-        _pulseDue ??= Now + PulseInterval;
+        _pulseDue ??= isOverdue ? Now : Now + PulseInterval;
         if (Now < _pulseDue || !_pulse.IsCompleted)
             return;
         _pulseDue = Now + PulseInterval;
         _pulse = PulseAsync(_member.Term);
+    }
+
+    // A firewall that rejects incoming packets resets only the other end of a connection. This end just falls silent.
+    private bool IsContactOverdue()
+    {
+        var now = Now;
+        lock (_mutex)
+        {
+            for (int slot = 0; slot < _contactAt.Length; slot++)
+            {
+                bool isExpected = _member.Role == QuorumRole.Leader || slot == _lastOfLeader?.From;
+                if (isExpected && now - _contactAt[slot] is { } age && age >= ContactOverdue && age < ContactExpiry)
+                    return true;
+            }
+        }
+
+        return false;
     }
 
     private async Task PulseAsync(ulong term)

@@ -55,23 +55,20 @@ internal sealed class MountSupervisor
         var backoff = new RestartBackoff(_time);
         while (!stop.IsCancellationRequested)
         {
-            string? reason = await ServeAsync(stop, force);
+            var (reason, wasMounted) = await ServeAsync(stop, force);
             if (reason is null || stop.IsCancellationRequested || FirstMount?.TrySetResult(new(reason)) == true)
                 return;
 
             // A cluster node must be back within exit_timeout_ms, or it is fenced.
-            bool isUrgent = backoff.IsSettled;
-            var delay = backoff.Next();
-            if (isUrgent)
-                delay = TimeSpan.Zero;
+            var delay = backoff.Next(isUrgent: wasMounted);
             _log.VolumeFailed(_volume, reason, delay);
             if (!await _time.DelayAsync(delay, stop))
                 return;
         }
     }
 
-    // Returns the reason for a restart, or null if there is to be none.
-    private async Task<string?> ServeAsync(CancellationToken stop, CancellationToken force)
+    // Reason: why to restart, or null if there is to be no restart.
+    private async Task<(string? Reason, bool WasMounted)> ServeAsync(CancellationToken stop, CancellationToken force)
     {
         INodeChild child;
         try
@@ -80,7 +77,7 @@ internal sealed class MountSupervisor
         }
         catch (Win32Exception exception)
         {
-            return $"scoutfsd cannot be started: {exception.Message}";
+            return ($"scoutfsd cannot be started: {exception.Message}", false);
         }
 
         using (child)
@@ -105,18 +102,18 @@ internal sealed class MountSupervisor
             if (stop.IsCancellationRequested)
             {
                 _log.VolumeEnded(_volume, code);
-                return null;
+                return default;
             }
 
             if (report is null)
-                return $"scoutfsd exited with code {code}. {await child.GetLastWordsAsync()}";
+                return ($"scoutfsd exited with code {code}. {await child.GetLastWordsAsync()}", false);
             if (report.Error is not { } error)
-                return ExplainEnd(code);
+                return (ExplainEnd(code), true);
             if (code != ExitCodes.Usage)
-                return error;
+                return (error, false);
             if (FirstMount?.TrySetResult(new(error, IsUsageError: true)) != true)
                 _log.VolumeImpossible(_volume, error);
-            return null;
+            return default;
         }
     }
 

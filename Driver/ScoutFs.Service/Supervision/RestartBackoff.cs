@@ -15,16 +15,24 @@ internal sealed class RestartBackoff(TimeProvider time)
     // A failure this long after the previous one starts again with the first delay.
     private static readonly TimeSpan ResetTime = TimeSpan.FromMinutes(5);
 
+    // A process that keeps failing right after a successful start must not be restarted in a tight loop.
+    private static readonly TimeSpan UrgentInterval = TimeSpan.FromSeconds(10);
+
+    private long? _lastUrgent;
     private long _lastFailure = time.GetTimestamp();
     private int _index = -1;
 
-    /// <summary>Whether the process has not failed for so long that it is not failing in a loop.</summary>
-    public bool IsSettled => time.GetElapsedTime(_lastFailure) >= ResetTime;
-
     /// <summary>Records a failure and returns the delay.</summary>
-    public TimeSpan Next()
+    /// <param name="isUrgent">Asks for no delay, which is granted at most once in 10 seconds.</param>
+    public TimeSpan Next(bool isUrgent = false)
     {
-        _index = IsSettled ? 0 : Math.Min(_index + 1, Delays.Length - 1);
+        if (isUrgent && (_lastUrgent is not { } last || time.GetElapsedTime(last) >= UrgentInterval))
+        {
+            _lastUrgent = time.GetTimestamp();
+            return TimeSpan.Zero;
+        }
+
+        _index = time.GetElapsedTime(_lastFailure) >= ResetTime ? 0 : Math.Min(_index + 1, Delays.Length - 1);
         _lastFailure = time.GetTimestamp();
         return Delays[_index];
     }

@@ -94,6 +94,31 @@ internal sealed class FailoverTests
         });
 
     [Test]
+    public void Firewall_RejectsOnlyPacketsToAVoter_FencesNoNode(
+        [Values(Victim.Leader, Victim.Voter)] Victim kind, [Values] bool passesDatagrams, [Range(1, 2)] int seed) =>
+        Run(seed, kind, async (cluster, victim, others) =>
+        {
+            cluster.Network.RejectInbound(victim.Network, passesDatagrams);
+            await DelayAsync(cluster, 8);
+            cluster.Network.Heal();
+            await AssertUndisturbedAsync(cluster, victim, others);
+        });
+
+    [Test]
+    public void Voters_LongAfterOneHasUnmounted_WriteNoQuorumBlock([Values(Victim.Leader, Victim.Voter)] Victim kind) =>
+        Run(1, kind, async (cluster, victim, _) =>
+        {
+            Assert.That(await victim.Node.UnmountAsync(), Is.EqualTo(FsError.None));
+            await DelayAsync(cluster, 12);
+            ulong[] before = await ReadWriteNrsAsync();
+            await DelayAsync(cluster, 5);
+            Assert.That(await ReadWriteNrsAsync(), Is.EqualTo(before));
+
+            async Task<ulong[]> ReadWriteNrsAsync() =>
+                [.. (await cluster.ReadRecordsAsync()).Slots.Select(static one => one.Block.WriteNr.Value)];
+        });
+
+    [Test]
     public void Firewall_RejectsAClientRepeatedlyButBriefly_FencesNoNode() =>
         Run(1, Victim.Client, async (cluster, victim, others) =>
         {

@@ -48,6 +48,23 @@ internal sealed class GrpcNodeNetworkTests
     }
 
     [Test]
+    public async Task Message_ThatIsDelivered_IsAContactOnBothSides()
+    {
+        using var slots = new LoopbackSlots(2);
+        await using var sender = await TestPeer.StartAsync(slots.All[0]);
+        await using var receiver = await TestPeer.StartAsync(slots.All[1]);
+        await TestPeer.UntilAsync(
+            () =>
+            {
+                sender.Network.Send(slots.All[1], new QuorumMessage(QuorumMessageKind.Vote, 0, 1));
+                return !sender.Contacts.IsEmpty;
+            },
+            "an acknowledgment");
+
+        Assert.That((sender.Contacts.First(), receiver.Contacts.First()), Is.EqualTo((1, 0)));
+    }
+
+    [Test]
     public async Task Session_ClosedByTheLeader_EndsOnceOnBothSides()
     {
         using var slots = new LoopbackSlots(2);

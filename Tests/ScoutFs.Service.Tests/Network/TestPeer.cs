@@ -59,6 +59,8 @@ internal sealed class TestPeer : INodeReceiver, ILockMessages, IMountMessages, I
     /// <summary>What came by UDP.</summary>
     public ConcurrentQueue<QuorumMessage> Unprotected { get; } = new();
 
+    public ConcurrentQueue<int> Contacts { get; } = new();
+
     /// <summary>Why nodes with the Linux module stay out; empty: they may come in.</summary>
     public string LinuxObstacle { get; set; } = "";
 
@@ -87,6 +89,8 @@ internal sealed class TestPeer : INodeReceiver, ILockMessages, IMountMessages, I
         $"'{text}' in the log:\n{string.Join('\n', Log.Lines)}");
 
     public void OnMessage(in QuorumMessage message) => _messages.Enqueue(message);
+
+    public void OnContact(int slot) => Contacts.Enqueue(slot);
 
     public void OnUnprotectedMessage(in QuorumMessage message) => Unprotected.Enqueue(message);
 

@@ -28,11 +28,15 @@ public sealed class SimNetwork
     /// <summary>Silence after which a connection ends.</summary>
     public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan KeepaliveTimeout = TimeSpan.FromSeconds(4);
+
     private readonly SimScheduler _scheduler;
     private readonly Prng _prng;
     private readonly List<SimPeer> _peers = [];
     private readonly HashSet<(SimPeer From, SimPeer To)> _cuts = [];
     private readonly HashSet<SimPeer> _rejected = [];
+    private readonly HashSet<SimPeer> _rejectedInbound = [];
+    private readonly HashSet<SimPeer> _openForDatagrams = [];
 
     /// <summary>Creates a network without nodes.</summary>
     public SimNetwork(SimScheduler scheduler, Prng prng)
@@ -81,6 +85,20 @@ public sealed class SimNetwork
             link.Close();
     }
 
+    /// <summary>A firewall on a node's host answers incoming TCP packets with resets, until <see cref="Heal"/>. Other
+    /// nodes see their connections close and new ones refused. The node itself sees only silence.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="passesDatagrams">Heartbeats to and from the node still arrive as datagrams.</param>
+    public void RejectInbound(SimPeer node, bool passesDatagrams)
+    {
+        _ = _rejectedInbound.Add(node);
+        if (passesDatagrams)
+            _ = _openForDatagrams.Add(node);
+        foreach (var link in node.Links.Where(link => !link.Connects(node, node)).ToArray())
+            link.Close(node, KeepaliveTimeout);
+        CutOff(node);
+    }
+
     /// <summary>Ends all connections of a node; new ones can be made.</summary>
     public void Break(SimPeer node)
     {
@@ -113,6 +131,8 @@ public sealed class SimNetwork
     {
         _cuts.Clear();
         _rejected.Clear();
+        _rejectedInbound.Clear();
+        _openForDatagrams.Clear();
         foreach (var link in _peers.SelectMany(peer => peer.Links).Distinct().ToArray())
             link.Resume();
     }
@@ -127,7 +147,7 @@ public sealed class SimNetwork
     internal bool Passes(SimPeer from, SimPeer to) => !_cuts.Contains((from, to)) && from.IsThere && to.IsThere;
 
     internal bool IsRejected(SimPeer from, SimPeer to) =>
-        from != to && (_rejected.Contains(from) || _rejected.Contains(to));
+        from != to && (_rejected.Contains(from) || _rejected.Contains(to) || _rejectedInbound.Contains(to));
 
     internal SimPeer? FindProbed(ulong rid) =>
         _peers.Find(peer => peer.IsProbed && peer.Receiver is ClusterNode node && node.Rid == rid);
@@ -164,8 +184,26 @@ public sealed class SimNetwork
             bool isLate = LatePerMille > 0 && _prng.NextInt32(1000) < LatePerMille;
             Schedule(isLate ? (long)_prng.NextUInt64(TimeSpan.TicksPerSecond) : DrawDelay(), () =>
             {
-                if (Find(to) is not { } peer || !Passes(from, peer))
+                if (Find(to) is not { } peer)
                     return;
+                if (!Passes(from, peer))
+                {
+                    if (message.Kind == QuorumMessageKind.Heartbeat && isProtected && from.IsThere
+                        && (_openForDatagrams.Contains(from) || _openForDatagrams.Contains(peer)))
+                    {
+                        peer.Receiver?.OnMessage(message);
+                    }
+
+                    return;
+                }
+
+                if (isProtected && !peer.IsLinux)
+                {
+                    peer.Receiver?.OnContact(message.From);
+                    if (Passes(peer, from))
+                        from.Receiver?.OnContact(to.Nr);
+                }
+
                 if (peer.IsLinux)
                     HearLinux(peer, message, isProtected);
                 else if (isProtected)
@@ -354,15 +392,21 @@ internal sealed class SimLink
         _leader.NotifyFrames();
     }
 
-    public void Close()
+    public void Close() => Close(unaware: null, TimeSpan.Zero);
+
+    /// <summary>Closes the connection, which one of its nodes notices only after a delay.</summary>
+    public void Close(SimPeer? unaware, TimeSpan delay)
     {
         if (_isClosed)
             return;
         _isClosed = true;
         _ = _mount.Peer.Links.Remove(this);
         _ = _leader.Peer.Links.Remove(this);
-        _network.Schedule(_network.DrawDelay(), () => _mount.Endpoint.OnDisconnected(_mount));
-        _network.Schedule(_network.DrawDelay(), () => _leader.Endpoint.OnDisconnected(_leader));
+        foreach (var end in new[] { _mount, _leader })
+        {
+            _network.Schedule(
+                _network.DrawDelay() + (end.Peer == unaware ? delay.Ticks : 0), () => end.Endpoint.OnDisconnected(end));
+        }
     }
 
     private bool HasLinux => _mount.Peer.IsLinux || _leader.Peer.IsLinux;
