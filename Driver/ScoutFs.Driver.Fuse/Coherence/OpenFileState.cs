@@ -28,8 +28,8 @@ internal sealed class OpenFileState(ulong ino)
     /// <summary>Inode number.</summary>
     public ulong Ino { get; } = ino;
 
-    /// <summary>Serializes page reads and application writes.</summary>
-    public AsyncMutex PageMutex { get; } = new();
+    /// <summary>Shared by page reads; held exclusively by application writes and to drop all pages.</summary>
+    public PageLock PageLock { get; } = new();
 
     /// <summary>Serializes updates of the kernel's i_size.</summary>
     public AsyncMutex Sizing { get; } = new();
@@ -45,6 +45,9 @@ internal sealed class OpenFileState(ulong ino)
 
     /// <summary>Number of opens for which read(2) uses the page cache; same guard.</summary>
     public int CachedReaderCount { get; set; }
+
+    /// <summary>A process has it open with O_RDWR or O_WRONLY, or the daemon has it open.</summary>
+    public bool MayBeOpenForWriting => WriterCount > 0 || OpenCount > ReaderCount;
 
     /// <summary>The lock was released or the file was written while no process could read it, and its pages were left
     /// to be dropped before it is next opened for reading. Set under the same guard.</summary>
@@ -86,6 +89,13 @@ internal sealed class OpenFileState(ulong ino)
         ulong from = Math.Min(offset, End);
         ulong to = from + Math.Min(length, End - from);
         return (from / PageBytes * PageBytes, (to + PageBytes - 1) / PageBytes * PageBytes);
+    }
+
+    /// <summary>Records that pages were read under a lease.</summary>
+    public void OnLeased(LockMode mode)
+    {
+        lock (_mutex)
+            _lent = _lent == LockMode.Read ? LockMode.Read : mode;
     }
 
     /// <summary>Records a READ. The kernel keeps its pages locked and empty until the reply.</summary>

@@ -51,7 +51,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         bool changesPages = access.HasFlag(SharedAccess.ChangesPages);
         if (!changesPages && !(file.HasStalePages && access.HasFlag(SharedAccess.Reads)))
             return FsError.None;
-        if (await file.PageMutex.EnterAsync(interrupted) != FsError.None)
+        if (await file.PageLock.EnterAsync(interrupted) != FsError.None)
         {
             Files.Close(ino, access);
             return FsError.Cancelled;
@@ -59,7 +59,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
 
         if (file.HasStalePages || (changesPages && file.LeasedMode == LockMode.Read))
             await DropAllAsync(file);
-        file.PageMutex.Leave();
+        file.PageLock.Leave();
         return FsError.None;
     }
 
@@ -106,7 +106,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     public async ValueTask<bool> ReleaseAsync(ulong ino, Func<ValueTask<bool>> step)
     {
         var file = Files.Open(ino, SharedAccess.None);
-        _ = await file.PageMutex.EnterAsync(CancellationToken.None);
+        _ = await file.PageLock.EnterAsync(CancellationToken.None);
         try
         {
             if (file.LeasedMode == LockMode.Write)
@@ -115,7 +115,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         }
         finally
         {
-            file.PageMutex.Leave();
+            file.PageLock.Leave();
             Files.Close(ino, SharedAccess.None);
         }
     }
@@ -173,7 +173,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         bool checksSize,
         CancellationToken interrupted)
     {
-        if (await file.PageMutex.EnterAsync(interrupted) != FsError.None)
+        if (await file.PageLock.EnterSharedAsync(interrupted) != FsError.None)
             return (FsError.Cancelled, 0);
         var mode = file.WriterCount > 0 ? LockMode.Write : LockMode.Read;
         var (error, lease) = await fs.BorrowAsync(file.Ino, mode, this, interrupted);
@@ -190,7 +190,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
             await Sizes.SettleAsync(file, CancellationToken.None);
             if (checksSize && read < target.Length && !await Sizes.TryLowerAsync(file))
                 return (FsError.Stale, 0);
-            file.LeasedMode = file.LeasedMode == LockMode.Read ? LockMode.Read : mode;
+            file.OnLeased(mode);
             file.OnReadReady(OpenFileState.PagesOf(offset, (ulong)target.Length));
             return (error, read);
         }
@@ -198,7 +198,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         {
             if (lease is not null)
                 fs.EndFetch(lease);
-            file.PageMutex.Leave();
+            file.PageLock.LeaveShared();
         }
     }
 

@@ -110,7 +110,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
 
     private async ValueTask<Outcome> PutAsync(FuseRequest request, OpenFileState file, WriteFlags flags)
     {
-        while (await file.PageMutex.EnterAsync(request.Interrupted) == FsError.None)
+        while (await file.PageLock.EnterAsync(request.Interrupted) == FsError.None)
         {
             try
             {
@@ -119,7 +119,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
             }
             finally
             {
-                file.PageMutex.Leave();
+                file.PageLock.Leave();
             }
 
             if (await WaitUntilOnlineAsync(request) is not FsError.None and var error)
@@ -129,13 +129,13 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return new Outcome(FsError.Cancelled);
     }
 
-    // If a lease is passed in, the caller already holds the file's mutex.
+    // If a lease is passed in, the caller already holds the file's page lock.
     private async ValueTask<Outcome> AppendAsync(
         FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, PageCacheLease? lease)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         bool needsLoan = remainingBytes > (ulong)Math.Min(wanted.Length, fs.MaxPieceBytes);
-        for (; lease is not null || await file.PageMutex.EnterAsync(request.Interrupted) == FsError.None; lease = null)
+        for (; lease is not null || await file.PageLock.EnterAsync(request.Interrupted) == FsError.None; lease = null)
         {
             SplitAppend? split = null;
             try
@@ -204,7 +204,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return outcome;
     }
 
-    // Wait without the mutex and the lease, because the archive agent opens the file, perhaps on another node.
+    // Wait without the page lock and the lease, because the archive agent opens the file, perhaps on another node.
     private async ValueTask<FsError> WaitUntilOnlineAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseWriteIn>();
@@ -237,7 +237,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     {
         if (lease is not null)
             fs.EndFetch(lease);
-        file.PageMutex.Leave();
+        file.PageLock.Leave();
     }
 
     // SizeBytes is the size of the file after the write, 0 after an error.

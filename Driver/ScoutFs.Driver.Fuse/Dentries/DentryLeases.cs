@@ -127,11 +127,15 @@ internal sealed class DentryLeases(TimeProvider time, int quietMs, int leaseSec)
         }
     }
 
-    /// <summary>Whether the changes that other nodes made after a loss have been verified.</summary>
+    /// <summary>Whether the changes that other nodes made after a loss have been verified, or no dentry is left.
+    /// </summary>
     public bool IsVerified(ulong directory, long loss)
     {
         lock (_mutex)
-            return !_directories.TryGetValue(directory, out var leases) || leases.VerifiedLoss >= loss;
+        {
+            return !_directories.TryGetValue(directory, out var leases)
+                || leases.VerifiedLoss >= loss || leases.ExpiresMs <= NowMs;
+        }
     }
 
     /// <summary>Starts a verification.</summary>

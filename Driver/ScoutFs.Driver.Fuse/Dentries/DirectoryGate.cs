@@ -20,6 +20,7 @@ internal sealed class DirectoryGate(DentryLeases leases, IDentryHost host, TimeP
     private const int FirstPollMs = 1;
     private const int LastPollMs = 64;
     private const int RetryMs = 10;
+    private const int CompareMs = 200;
 
     // The latest verification of each directory. The dictionary is its own lock.
     private readonly Dictionary<ulong, Task> _verifications = [];
@@ -68,12 +69,18 @@ internal sealed class DirectoryGate(DentryLeases leases, IDentryHost host, TimeP
         {
             var (loss, all) = leases.BeginVerification(directory);
             List<Revocation> stale = [], valid = [];
+            long deadlineMs = long.MaxValue;
             foreach (var (name, lease) in all)
             {
+                // Each handoff empties the item cache, so comparing many names can take longer than expiring them.
+                var (ino, isDirectory) = leases.NowMs < deadlineMs
+                    ? await host.FindEntryAsync(directory, name)
+                    : (null, true);
+
                 // Unhashing a directory would detach the mounts below it and break getcwd(3) inside it.
-                var (ino, isDirectory) = await host.FindEntryAsync(directory, name);
                 bool isStale = lease.IsUncertain || ino != lease.Ino;
                 (isStale ? stale : valid).Add(new Revocation(name, lease, isStale && lease.IsFile && !isDirectory));
+                deadlineMs = Math.Min(deadlineMs, leases.NowMs + CompareMs);
             }
 
             await RevokeAsync(directory, stale);
@@ -122,7 +129,7 @@ internal sealed class DirectoryGate(DentryLeases leases, IDentryHost host, TimeP
     {
         using var timer = new CancellationTokenSource();
         _ = await Task.WhenAny(task, Task.Delay(TimeSpan.FromMilliseconds(timeoutMs), time, timer.Token));
-#pragma warning disable VSTHRD103, CA1849 // The only callback disposes of the timer, and CancelAsync uses another thread.
+#pragma warning disable VSTHRD103, CA1849 // The only callback stops the timer; CancelAsync uses another thread.
         timer.Cancel();
 #pragma warning restore VSTHRD103, CA1849
         return task.IsCompleted;

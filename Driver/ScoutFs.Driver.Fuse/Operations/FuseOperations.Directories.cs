@@ -48,9 +48,8 @@ internal sealed partial class FuseOperations
 
         ulong lastPos = await FindLastPosAsync(request, isStart: wanted.Offset < 2);
 
-        // The kernel asks for the inodes of the first batch even if the caller needs only names. In a cluster, that
-        // must not take their locks from other nodes.
-        (var listed, used) = isPlus && !(_options.IsShared && wanted.Offset < 2)
+        // In a cluster, a request that has opened inodes must not wait for a lock; see FoundEntryOfAsync.
+        (var listed, used) = isPlus && !_options.IsShared
             ? await ListInodesAsync(request, wanted.Offset, lastPos, space, used)
             : await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
         if (used == 0)
@@ -83,6 +82,11 @@ internal sealed partial class FuseOperations
             entries,
             new ReaddirBudget((isPlus ? EntryBytes : 0) + DirentBytes, space.Length - used) { LastPos = lastPos },
             request.Interrupted);
+
+        // The kernel asks for the inodes of the first batch even if the caller needs only names, which must not take
+        // their locks from other nodes. It asks for those of later batches only after lookups in the directory.
+        if (isPlus && fromPos >= 2)
+            await LoadInodesAsync(request, entries);
         LinkDots(space.Span, used, entries.Count > 0 ? entries[0].Pos : nextPos);
         for (int i = 0; i < entries.Count; i++)
         {
@@ -100,6 +104,16 @@ internal sealed partial class FuseOperations
         entries.Clear();
         _lists.Add(entries);
         return (error, used);
+    }
+
+    private async ValueTask LoadInodesAsync(FuseRequest request, List<ListedEntry> entries)
+    {
+        for (int i = 0; i < entries.Count && !request.Interrupted.IsCancellationRequested; i++)
+        {
+            var (error, ino, item) = await _fs.LookupAsync(request.Header.Node, entries[i].Name, request.Interrupted);
+            if (error == FsError.None)
+                _ = await _fs.CountPreallocatedAsync(ino, item, request.Interrupted);
+        }
     }
 
     // Returns node ID 0, which the kernel skips, unless the inode is in memory under a lock that this node holds.

@@ -374,14 +374,14 @@ internal sealed partial class FuseOperations
     }
 
     // The choice lasts until the file is closed, and cached pages slow down each handoff of the lock. So they are for
-    // files that no other node is likely to change. Offline files and writable mappings need the exact range of a call.
+    // files that are unlikely to change. A read of an offline file must wait only for its own range.
     private bool ShouldUsePageCache(FuseRequest request, PageCacheCoherence pages)
     {
         ulong ino = request.Header.Node;
         return _cachesUnderLocks && _options.HasSharedMappings
             && (request.Arguments<uint>() & FuseReadIn.Direct) == 0
             && _leases!.IsQuiet(ino, request.ReceivedMs)
-            && pages.Files.FindOpen(ino) is not { WriterCount: > 0 }
+            && pages.Files.FindOpen(ino) is not { MayBeOpenForWriting: true }
             && _fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks == 0UL
             && (_fs.WriteGrantOf(ino) != 0
                 || Math.Abs((double)_fs.Now.Sec.Value - item.Ctime.Sec.Value) * 1000 >= _options.CacheDelayMs);
