@@ -141,7 +141,7 @@ internal sealed class FalseSharingTests
         long before = nodes.Sum(static node => node.Node.Mount.Transaction.CommitCount);
         await work();
         long commits = nodes.Sum(static node => node.Node.Mount.Transaction.CommitCount) - before;
-        TestContext.Out.WriteLine($"{commits} commits");
+        await TestContext.Out.WriteLineAsync($"{commits} commits");
         return commits;
     }
 

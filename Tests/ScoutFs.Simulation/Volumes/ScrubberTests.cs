@@ -180,7 +180,6 @@ public sealed class ScrubberTests
                 isDone = await run.OrCancelledAsync(None) == FsError.None;
             }
 
-            TestContext.Out.WriteLine($"{files} files");
             Assert.That(recorder.Findings, Is.Empty);
             await node.UnmountAsync();
         });

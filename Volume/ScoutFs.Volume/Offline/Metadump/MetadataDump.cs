@@ -153,7 +153,7 @@ public sealed class MetadataDump
             await RequireUnchangedAsync(cancellationToken);
         });
 
-    private async ValueTask ScanAsync(FilteredDevice view, CancellationToken cancellationToken)
+    private static async ValueTask ScanAsync(FilteredDevice view, CancellationToken cancellationToken)
     {
         var block = AlignedBuffer.Create(FormatConstants.LargeBlockBytes);
         for (long at = 0; view.TryFindAllocated(at, out at, out long end);)

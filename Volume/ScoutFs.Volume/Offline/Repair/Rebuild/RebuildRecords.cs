@@ -54,7 +54,7 @@ internal sealed class RebuildRecords(ScratchSpace scratch)
     /// <summary>The greatest inode number that was seen.</summary>
     public ulong MaxIno { get; private set; }
 
-    /// <summary>Whether an inode can have a number. Greater ones would leave no room for new inodes.</summary>
+    /// <summary>Whether an inode can have a number. Greater ones would leave no numbers for new inodes.</summary>
     public static bool IsValidIno(ulong ino) => ino is > 0 and < 1UL << 62;
 
     /// <summary>Notes that an inode number is or was in use.</summary>

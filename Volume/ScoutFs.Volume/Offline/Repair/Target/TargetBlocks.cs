@@ -80,7 +80,7 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
         header.Crc = Crc32C.Compute(block[4..]);
     }
 
-    /// <summary>Writes the allocated blocks if there is no room for another.</summary>
+    /// <summary>Writes the allocated blocks if the buffer is full.</summary>
     public ValueTask DrainAsync() => _batched == BatchBlocks ? WriteAsync() : default;
 
     /// <summary>Writes the allocated blocks. The caller flushes the device.</summary>
