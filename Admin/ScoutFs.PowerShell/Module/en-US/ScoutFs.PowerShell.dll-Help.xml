@@ -4909,6 +4909,151 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Repair-ScoutFsVolume</command:name>
+      <maml:description>
+        <maml:para>Writes a consistent metadata device from whatever is readable of a corrupt one.</maml:para>
+      </maml:description>
+      <command:verb>Repair</command:verb>
+      <command:noun>ScoutFsVolume</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Writes a consistent metadata device from whatever is readable of a corrupt one. META is only read, and file data stays in place. It also moves the metadata of a sound volume to another device.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Repair-ScoutFsVolume</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>MetaDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="1" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="2" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>NewMetaDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DryRun</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>TakeOver</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Force</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>KeepUnproven</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>ReportPath</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>ScratchPath</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="1" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>DataDevice</maml:name>
+        <maml:description>
+          <maml:para>Data device of the same volume: a block device or an image file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DryRun</maml:name>
+        <maml:description>
+          <maml:para>Report what a repair would do and how much space it needs.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Force</maml:name>
+        <maml:description>
+          <maml:para>Overwrite other data on the new device, and accept a data device without a super block.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>KeepUnproven</maml:name>
+        <maml:description>
+          <maml:para>Keep file data that cannot be proven current. Such a file may then show data of another, lost file.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>MetaDevice</maml:name>
+        <maml:description>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="2" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>NewMetaDevice</maml:name>
+        <maml:description>
+          <maml:para>The new metadata device or image file. Its contents are lost.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>ReportPath</maml:name>
+        <maml:description>
+          <maml:para>Also write the report to this file as JSON, before the volume changes.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>ScratchPath</maml:name>
+        <maml:description>
+          <maml:para>Sort in a file in this directory. Default: on the new device.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>TakeOver</maml:name>
+        <maml:description>
+          <maml:para>Accept a volume that was not cleanly unmounted. Every node must be down.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Offline.RepairResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: List the affected files without changing anything</maml:title>
+        <dev:code>(Repair-ScoutFsVolume $meta $data -DryRun).Files</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Request-ScoutFsRecall</command:name>
       <maml:description>
         <maml:para>Requests a recall of offline files before an application needs them.</maml:para>
