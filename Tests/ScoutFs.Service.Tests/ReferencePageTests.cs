@@ -47,6 +47,8 @@ internal sealed class ReferencePageTests
         ("Service", "SupervisorMessages"),
         ("Node", "NodeMessages"),
         ("Cluster network", "NetworkMessages"),
+        ("File locks", "FileLockStatus"),
+        ("Scrub", "ScrubMessages"),
         ("FUSE", "Fuse"),
         ("WinFsp", "WinFspMessages"),
     ];

@@ -7,6 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Scrub;
 
+/// <content>Verifies btrees.</content>
 public sealed partial class Scrubber
 {
     private async ValueTask<bool> TreeAsync(BtreeRoot root, Tree tree)

@@ -8,6 +8,7 @@ using ScoutFs.Volume.Srch;
 
 namespace ScoutFs.Volume.Scrub;
 
+/// <content>Verifies srch files.</content>
 public sealed partial class Scrubber
 {
     private ValueTask<bool> SrchItemAsync(ItemKey key, byte[] value)
