@@ -153,6 +153,14 @@ internal static class Program
           Three hosts are set up by the commands of the manual, lose power together under load, and boot again. They
           must mount unattended, lose nothing, and not run the fence program. Linux with FUSE, as root.
 
+        soak repair-speed [--files N] [--lose nothing|root] [--dir DIR]
+
+          Measures the throughput and peak memory of repairing a synthetic volume, including the time to compute it.
+
+          --files      default 1000000
+          --lose       root destroys the root block of the fs root first, so that the device is scanned
+          --dir        where the new device is stored; needs 2 KB per file; default: the temporary directory
+
         soak windows-directory [--names N]
 
           Measures the block reads, CPU time and memory of Windows lookups, misses and creates in one directory of a
@@ -210,6 +218,8 @@ internal static class Program
                 return Writer.Run(rest);
             case ["mount", .. var rest] when OperatingSystem.IsLinux() && MountSoakOptions.Parse(rest) is { } options:
                 return MountSoak.Run(options);
+            case [RepairSpeed.Verb, .. var rest] when RepairSpeed.Parse(rest) is { } speed:
+                return speed.Run();
             case [DirectorySoak.Verb, .. var rest] when DirectorySoak.Parse(rest) is { } names:
                 return DirectorySoak.Run(names);
             case [ArchiveProcess.Verb, .. var rest]:

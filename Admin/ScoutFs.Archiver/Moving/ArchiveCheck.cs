@@ -202,6 +202,13 @@ internal sealed class ArchiveCheck
         if (inode.OfflineBlocks > 0 && copy is null)
             await ReportAsync(inode.Ino, "It is offline, and this archive does not have its data.", cancellationToken);
 
+        // A new record would replace the one that names its last good copy.
+        if (file.IsDamaged)
+        {
+            await ReportAsync(inode.Ino, plan.Reason, cancellationToken);
+            return null;
+        }
+
         var record = await InodeRecords.MakeAsync(_volume, file, copy, _time, cancellationToken);
         bool isDue = isDone
             || (inode.IsFile ? tag?.Record == InodeRecords.DigestOf(_fsid, record) : inode.MetaSeq <= RecordedSeq);

@@ -33,6 +33,28 @@ internal sealed class ChangeArchiverTests
     }
 
     [Test]
+    public async Task File_MarkedByARepair_IsNotArchivedUntilItIsAccepted()
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "film", Bytes(1, 100));
+        await archive.ArchiveAsync();
+        await archive.ArchiveAsync();
+        string[] objects = [.. archive.KeysIn("contents"), .. archive.KeysIn("catalogue")];
+        archive.Volume.Damaged.Add(10);
+        archive.Volume.Overwrite(10, [0, 0, 0]);
+
+        await archive.ArchiveAsync();
+        Assert.That((await archive.VerifyAsync()).Faults, Is.EqualTo(1));
+        Assert.That(archive.KeysIn("contents").Concat(archive.KeysIn("catalogue")), Is.EqualTo(objects));
+        Assert.That(archive.Positions.ListFailed().Keys, Is.EqualTo(new ulong[] { 10 }));
+
+        archive.Volume.Damaged.Clear();
+        archive.Volume.SetMode(10, 0x8180);
+        await archive.ArchiveAsync();
+        Assert.That(archive.KeysIn("contents"), Has.Length.EqualTo(2));
+    }
+
+    [Test]
     public async Task Change_SeenAgainAfterItsTag_CostsNoCopyAndNoRecord()
     {
         var archive = new SimulatedArchive();

@@ -166,6 +166,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Inodes without links that are still allocated, as open files and orphans are.</summary>
     public HashSet<ulong> Unlinked { get; } = [];
 
+    /// <summary>Files that a repair has marked.</summary>
+    public HashSet<ulong> Damaged { get; } = [];
+
     /// <summary>What a program reads; null: it would wait.</summary>
     public byte[]? Read(ulong ino)
     {
@@ -347,8 +350,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
             found.Add(new InodeDescription(
                 inode,
                 await ListLinksAsync(ino, cancellationToken),
-                _inodes[ino].IsPinned
-                    ? new Dictionary<string, byte[]> { [InodeDescription.PinXattr] = [] }
+                _inodes[ino].IsPinned ? new Dictionary<string, byte[]> { [InodeDescription.PinXattr] = [] }
+                    : Damaged.Contains(ino) ? new Dictionary<string, byte[]> { [InodeDescription.DamagedXattr] = [] }
                     : new Dictionary<string, byte[]>(),
                 await FindTagAsync(ino, cancellationToken),
                 await FindReleasedAsync(ino, inode.DataVersion, cancellationToken),

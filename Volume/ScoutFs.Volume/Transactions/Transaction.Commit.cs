@@ -179,7 +179,8 @@ public sealed partial class Transaction
 
         if (error == FsError.None)
             return isLow ? FsError.NoSpace : FsError.WouldBlock;
-        Isolate($"Cannot read this mount's free data extents: {FsErrorTable.TextOf(error)}; {_extents.Fault}.");
+        Isolate($"Cannot read this mount's free data extents: {FsErrorTable.TextOf(error)}; {_extents.Fault}."
+            + AdviceFor(error));
         return FsError.Isolated;
     }
 
@@ -193,7 +194,8 @@ public sealed partial class Transaction
             return error;
         if (allocator is null)
         {
-            Isolate($"Cannot read this mount's metadata allocator lists: {FsErrorTable.TextOf(error)}; {fault}.");
+            Isolate($"Cannot read this mount's metadata allocator lists: {FsErrorTable.TextOf(error)}; {fault}."
+                + AdviceFor(error));
             return FsError.Isolated;
         }
 
@@ -206,6 +208,10 @@ public sealed partial class Transaction
 
         return FsError.None;
     }
+
+    private static string AdviceFor(FsError error) => FsErrorTable.ClassOf(error) == FsErrorClass.Corruption
+        ? " If \"scoutfs check\" confirms corruption, use \"scoutfs repair\"."
+        : "";
 
     private async Task<FsError> RunCommitAsync()
     {
@@ -382,7 +388,7 @@ public sealed partial class Transaction
         {
             Isolate(
                 $"Cannot prepare a commit: {FsErrorTable.TextOf(error)}; {_trees?.Fault}{_extents?.Fault}. "
-                + "The last committed state is intact. Mount the volume again.");
+                + "The last committed state is intact. Mount the volume again." + AdviceFor(error));
             return FsError.Isolated;
         }
 

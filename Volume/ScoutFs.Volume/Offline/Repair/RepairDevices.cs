@@ -65,6 +65,15 @@ internal sealed class RepairDevices
         return devices;
     }
 
+    /// <summary>Throws if the target only looks like the result of this repair: it is an early copy of the corrupt
+    /// device.</summary>
+    /// <param name="maxItemSeq">The greatest seq of the corrupt device's items.</param>
+    public void RequireOlderThanFinished(ulong maxItemSeq)
+    {
+        if (Finished is { } finished && maxItemSeq >= finished.Seq)
+            throw OwnDevice();
+    }
+
     /// <summary>Makes the target unmountable before its blocks are written.</summary>
     public async ValueTask ClaimTargetAsync(ulong firstSeq)
     {
@@ -129,8 +138,11 @@ internal sealed class RepairDevices
         byte[] dataHead = await ReadHeadAsync(Data);
         byte[] targetHead = Target is null ? new byte[HeadBytes] : await ReadHeadAsync(Target);
         var (meta, data, target) = (SuperIn(_metaHead), SuperIn(dataHead), SuperIn(targetHead));
-        RequirePair(meta, data, Disk.Ref<SuperBlock>(dataHead.AsSpan()));
-        var uuid = (data ?? _super).Uuid;
+        var remains = Disk.Ref<SuperBlock>(dataHead.AsSpan()).Uuid;
+        RequirePair(meta, data, remains);
+
+        // The last write of a repair may have been torn.
+        var uuid = data?.Uuid ?? (RepairUuid.Succeeds(remains, _super.Uuid) ? remains : _super.Uuid);
         bool isSuperseded = meta is not null && !RepairUuid.AreEqual(_super.Uuid, uuid);
         if (target is { } unused && IsMeta(unused) && RepairUuid.AreEqual(unused.Uuid, uuid) && unused.Header.Seq == 1
             && unused.Seq == RepairUuid.FirstSeqOf(uuid) && !_metaHead.AsSpan().SequenceEqual(targetHead)
@@ -157,7 +169,7 @@ internal sealed class RepairDevices
         }
     }
 
-    private void RequirePair(SuperBlock? meta, SuperBlock? data, in SuperBlock dataRemains)
+    private void RequirePair(SuperBlock? meta, SuperBlock? data, in UuidBytes dataUuid)
     {
         if (meta is { } first && !IsMeta(first))
             throw Refusal($"{Meta.Name} is a data device. Name the metadata device first, then the data device.");
@@ -177,7 +189,8 @@ internal sealed class RepairDevices
                 + $"{Data.Name} to {OfflineVolume.FormatUuid(other)}. Name the two devices of one volume.");
         }
 
-        if (data is null && !RepairUuid.AreEqual(dataRemains.Uuid, _super.Uuid) && !_context.Options.Force)
+        if (data is null && !_context.Options.Force && !RepairUuid.AreEqual(dataUuid, _super.Uuid)
+            && !RepairUuid.Succeeds(dataUuid, _super.Uuid))
         {
             throw Refusal(
                 $"{Data.Name} has no super block that shows it to belong to {Meta.Name}. Check the path. If "
@@ -209,6 +222,10 @@ internal sealed class RepairDevices
             : $"{Meta.Name} is no longer the metadata device of {Data.Name}: a repair has replaced it, and its extents "
                 + "may now hold other files' data. Use the device that the last repair wrote.");
 
+    private VolumeException OwnDevice() => Refusal(
+        $"{Target!.Name} is one of the volume's own devices, or a copy of one. The repair needs a third device. If it "
+        + "is a copy that you no longer need, erase its first megabyte.");
+
     private void RequireSpare(SuperBlock? found, byte[] head)
     {
         var header = Disk.Ref<BlockHeader>(head.AsSpan());
@@ -220,9 +237,7 @@ internal sealed class RepairDevices
         if ((head.AsSpan().SequenceEqual(_metaHead) && head.AsSpan().ContainsAnyExcept((byte)0))
             || (found is { } same && isOurs && (!IsMeta(same) || RepairUuid.AreEqual(same.Uuid, _super.Uuid))))
         {
-            throw Refusal(
-                $"{Target!.Name} is one of the volume's own devices, or a copy of one. The repair needs a third. "
-                + "If it is a copy that you no longer need, erase its first megabyte.");
+            throw OwnDevice();
         }
 
         if (found is not { } super)

@@ -46,6 +46,7 @@ public static class VolumeRepair
         var blocks = new TargetBlocks(context, target, isWritten, devices.Super.Header.Fsid);
         blocks.RequireSpace(0);
         var source = await SourceVolume.OpenAsync(context, devices);
+        devices.RequireOlderThanFinished(source.Survey.MaxItemSeq);
         blocks.RequireSpace(TreeWriter.BlocksFor(source.Survey.MinItemBytes));
         ulong seq = Math.Min(Math.Max(source.MaxSeq, devices.TargetSeq), MaxSeq) + SkippedSeqs;
         var super = NewSuper(context, devices, seq - (seq % RepairUuid.SeqUnit));

@@ -98,8 +98,15 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
                 context.Progress("checking extents", claims.Position, records.Claims.Count);
             if (_active.Count == 0)
                 start = claims.Key.First;
+
+            // Many versions of a leaf repeat the same claim.
             for (; claims.IsAt(start); await claims.AdvanceAsync())
-                _active.Add(claims.Head<DataClaim>());
+            {
+                var claim = claims.Head<DataClaim>();
+                if (claim.Kind != ClaimKind.Former || !_active.Contains(claim))
+                    _active.Add(claim);
+            }
+
             start = Resolve(start, claims.HasRecord ? claims.Key.First.Value : ulong.MaxValue);
             await records.Extents.SpillAsync();
             await records.Facts.SpillAsync();

@@ -52,30 +52,28 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
     /// <summary>Takes an extent item. An invalid one is ignored; the block counts show that it is missing.</summary>
     public void Add(in ItemKey key, in ItemVersion version, ReadOnlySpan<byte> value)
     {
-        (ulong last, ulong count) = (key.Second, key.Third);
-        if (value.Length != Disk.SizeOf<DataExtentItem>() || count == 0 || last > MaxLastBlock || count > last + 1)
-            return;
-        var item = Disk.Ref<DataExtentItem>(value);
-        ulong blkno = item.Blkno;
-        bool isValid = blkno == 0
-            ? item.Flags is Offline or (Offline | Unwritten)
-            : item.Flags is 0 or Unwritten or (Offline | Unwritten)
-                && blkno >= FormatConstants.FirstDataBlkno && blkno < dataBlocks && count <= dataBlocks - blkno;
-        if (!isValid)
+        if (Parse(key, version, value) is not { } extent)
             return;
 
         // Items are ordered by their last block. Of two that overlap, one has replaced the other.
-        var extent = new Extent(last - count + 1, count, blkno, blkno == 0 ? Offline : item.Flags, version);
         for (; Count > 0 && _extents[^1].First + _extents[^1].Count > extent.First; _extents.RemoveAt(Count - 1))
         {
             var other = _extents[^1].Version;
             bool isOtherBetter = other.IsCertain != version.IsCertain ? other.IsCertain : other.Seq >= version.Seq;
-            Claim(isOtherBetter ? extent : _extents[^1], ClaimKind.Former);
+            Claim(_ino, isOtherBetter ? extent : _extents[^1], ClaimKind.Former);
             if (isOtherBetter)
                 return;
         }
 
         _extents.Add(extent);
+    }
+
+    /// <summary>Takes an extent item of any age and any file, which proves that earlier owners have lost the blocks.
+    /// </summary>
+    public void AddFormerOwner(in ItemKey key, ulong seq, ReadOnlySpan<byte> value)
+    {
+        if (Parse(key, new ItemVersion { Seq = seq }, value) is { } extent)
+            Claim(key.First, extent, ClaimKind.Former);
     }
 
     /// <summary>Keeps all but the last extent so far, to bound the memory. All must be certain.</summary>
@@ -90,7 +88,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
     public void Reject()
     {
         foreach (var extent in _extents)
-            Claim(extent, ClaimKind.Former);
+            Claim(_ino, extent, ClaimKind.Former);
     }
 
     /// <summary>Passes on the extents that can be trusted, and counts their blocks.</summary>
@@ -98,6 +96,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
     {
         bool isFreshComplete = evidence.Currency == Currency.Current && IsComplete(file.Inode, evidence.InodeSeq);
         bool isAllComplete = evidence.Currency is not null && IsComplete(file.Inode, 0);
+        bool isUnknown = evidence.Currency == Currency.Unknown;
         foreach (ref readonly var extent in CollectionsMarshal.AsSpan(_extents))
         {
             var version = extent.Version;
@@ -115,12 +114,26 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
                 ? (version.IsCertain && evidence.Currency is not null)
                     || (file.Inode.OfflineBlocks > 0 && (isProven || !isFreshComplete))
                 : version.IsCertain || (file.Inode.Nlink > 0
-                    && (isProven || (!isFreshComplete && (keepsUnproven || CannotBeReused(extent)))));
+                    && (isProven || (!isFreshComplete && (keepsUnproven || (isUnknown && CannotBeReused(extent))))));
             if (isKept)
                 Keep(extent, ref file);
             else
-                Claim(extent, ClaimKind.Former);
+                Claim(_ino, extent, ClaimKind.Former);
         }
+    }
+
+    private Extent? Parse(in ItemKey key, in ItemVersion version, ReadOnlySpan<byte> value)
+    {
+        (ulong last, ulong count) = (key.Second, key.Third);
+        if (value.Length != Disk.SizeOf<DataExtentItem>() || count == 0 || last > MaxLastBlock || count > last + 1)
+            return null;
+        var item = Disk.Ref<DataExtentItem>(value);
+        ulong blkno = item.Blkno;
+        bool isValid = blkno == 0
+            ? item.Flags is Offline or (Offline | Unwritten)
+            : item.Flags is 0 or Unwritten or (Offline | Unwritten)
+                && blkno >= FormatConstants.FirstDataBlkno && blkno < dataBlocks && count <= dataBlocks - blkno;
+        return isValid ? new Extent(last - count + 1, count, blkno, blkno == 0 ? Offline : item.Flags, version) : null;
     }
 
     // Whether the extents that were seen since a seq add up to the inode's counts and include its last write.
@@ -155,7 +168,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
         HasDoubtful |= !isCertain;
         if (extent.Blkno != 0)
         {
-            Claim(extent, isCertain ? ClaimKind.Certain : ClaimKind.Doubtful);
+            Claim(_ino, extent, isCertain ? ClaimKind.Certain : ClaimKind.Doubtful);
             return;
         }
 
@@ -164,13 +177,13 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
             new DataExtentItem { Flags = Offline });
     }
 
-    private void Claim(in Extent extent, ClaimKind kind)
+    private void Claim(ulong ino, in Extent extent, ClaimKind kind)
     {
         if (extent.Blkno == 0)
             return;
         records.Claims.AddStruct(
             DataClaim.KeyOf(extent.Blkno),
-            new DataClaim(extent.Blkno, extent.Count, kind, _ino, extent.First, extent.Version.Seq, extent.Flags));
+            new DataClaim(extent.Blkno, extent.Count, kind, ino, extent.First, extent.Version.Seq, extent.Flags));
     }
 
     private readonly record struct Extent(ulong First, ulong Count, ulong Blkno, byte Flags, ItemVersion Version);

@@ -13,6 +13,7 @@ namespace ScoutFs.Volume.Offline.Repair.Rebuild;
 internal sealed class InodeSalvage
 {
     private const int MaxWaitingExtents = 1024;
+    private const int MetaSeqOffset = 8;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
     private readonly RepairContext _context;
@@ -59,7 +60,7 @@ internal sealed class InodeSalvage
         using var index = _index;
         using var found = new RecordSorter(_records.Scratch);
         if (_source.Search is { } search)
-            await search.LoadAsync(_context, found);
+            await search.LoadAsync(_context, found, _extents.AddFormerOwner, _records.Claims);
         using var foundItems = await RecordReader.OpenAsync(_records.Scratch, found);
         var items = await SalvagedItems.OpenAsync(_source.Blocks, _source.Survey, foundItems);
         for (int step = 0; await items.MoveNextAsync(); step++)
@@ -72,7 +73,8 @@ internal sealed class InodeSalvage
             {
                 if (items.Key.First != _ino)
                     await MoveToAsync(items.Key.First);
-                Add(items.Key, items.Version, items.Value);
+                if (!IsUncommitted(items) || items.TryFallBack())
+                    Add(items.Key, items.Version, items.Value);
             }
             else if (items.Key.Zone == KeyZone.InodeIndex && _isDamaged)
             {
@@ -138,6 +140,18 @@ internal sealed class InodeSalvage
         }
     }
 
+    // A crash leaves blocks with changes that never happened. Nothing marks them, but the index may contradict them.
+    private bool IsUncommitted(SalvagedItems items)
+    {
+        if (items.Version.IsCommitted)
+            return false;
+        if (items.Key.Type != KeyType.Inode)
+            return items.Version.Seq > SettledSeq;
+        var committed = items.CommittedValue;
+        return committed.Length >= InodeItem.Version1Bytes && _index.Judge(
+            KeyType.MetaSeq, Disk.Ref<Le64>(committed, MetaSeqOffset), needsProof: true) == Currency.Current;
+    }
+
     private void Add(in ItemKey key, ItemVersion version, ReadOnlySpan<byte> value)
     {
         if (key.Type == KeyType.Inode)
@@ -147,10 +161,10 @@ internal sealed class InodeSalvage
             return;
         }
 
+        if (_seen.IsContradicted && version.Origin == ItemOrigin.Found)
+            (version.IsCertain, version.Origin) = (false, ItemOrigin.Unaccounted);
         if (!version.IsCertain && SettledSeq is not ulong.MaxValue and ulong settled)
         {
-            if (!version.IsCommitted && version.Seq > settled)
-                return;
             var range = new KeyRange(key, key);
             version.IsCertain = version.Seq == settled || (version.IsCommitted && !_gaps.Fs.Overlaps(range)
                 && _gaps.LostLogSeq(range, settled) <= version.Seq);
@@ -189,6 +203,9 @@ internal sealed class InodeSalvage
             : _index.Judge(KeyType.MetaSeq, inode.MetaSeq, needsProof: version.IsCertain);
         if (_seen.Currency == Currency.Unknown && version.IsCertain)
             _seen.Currency = Currency.Current;
+
+        // Either its leaf or the index is not what it seemed to be, so the inode is neither trusted nor deleted.
+        _seen.IsContradicted = version.IsCertain && _seen.Currency == Currency.Outdated;
 
         // A reachable item that no lost log tree can have replaced needed no recovery.
         if (_seen.Currency == Currency.Current && version.IsCommitted)
@@ -282,6 +299,8 @@ internal sealed class InodeSalvage
 
     private bool IsDeleted()
     {
+        if (_seen.IsContradicted)
+            return false;
         if (_file.Exists)
             return _seen.Currency == Currency.Outdated && _index.IsComplete && !_index.SuggestsExistence;
         if (_seen.HasCertainItems || (_isDamaged && _index.ProvesExistence))
@@ -394,6 +413,7 @@ internal sealed class InodeSalvage
         public int TargetBytes;
         public bool IsDeleted;
         public bool IsRecovered;
+        public bool IsContradicted;
         public bool HasItems;
         public bool HasCertainItems;
         public bool HasCommittedItems;

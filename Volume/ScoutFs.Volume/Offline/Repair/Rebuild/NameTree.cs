@@ -171,7 +171,8 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
         bool isInvented = (file.Damage & FileDamage.AttributesLost) != 0;
         bool isLost = isNameless || (file.IsDirectory && links.Count > 1)
             || (!isInvented && (links.Count < recorded || (links.HasDoubtful && links.Count > recorded)));
-        var damage = isLost ? FileDamage.NameLost : links.HasDoubtful ? FileDamage.Recovered : FileDamage.None;
+        bool isDoubted = (file.Damage & DamageMark.Kinds) != 0;
+        var damage = isLost || (links.HasDoubtful && !isDoubted) ? FileDamage.NameLost : FileDamage.None;
         uint count = isNameless ? 1 : links.Count;
         if (links.Count != recorded || damage != FileDamage.None)
             records.AddFact(ino, new InodeFact { SetsLinks = true, Links = count, Damage = damage });

@@ -10,6 +10,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Repair.Source;
 
+/// <summary>Receives an extent item.</summary>
+/// <param name="key">Its key.</param>
+/// <param name="seq">Its seq.</param>
+/// <param name="value">Its value.</param>
+internal delegate void ExtentVisitor(in ItemKey key, ulong seq, ReadOnlySpan<byte> value);
+
 /// <summary>Searches the unreachable blocks for leaves that can fill the gaps of the item trees.</summary>
 internal sealed class LeafSearch
 {
@@ -42,7 +48,7 @@ internal sealed class LeafSearch
     /// <summary>The number of current leaves that were found below lost parents.</summary>
     public int FoundLeaves { get; private set; }
 
-    /// <summary>The number of leaves that may fill a gap.</summary>
+    /// <summary>The number of leaves that may fill a gap, or show that an extent was reused.</summary>
     public long Candidates { get; private set; }
 
     /// <summary>Whether the blocks that the next commits would use show that the super block may be stale.</summary>
@@ -79,22 +85,30 @@ internal sealed class LeafSearch
     }
 
     /// <summary>Sorts the items of the leaves that were found, each with its <see cref="ItemVersion"/>.</summary>
-    public async ValueTask LoadAsync(RepairContext context, RecordSorter into)
+    /// <param name="context">The repair.</param>
+    /// <param name="into">Receives the items that can fill a gap.</param>
+    /// <param name="onExtent">Receives all extents of leaves that may be outdated.</param>
+    /// <param name="extents">The sorter that it fills.</param>
+    public async ValueTask LoadAsync(
+        RepairContext context, RecordSorter into, ExtentVisitor onExtent, RecordSorter extents)
     {
         var block = AlignedBuffer.Create(FormatConstants.LargeBlockBytes);
         long done = 0;
         foreach (ulong location in _candidates.List())
         {
             context.Progress("reading the leaves found", done++, Candidates);
+            if (_survey.Gaps.IsEmpty && !_current.Contains(location))
+                continue;
             if (await _blocks.ReadAtAsync(location, block) != BlockState.Lost && LeafSummary.IsItemLeaf(block.Span))
-                Load(location, new BtreeBlock(block.Span), into);
+                Load(location, new BtreeBlock(block.Span), into, onExtent);
             else if (_current.Contains(location))
                 throw SalvagedItems.Unstable(_blocks, location);
             await into.SpillAsync();
+            await extents.SpillAsync();
         }
     }
 
-    private void Load(ulong location, BtreeBlock leaf, RecordSorter into)
+    private void Load(ulong location, BtreeBlock leaf, RecordSorter into, ExtentVisitor onExtent)
     {
         var origin = _current.Contains(location) ? ItemOrigin.Found
             : !_survey.IsAccounted(leaf.Header.Header.Blkno)
@@ -106,6 +120,8 @@ internal sealed class LeafSearch
             ref readonly var item = ref leaf.Item(at);
             if (origin == ItemOrigin.Found || _survey.Gaps.Admits(item.Key, item.Seq))
                 into.AddStruct(item.Key, ItemVersion.Of(item, leafSeq, origin), leaf.Value(item));
+            if (origin != ItemOrigin.Found && item.Key.Zone == KeyZone.Fs && item.Key.Type == KeyType.DataExtent)
+                onExtent(item.Key, item.Seq, leaf.Value(item));
         }
     }
 
@@ -127,7 +143,7 @@ internal sealed class LeafSearch
         var summary = LeafSummary.Of(block);
         var range = LeafSummary.RangeOf(block);
         MaxItemSeq = Math.Max(MaxItemSeq, summary.MaxSeq);
-        if (summary.MinSeq < _firstSeq || summary.MaxSeq > _survey.CommittedSeq || !_survey.Gaps.Overlaps(range))
+        if (summary.MinSeq < _firstSeq || summary.MaxSeq > _survey.CommittedSeq || _survey.Gaps.IsEmpty)
             return;
         _candidates.Add(location);
         Candidates++;

@@ -24,8 +24,6 @@ internal sealed class RootSearch
     private readonly ulong _firstSeq;
     private readonly Dictionary<(ulong Blkno, ulong Seq), Node> _nodes = [];
     private readonly Dictionary<(ulong Rid, ulong Nr), LogTrees> _logs = [];
-    private List<LogTrees> _newestLogs = [];
-    private bool _hasLogsParent;
 
     private RootSearch(ulong firstSeq) => _firstSeq = firstSeq;
 
@@ -58,11 +56,12 @@ internal sealed class RootSearch
 
     private static ulong SeqOf(LogTrees log) => Math.Max(log.GetTransSeq, log.FinalizeSeq);
 
-    // A merge removes items without using a seq.
-    private static (ulong Seq, int Fewer) AgeOf(IReadOnlyList<LogTrees> logs) =>
-        (logs.Select(SeqOf).DefaultIfEmpty().Max(), -logs.Count);
+    private static ulong SeqOf(IReadOnlyList<LogTrees> logs) => logs.Select(SeqOf).DefaultIfEmpty().Max();
 
     private static (ulong, ulong, ulong) AgeOf(LogTrees log) => (log.GetTransSeq, log.CommitTransSeq, log.FinalizeSeq);
+
+    private static bool IsIn(List<LogTrees> logs, LogTrees log) =>
+        logs.Exists(other => other.Rid == log.Rid && other.Nr == log.Nr);
 
     private static LeafSummary Sum(IEnumerable<Node> leaves)
     {
@@ -95,15 +94,16 @@ internal sealed class RootSearch
         else if (LeafSummary.IsItemLeaf(bytes))
             TakeLeaf(block, node);
         else if (block.NrItems > 0)
-            TakeLogs(LogsIn(bytes));
-        if (node.Level > 0 || block.NrItems == 0 || (node.Summary.Items > 0 && node.Summary.MinSeq >= _firstSeq))
+            TakeLogs(LogsIn(bytes), node);
+        if (node.Level > 0 || block.NrItems == 0 || node.Logs.Count > 0
+            || (node.Summary.Items > 0 && node.Summary.MinSeq >= _firstSeq))
             _nodes[(header.Blkno, header.Seq)] = node;
     }
 
-    private void TakeParent(BtreeBlock block, Node node)
+    private static void TakeParent(BtreeBlock block, Node node)
     {
         var range = LeafSummary.RangeOf(block);
-        _hasLogsParent |= range.First.Zone == KeyZone.LogTrees;
+        node.IsOfLogs = range.First.Zone == KeyZone.LogTrees;
         node.MayBeRoot = range.Last == ItemKey.Max;
         node.Children = new BlockRef[block.NrItems];
         for (int i = 0; i < block.NrItems; i++)
@@ -127,12 +127,11 @@ internal sealed class RootSearch
         node.MayBeRoot = node.HasRootIndex && indexed == inodes;
     }
 
-    private void TakeLogs(IReadOnlyList<LogTrees> logs)
+    private void TakeLogs(IReadOnlyList<LogTrees> logs, Node node)
     {
-        if (logs.Count == 0 || AgeOf(logs).Seq < _firstSeq)
+        if (logs.Count == 0 || SeqOf(logs) < _firstSeq)
             return;
-        if (AgeOf(logs).CompareTo(AgeOf(_newestLogs)) > 0)
-            _newestLogs = [.. logs];
+        (node.Logs, node.IsOfLogs) = (logs, true);
         foreach (var log in logs)
         {
             if (!_logs.TryGetValue((log.Rid, log.Nr), out var known) || AgeOf(log).CompareTo(AgeOf(known)) > 0)
@@ -145,10 +144,9 @@ internal sealed class RootSearch
         var fs = ChooseFsRoot();
         ulong mergedSeq = fs?.Summary.MaxSeq ?? 0;
 
-        // The newest leaf of logs_root lists all trees, unless there were too many for one leaf.
+        var (listed, isListWhole) = ChooseLogs();
         var logs = _logs.Values
-            .Where(log => _newestLogs.Exists(listed => listed.Rid == log.Rid && listed.Nr == log.Nr)
-                || (_hasLogsParent && log.MaxItemSeq > mergedSeq))
+            .Where(log => IsIn(listed, log) || (!isListWhole && log.MaxItemSeq > mergedSeq))
             .Where(log => !log.IsFinalized || log.MaxItemSeq > mergedSeq || Resolve(log.ItemRoot.Ref).Missing == 0)
             .ToList();
         var logged = Sum(logs.SelectMany(log => Resolve(log.ItemRoot.Ref).Leaves));
@@ -159,19 +157,39 @@ internal sealed class RootSearch
         bool isSuperseded = areLogsWhole
             ? _nodes.Values.Any(node => node.Summary.MaxLiveSeq > mergedSeq && node.Summary.MaxSeq < logged.MinSeq
                 && (logged.Items > 0 || node.Summary.Deletions == 0))
-            : _logs.Values.Any(log => log.MaxItemSeq > mergedSeq && !logs.Contains(log));
+            : _logs.Values.Any(log => log.MaxItemSeq > mergedSeq && !IsIn(logs, log));
         ulong maxItemSeq = Sum(_nodes.Values).MaxSeq;
         return new FoundRoots(
             fs is null || isSuperseded ? null : new BtreeRoot { Ref = fs.Root.Ref, Height = (byte)(fs.Root.Level + 1) },
             logs,
-            isInUse || maxItemSeq > knownSeq,
-            maxItemSeq == 0 ? 0 : Math.Max(maxItemSeq, AgeOf(_newestLogs).Seq));
+            isInUse || !isListWhole || maxItemSeq > knownSeq,
+            maxItemSeq == 0 ? 0 : Math.Max(maxItemSeq, SeqOf(listed)));
     }
+
+    // The items of the newest version of logs_root, and whether all its blocks were found.
+    private (List<LogTrees> Logs, bool IsWhole) ChooseLogs()
+    {
+        // A merge removes items without using a seq.
+        var children = ListChildren();
+        var versions = _nodes.Where(node => node.Value.IsOfLogs && !children.Contains(node.Key))
+            .Select(node => Resolve(node.Value.Ref))
+            .Select(tree => (Logs: tree.Leaves.SelectMany(static leaf => leaf.Logs).ToList(), Tree: tree))
+            .OrderByDescending(version => (SeqOf(version.Logs), -version.Tree.Missing, -version.Logs.Count))
+            .ToList();
+        if (versions is not [var (logs, newest), ..])
+            return ([], true);
+
+        // A leaf without a parent may be only a part, if the tree has had more than one leaf.
+        return (logs, newest.Missing == 0 && (newest.Root.Level > 0 || versions.TrueForAll(
+            static version => version.Tree.Root.Level == 0)));
+    }
+
+    private HashSet<(ulong Blkno, ulong Seq)> ListChildren() => [.. _nodes.Values
+        .SelectMany(static node => node.Children).Select(static child => (child.Blkno.Value, child.Seq.Value))];
 
     private Tree? ChooseFsRoot()
     {
-        var children = _nodes.Values.SelectMany(static node => node.Children)
-            .Select(static child => (child.Blkno.Value, child.Seq.Value)).ToHashSet();
+        var children = ListChildren();
         Tree? best = null;
         foreach (var (identity, node) in _nodes)
         {
@@ -221,6 +239,10 @@ internal sealed class RootSearch
         public BlockRef[] Children { get; set; } = [];
 
         public LeafSummary Summary { get; set; } = new();
+
+        public IReadOnlyList<LogTrees> Logs { get; set; } = [];
+
+        public bool IsOfLogs { get; set; }
 
         public bool HasRootIndex { get; set; }
 

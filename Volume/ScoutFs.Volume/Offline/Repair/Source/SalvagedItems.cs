@@ -16,12 +16,15 @@ internal sealed class SalvagedItems
     private readonly RecordReader _found;
     private readonly PriorityQueue<Tree, ItemKey> _waiting = new();
     private readonly byte[] _value = new byte[FormatConstants.MaxValueBytes];
+    private readonly byte[] _committedValue = new byte[FormatConstants.MaxValueBytes];
 
     // The tree with the least key, kept out of the queue because it is usually next again.
     private Tree? _first;
     private ItemKey _key;
     private ItemVersion _version;
     private int _valueBytes;
+    private ItemVersion? _committed;
+    private int _committedBytes;
     private bool _hasVersion;
     private bool _isLogged;
 
@@ -36,6 +39,9 @@ internal sealed class SalvagedItems
 
     /// <summary>The value of that version.</summary>
     public ReadOnlySpan<byte> Value => _value.AsSpan(0, _valueBytes);
+
+    /// <summary>The value of the version that <see cref="TryFallBack"/> would choose; empty if there is none.</summary>
+    public ReadOnlySpan<byte> CommittedValue => _committedValue.AsSpan(0, _committed is null ? 0 : _committedBytes);
 
     /// <summary>The number of versions read so far.</summary>
     public long Position { get; private set; }
@@ -68,7 +74,7 @@ internal sealed class SalvagedItems
     /// <returns>False at the end.</returns>
     public async ValueTask<bool> MoveNextAsync()
     {
-        (_hasVersion, _isLogged) = (false, false);
+        (_hasVersion, _isLogged, _committed) = (false, false, null);
         while (!_hasVersion)
         {
             if (_first is null && !_found.HasRecord)
@@ -86,10 +92,28 @@ internal sealed class SalvagedItems
                 TakeFound();
         }
 
+        Judge();
+        return true;
+    }
+
+    /// <summary>Goes back to the best committed version, because the better one may never have been committed.
+    /// </summary>
+    /// <returns>False if there is none.</returns>
+    public bool TryFallBack()
+    {
+        if (_committed is not { } committed)
+            return false;
+        (_version, _valueBytes, _committed) = (committed, _committedBytes, null);
+        _committedValue.AsSpan(0, _valueBytes).CopyTo(_value);
+        Judge();
+        return true;
+    }
+
+    private void Judge()
+    {
         var range = new KeyRange(_key, _key);
         _version.IsCertain = _version.IsCommitted && (_survey.Gaps.IsEmpty
             || ((_isLogged || !_survey.Gaps.Fs.Overlaps(range)) && _survey.Gaps.LostLogSeq(range) <= _version.Seq));
-        return true;
     }
 
     private bool TakeAndAdvance(Tree tree)
@@ -116,6 +140,13 @@ internal sealed class SalvagedItems
     {
         Position++;
         ulong seenSeq = version.SeenSeq;
+        if (version.IsCommitted && _hasVersion && !_version.IsCommitted && version.Seq >= (_committed?.Seq ?? 0))
+        {
+            _committed = version.Seq < _version.Seq ? version : null;
+            _committedBytes = value.Length;
+            value.CopyTo(_committedValue);
+        }
+
         if (_hasVersion && version.Seq <= _version.Seq)
         {
             if (version.Seq < _version.Seq)
@@ -123,6 +154,12 @@ internal sealed class SalvagedItems
             _version.SeenSeq = seenSeq = Math.Max(seenSeq, _version.SeenSeq);
             if (version.Origin >= _version.Origin)
                 return;
+        }
+
+        if (_hasVersion && _version.IsCommitted && !version.IsCommitted)
+        {
+            (_committed, _committedBytes) = (_version, _valueBytes);
+            Value.CopyTo(_committedValue);
         }
 
         (_version, _hasVersion, _valueBytes) = (version with { SeenSeq = seenSeq }, true, value.Length);

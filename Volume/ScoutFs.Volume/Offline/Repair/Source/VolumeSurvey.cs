@@ -173,6 +173,9 @@ internal sealed class VolumeSurvey
         _ = await WalkAsync(super.MountedClients, null);
         await ReadSrchRootAsync(super.SrchRoot);
         Free.Add(super.TotalMetaBlocks, ulong.MaxValue);
+
+        // A truncated device may lack leaves that nothing accounts for.
+        KnowsFreeBlocks &= super.TotalMetaBlocks <= _blocks.TotalBlocks;
     }
 
     private void AddUnknownLogs(ulong floorSeq, ulong maxSeq)

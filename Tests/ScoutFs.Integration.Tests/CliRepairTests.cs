@@ -1,0 +1,70 @@
+using System.IO;
+using System.Linq;
+using System.Text.Json.Nodes;
+using System.Threading.Tasks;
+using NUnit.Framework;
+
+namespace ScoutFs.Integration.Tests;
+
+/// <summary>The command line of <c>repair</c>.</summary>
+internal sealed class CliRepairTests
+{
+    [Test]
+    public async Task Repair_Twice_SwitchesOnceAndRetiresTheOldDevice()
+    {
+        using var images = await CliImages.FormattedAsync();
+        (string target, string report) = (images.InDirectory("new.img"), images.InDirectory("report"));
+        string[] repair = ["repair", images.Meta, images.Data, "--to", target, "--create", "8G", "--report", report];
+
+        var first = (await CliRun.RunAsync(repair)).Expect(0);
+        Assert.That(await File.ReadAllTextAsync(report), Is.EqualTo(first.Output.ReplaceLineEndings("\n")));
+        var second = (await CliRun.RunAsync([.. repair, "--json"])).Expect(0);
+
+        Assert.That(first.OutputLines[^1], Does.StartWith("Repaired."));
+        Assert.That((string?)JsonNode.Parse(second.Output)!["result"], Is.EqualTo("already_repaired"));
+        _ = (await CliRun.RunAsync("check", target, images.Data)).Expect(0);
+        Assert.That(
+            (await CliRun.RunAsync("volume", "ls", images.Meta, images.Data, "/")).Expect(1).Error,
+            Does.Contain("a repair has replaced it"));
+    }
+
+    [Test]
+    public async Task Repair_DryRunWithTheRootLost_ListsItAndWritesNothing()
+    {
+        using var images = await CliImages.FormattedAsync();
+        CliImages.Write(images.Meta, 2 * 65536, new byte[4096]);
+        byte[] head = await CliImages.HeadAsync(images.Data);
+
+        var run = (await CliRun.RunAsync("repair", images.Meta, images.Data, "--dry-run", "--json")).Expect(1);
+
+        Assert.That(
+            JsonNode.Parse(run.Output)!["files"]!.AsArray().Single()!.ToJsonString(),
+            Is.EqualTo("""{"ino":1,"type":"dir","path":"/","damage":["attributes_lost"]}"""));
+        Assert.That(await CliImages.HeadAsync(images.Data), Is.EqualTo(head));
+    }
+
+    [Test]
+    public async Task Repair_Mistakes_ChangeNothing()
+    {
+        using var images = await CliImages.FormattedAsync();
+        using var others = await CliImages.FormattedAsync();
+        string target = images.InDirectory("new.img");
+        byte[] head = await CliImages.HeadAsync(others.Meta);
+        string[] start = ["repair", images.Meta, images.Data];
+
+        await RefusedAsync("is given twice", "--to", images.Meta);
+        await RefusedAsync("another scoutfs volume", "--to", others.Meta);
+        await RefusedAsync("need at least 1", "--to", target, "--create", "500M");
+        await RefusedAsync("not the report", "--to", target, "--create", "8G", "--report", others.Meta);
+        await images.MarkInUseAsync();
+        await RefusedAsync("--take-over", "--to", target, "--create", "8G");
+
+        _ = (await CliRun.RunAsync(start)).Expect(64);
+        Assert.That(File.Exists(target), Is.False);
+        Assert.That(await CliImages.HeadAsync(others.Meta), Is.EqualTo(head));
+        _ = (await CliRun.RunAsync("check", images.Meta, images.Data)).Expect(0);
+
+        async Task RefusedAsync(string reason, params string[] options) =>
+            Assert.That((await CliRun.RunAsync([.. start, .. options])).Expect(2).Error, Does.Contain(reason));
+    }
+}
