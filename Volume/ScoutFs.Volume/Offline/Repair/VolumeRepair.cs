@@ -45,7 +45,7 @@ public static class VolumeRepair
         bool isWritten = !options.IsDryRun && devices.Finished is null;
         var blocks = new TargetBlocks(context, target, isWritten, devices.Super.Header.Fsid);
         blocks.RequireSpace(0);
-        var source = await SourceVolume.OpenAsync(context, devices);
+        var source = await SourceVolume.OpenAsync(context, devices, adoptsLeaves: true);
         devices.RequireOlderThanFinished(source.Survey.MaxItemSeq);
         blocks.RequireSpace(TreeWriter.BlocksFor(source.Survey.MinItemBytes));
         ulong seq = Math.Min(Math.Max(source.MaxSeq, devices.TargetSeq), MaxSeq) + SkippedSeqs;
@@ -57,7 +57,21 @@ public static class VolumeRepair
         var scratch = options.Scratch is not null || options.IsDryRun
             ? new ScratchSpace(context, options.Scratch, null)
             : new ScratchSpace(context, target, chunk => ScratchOffsetOf(blocks, devices, chunk));
-        (super, long items) = await RebuildAsync(context, devices, source, new RebuildRecords(scratch), blocks, super);
+        var records = new RebuildRecords(scratch);
+        var salvage = new InodeSalvage(context, source, records, super.FormatVersion, DataBlocksOf(devices, source));
+        await salvage.RunAsync();
+
+        // One of the leaves that were taken for current is not, and nothing says which.
+        if (salvage.HasContradiction && source.Search?.FoundLeaves > 0)
+        {
+            records.Dispose();
+            records = new RebuildRecords(scratch);
+            source = await SourceVolume.OpenAsync(context, devices, adoptsLeaves: false);
+            await new InodeSalvage(context, source, records, super.FormatVersion, DataBlocksOf(devices, source))
+                .RunAsync();
+        }
+
+        (super, long items) = await RebuildAsync(context, devices, source, records, blocks, super);
         await blocks.DiscardScratchAsync();
         blocks.RequireSpace(blocks.NextBlkno);
         super = await AllocatorWriter.WriteMetaAsync(blocks, super);
@@ -113,18 +127,11 @@ public static class VolumeRepair
         SuperBlock super)
     {
         var scratch = records.Scratch;
-        bool isGuessed = source.Survey.IsGuessed;
-
-        // The data device's super block does not know that the volume has grown.
-        ulong dataBlocks = isGuessed
-            ? (ulong)(devices.Data.SizeBytes / FormatConstants.SmallBlockBytes)
-            : super.TotalDataBlocks.Value;
-        await new InodeSalvage(context, source, records, super.FormatVersion, dataBlocks).RunAsync();
         var sweep = new DataSweep(context, records);
-        await sweep.RunAsync(source, super.TotalDataBlocks, dataBlocks);
+        await sweep.RunAsync(source, super.TotalDataBlocks, DataBlocksOf(devices, source));
 
         ulong nextIno = RebuildRecords.IsValidIno(super.NextIno) ? super.NextIno.Value : 0;
-        if (isGuessed || nextIno <= records.MaxIno)
+        if (source.Survey.IsGuessed || nextIno <= records.MaxIno)
             nextIno = NextGroupOf(Math.Max(nextIno, records.MaxIno) + SkippedInos);
         var names = new NameTree(context, records);
         using (var byTarget = new RecordSorter(scratch))
@@ -144,6 +151,11 @@ public static class VolumeRepair
         super.NextIno = names.HasLostAndFound ? NextGroupOf(nextIno) : nextIno;
         return (super, fsRoot.Items);
     }
+
+    // Without the current super block, the volume may have grown to the end of the device.
+    private static ulong DataBlocksOf(RepairDevices devices, SourceVolume source) => source.Survey.IsGuessed
+        ? (ulong)(devices.Data.SizeBytes / FormatConstants.SmallBlockBytes)
+        : devices.Super.TotalDataBlocks.Value;
 
     private static ulong NextGroupOf(ulong ino) => (ino | (FormatConstants.LockGroupSize - 1)) + 1;
 

@@ -17,7 +17,7 @@ internal readonly record struct ExtentEvidence(Currency? Currency, ulong InodeSe
 /// <summary>Decides which extents of a file are kept; docs/internals/repair.md has the rules.</summary>
 /// <remarks>An extent that was freed may hold another file's data, and that file may be lost too. So it is not enough
 /// that nothing else claims the blocks, which <see cref="DataSweep"/> checks later.</remarks>
-internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey, ulong dataBlocks, bool keepsUnproven)
+internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bool keepsUnproven)
 {
     private const ulong MaxLastBlock = (1UL << 52) - 1;
     private const byte Offline = DataExtentItem.FlagOffline;
@@ -94,27 +94,16 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
     /// <summary>Passes on the extents that can be trusted, and counts their blocks.</summary>
     public void End(ref InodeRecord file, in ExtentEvidence evidence)
     {
-        bool isFreshComplete = evidence.Currency == Currency.Current && IsComplete(file.Inode, evidence.InodeSeq);
-        bool isAllComplete = evidence.Currency is not null && IsComplete(file.Inode, 0);
-        bool isUnknown = evidence.Currency == Currency.Unknown;
+        var (trusted, isWhole) = Choose(ref file, evidence);
         foreach (ref readonly var extent in CollectionsMarshal.AsSpan(_extents))
         {
             var version = extent.Version;
-            bool isFresh = version.SeenSeq >= evidence.InodeSeq;
-            bool isFreed = version.Origin == ItemOrigin.Freed;
-            bool isProven = evidence.Currency switch
-            {
-                Currency.Current when isFreshComplete => isFresh,
-                Currency.Current => isFreed ? isFresh && isAllComplete : isFresh || isAllComplete,
-                Currency.Unknown => version.IsCommitted || (!isFreed && (isFresh || isAllComplete)),
-                Currency.Outdated => evidence.IsDataUnchanged && isAllComplete && (isFresh || !isFreed),
-                _ => version.IsCommitted,
-            };
+            bool isTrusted = trusted.Includes(version) || (evidence.Currency is null or Currency.Unknown
+                && version.IsCommitted);
             bool isKept = extent.Blkno == 0
                 ? (version.IsCertain && evidence.Currency is not null)
-                    || (file.Inode.OfflineBlocks > 0 && (isProven || !isFreshComplete))
-                : version.IsCertain || (file.Inode.Nlink > 0
-                    && (isProven || (!isFreshComplete && (keepsUnproven || (isUnknown && CannotBeReused(extent))))));
+                    || (file.Inode.OfflineBlocks > 0 && (isTrusted || !isWhole))
+                : version.IsCertain || (file.Inode.Nlink > 0 && (isTrusted || (keepsUnproven && !isWhole)));
             if (isKept)
                 Keep(extent, ref file);
             else
@@ -136,29 +125,50 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
         return isValid ? new Extent(last - count + 1, count, blkno, blkno == 0 ? Offline : item.Flags, version) : null;
     }
 
-    // Whether the extents that were seen since a seq add up to the inode's counts and include its last write.
-    private bool IsComplete(in InodeItem inode, ulong seenSeq)
+    // The extents to trust, and whether they are the whole file.
+    private (Selection Trusted, bool IsWhole) Choose(ref InodeRecord file, in ExtentEvidence evidence)
+    {
+        var none = new Selection(ItemOrigin.Reachable, ulong.MaxValue);
+        if (evidence.Currency is not { } currency || _extents.TrueForAll(static extent => extent.Version.IsCertain))
+            return (none, false);
+        bool isUnchanged = currency == Currency.Current || evidence.IsDataUnchanged;
+        var fresh = new Selection(ItemOrigin.Freed, evidence.InodeSeq);
+        if (isUnchanged && Test(file.Inode, fresh) is (true, true))
+            return (fresh, true);
+        if (currency == Currency.Outdated && !isUnchanged)
+            return (none, false);
+
+        // These may well be the file's current items. An overwrite in place leaves no sign of the last write in them.
+        var freshInUse = fresh with { Worst = ItemOrigin.Unaccounted };
+        ReadOnlySpan<Selection> selections = [new(ItemOrigin.Found, 0), freshInUse, new(ItemOrigin.Unaccounted, 0)];
+        foreach (var selection in selections)
+        {
+            var (addsUp, hasLastWrite) = Test(file.Inode, selection);
+            if (addsUp && !hasLastWrite && currency == Currency.Current)
+                file.Damage |= FileDamage.Unverified;
+            if (addsUp)
+                return (selection, true);
+        }
+
+        return (currency == Currency.Current ? freshInUse : none, false);
+    }
+
+    // Whether some of the extents add up to the inode's block counts, and whether they include its last write.
+    private (bool AddsUp, bool HasLastWrite) Test(in InodeItem inode, Selection selection)
     {
         BlockCounts counts = default;
         ulong maxSeq = 0;
         foreach (ref readonly var extent in CollectionsMarshal.AsSpan(_extents))
         {
-            if (!extent.Version.IsCertain && extent.Version.SeenSeq < seenSeq)
+            if (!selection.Includes(extent.Version))
                 continue;
             counts.Add(extent.First, extent.Count, extent.Flags, inode.Size);
             maxSeq = Math.Max(maxSeq, extent.Version.Seq);
         }
 
-        return counts.Online == inode.OnlineBlocks && counts.Offline == inode.OfflineBlocks
-            && (maxSeq >= inode.DataSeq || counts.Online == 0);
-    }
-
-    // Freeing blocks and reusing them takes two commits. If only one is lost, the free extents tell the rest.
-    private bool CannotBeReused(in Extent extent)
-    {
-        var range = KeyRange.OfInode(_ino, KeyType.DataExtent, KeyType.DataExtent);
-        return survey.KnowsFreeExtents && !survey.Gaps.Fs.Overlaps(range) && !extent.Version.IsCommitted
-            && survey.Gaps.LostLogSeq(range) <= extent.Version.SeenSeq + 1;
+        return (
+            counts.Online == inode.OnlineBlocks && counts.Offline == inode.OfflineBlocks,
+            maxSeq >= inode.DataSeq || counts.Online == 0);
     }
 
     private void Keep(in Extent extent, ref InodeRecord file)
@@ -184,6 +194,13 @@ internal sealed class ExtentSalvage(RebuildRecords records, VolumeSurvey survey,
         records.Claims.AddStruct(
             DataClaim.KeyOf(extent.Blkno),
             new DataClaim(extent.Blkno, extent.Count, kind, ino, extent.First, extent.Version.Seq, extent.Flags));
+    }
+
+    // The certain extents, and those from credible enough leaves that were written no earlier than a seq.
+    private readonly record struct Selection(ItemOrigin Worst, ulong SeenSeq)
+    {
+        public bool Includes(in ItemVersion version) =>
+            version.IsCertain || (version.Origin <= Worst && version.SeenSeq >= SeenSeq);
     }
 
     private readonly record struct Extent(ulong First, ulong Count, ulong Blkno, byte Flags, ItemVersion Version);

@@ -25,6 +25,9 @@ internal struct InodeRecord
     /// <summary>It was most likely deleted, and does not belong in lost+found.</summary>
     public bool IsDisposable;
 
+    /// <summary>Blocks were lost, so wrong derived fields point to wrong items.</summary>
+    public bool IsFromDamagedVolume;
+
     /// <summary>Only for an inode that is gone: it was deleted, not lost.</summary>
     public bool IsDeleted;
 

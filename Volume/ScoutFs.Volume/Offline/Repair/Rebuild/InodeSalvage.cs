@@ -47,8 +47,11 @@ internal sealed class InodeSalvage
         (_gaps, _isDamaged) = (source.Survey.Gaps, source.IsDamaged);
         _index = new IndexEvidence(records.Scratch, _gaps);
         _xattrs = new XattrSalvage(records.Attached);
-        _extents = new ExtentSalvage(records, source.Survey, dataBlocks, context.Options.KeepUnproven);
+        _extents = new ExtentSalvage(records, dataBlocks, context.Options.KeepUnproven);
     }
+
+    /// <summary>Whether inodes and the index disagree where nothing seemed to be lost.</summary>
+    public bool HasContradiction { get; private set; }
 
     // Nothing that belongs to an inode changes without the inode item, except while the inode is being deleted.
     private ulong SettledSeq =>
@@ -119,6 +122,7 @@ internal sealed class InodeSalvage
             await _index.LoadAsync(indexed);
             if (_index.ProvesExistence)
                 Emit(indexed, default);
+            HasContradiction |= IsMissingForNoReason(indexed);
             await _records.Inodes.SpillAsync();
         }
 
@@ -148,8 +152,14 @@ internal sealed class InodeSalvage
         if (items.Key.Type != KeyType.Inode)
             return items.Version.Seq > SettledSeq;
         var committed = items.CommittedValue;
-        return committed.Length >= InodeItem.Version1Bytes && _index.Judge(
-            KeyType.MetaSeq, Disk.Ref<Le64>(committed, MetaSeqOffset), needsProof: true) == Currency.Current;
+        if (committed.Length < InodeItem.Version1Bytes)
+            return false;
+
+        // Only an inode item replaces a committed inode without the support of the index.
+        var currency = _index.Judge(KeyType.MetaSeq, Disk.Ref<Le64>(committed, MetaSeqOffset), needsProof: false);
+        InodeRecord newer = default;
+        items.Value[..Math.Min(items.Value.Length, InodeItem.Version2Bytes)].CopyTo(Disk.MutableBytes(ref newer.Inode));
+        return currency == Currency.Current || (currency == Currency.Unknown && !newer.Exists);
     }
 
     private void Add(in ItemKey key, ItemVersion version, ReadOnlySpan<byte> value)
@@ -276,6 +286,7 @@ internal sealed class InodeSalvage
     {
         _xattrs.End();
         bool isInvented = !_file.Exists;
+        HasContradiction |= _seen.IsContradicted || (isInvented && _isDamaged && IsMissingForNoReason(_ino));
         bool isDeleted = _ino != FormatConstants.RootIno && IsDeleted();
         if (isDeleted)
             _file = default;
@@ -296,6 +307,9 @@ internal sealed class InodeSalvage
         if (!isDeleted || _seen.HasItems || _isDamaged)
             Emit(_ino, _file);
     }
+
+    private bool IsMissingForNoReason(ulong ino) =>
+        _index.ProvesExistence && !_gaps.MayHide(KeyRange.OfInode(ino, KeyType.Inode, KeyType.Inode));
 
     private bool IsDeleted()
     {
@@ -330,6 +344,7 @@ internal sealed class InodeSalvage
                 _file.Damage |= FileDamage.XattrsLost;
         }
 
+        _file.IsFromDamagedVolume = _isDamaged;
         if (_xattrs.HasDropped)
             _file.Damage |= FileDamage.XattrsLost;
 

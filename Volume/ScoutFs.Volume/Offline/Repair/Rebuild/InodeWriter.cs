@@ -190,7 +190,8 @@ internal sealed class InodeWriter(
     private void FinishDirectory(bool isLinked)
     {
         ref var inode = ref _file.Inode;
-        if (_sums.NameBytes - (_ino == FormatConstants.RootIno ? names.AddedRootBytes : 0) < inode.Size)
+        ulong nameBytes = _sums.NameBytes - (_ino == FormatConstants.RootIno ? names.AddedRootBytes : 0);
+        if (nameBytes < inode.Size || (nameBytes > inode.Size && _file.IsFromDamagedVolume))
             _file.Damage |= FileDamage.EntriesLost;
         inode.Size = _sums.NameBytes;
         inode.Nlink = isLinked ? (uint)(2 + _sums.Subdirectories) : 0;
@@ -209,7 +210,7 @@ internal sealed class InodeWriter(
             _recallBlocks = isRecalled ? BlockCounts.BlocksOf(inode.Size) : 0;
             blocks.Offline += isRecalled ? holes : 0;
         }
-        else if (_file.Damage.HasFlag(FileDamage.Recovered)
+        else if (_file.IsFromDamagedVolume
             && (blocks.Online != inode.OnlineBlocks || blocks.Offline != inode.OfflineBlocks))
         {
             _file.Damage |= FileDamage.Unverified;

@@ -170,7 +170,7 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
         uint recorded = file.IsDirectory ? Math.Min(file.Inode.Nlink, 1) : file.Inode.Nlink;
         bool isInvented = (file.Damage & FileDamage.AttributesLost) != 0;
         bool isLost = isNameless || (file.IsDirectory && links.Count > 1)
-            || (!isInvented && (links.Count < recorded || (links.HasDoubtful && links.Count > recorded)));
+            || (!isInvented && (links.Count < recorded || (file.IsFromDamagedVolume && links.Count > recorded)));
         bool isDoubted = (file.Damage & DamageMark.Kinds) != 0;
         var damage = isLost || (links.HasDoubtful && !isDoubted) ? FileDamage.NameLost : FileDamage.None;
         uint count = isNameless ? 1 : links.Count;

@@ -7,7 +7,7 @@ namespace ScoutFs.Volume.Offline.Repair.Rebuild;
 /// <summary>The sorters through which the steps of a rebuild pass their results.</summary>
 /// <remarks>The keys of per-inode records are item keys with types below that of the inode item. Merged, they give
 /// everything about an inode just before its items.</remarks>
-internal sealed class RebuildRecords(ScratchSpace scratch)
+internal sealed class RebuildRecords(ScratchSpace scratch) : IDisposable
 {
     /// <summary>Key type of an <see cref="InodeRecord"/> for an inode that does not come back.</summary>
     public const byte GoneType = 0;
@@ -59,6 +59,11 @@ internal sealed class RebuildRecords(ScratchSpace scratch)
 
     /// <summary>Notes that an inode number is or was in use.</summary>
     public void See(ulong ino) => MaxIno = Math.Max(MaxIno, ino);
+
+    /// <summary>Gives back the scratch space of all sorters.</summary>
+    public void Dispose() => Array.ForEach(
+        [Inodes, InventedDirectories, Facts, Attached, EntryItems, Links, Claims, Extents, Indexes],
+        static sorter => sorter.Dispose());
 
     /// <summary>Adds a fact about an inode.</summary>
     public void AddFact(ulong ino, in InodeFact fact) => Facts.AddStruct(new ItemKey(KeyZone.Fs, ino, FactType), fact);

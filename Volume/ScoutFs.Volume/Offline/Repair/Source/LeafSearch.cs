@@ -69,7 +69,7 @@ internal sealed class LeafSearch
         return false;
     }
 
-    /// <summary>Scans the device, and closes or narrows the survey's gaps as far as the leaves found allow.</summary>
+    /// <summary>Scans the device.</summary>
     /// <param name="blocks">The device.</param>
     /// <param name="survey">What is reachable.</param>
     /// <param name="firstSeq">Blocks with lower seqs are from before the last repair.</param>
@@ -79,8 +79,6 @@ internal sealed class LeafSearch
         await blocks.ScanAsync(survey.Reachable, search.Visit);
         if (survey.UnknownLogs is { } unknown)
             unknown.Bloom = search._blooms;
-        if (survey.KnowsFreeBlocks)
-            search.AdoptLeaves();
         return search;
     }
 
@@ -162,7 +160,9 @@ internal sealed class LeafSearch
             _blooms[i] |= bloom[i];
     }
 
-    private void AdoptLeaves()
+    /// <summary>Takes the leaves that are neither reachable nor free for current, and closes or narrows the survey's
+    /// gaps accordingly. All free blocks must be known.</summary>
+    public void AdoptLeaves()
     {
         var trees = _survey.Gaps.Trees.Where(static tree => tree.HasLostParent).ToList();
         if (trees.Count == 0)

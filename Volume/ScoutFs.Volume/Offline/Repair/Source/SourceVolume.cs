@@ -16,8 +16,12 @@ internal sealed record SourceVolume(SourceBlocks Blocks, VolumeSurvey Survey, Le
         !Survey.Gaps.IsEmpty || Survey.Gaps.Corrected.Count > 0 || Survey.IsGuessed || Search?.FoundLeaves > 0;
 
     /// <summary>Reads the trees, and scans the device if any of them is corrupt.</summary>
+    /// <param name="context">The repair.</param>
+    /// <param name="devices">Its devices.</param>
+    /// <param name="adoptsLeaves">Whether leaves below a lost parent may count as current.</param>
     /// <exception cref="VolumeException">The device has no metadata of the volume.</exception>
-    public static async ValueTask<SourceVolume> OpenAsync(RepairContext context, RepairDevices devices)
+    public static async ValueTask<SourceVolume> OpenAsync(
+        RepairContext context, RepairDevices devices, bool adoptsLeaves)
     {
         var blocks = new SourceBlocks(context, devices.Meta, devices.Super.Header.Fsid);
         ulong superSeq = devices.Super.Seq;
@@ -41,8 +45,11 @@ internal sealed record SourceVolume(SourceBlocks Blocks, VolumeSurvey Survey, Le
                 break;
             }
 
-            if (!blocks.HasFoundMissing)
-                return Require(devices, new SourceVolume(blocks, survey, search, Math.Max(maxSeq, search.MaxItemSeq)));
+            if (blocks.HasFoundMissing)
+                continue;
+            if (adoptsLeaves && survey.KnowsFreeBlocks)
+                search.AdoptLeaves();
+            return new SourceVolume(blocks, survey, search, Math.Max(maxSeq, search.MaxItemSeq));
         }
 
         var roots = await RootSearch.RunAsync(blocks, devices.FirstSeq, devices.IsInUse);

@@ -51,7 +51,7 @@ internal sealed class VolumeSurvey
     /// <summary>Valid blocks that are in use.</summary>
     public BlockSet Reachable { get; }
 
-    /// <summary>Blocks that hold nothing current, unless they are also reachable.</summary>
+    /// <summary>Blocks that hold no current items, unless they are also reachable. A scan reads them.</summary>
     public BlockSet Free { get; }
 
     /// <summary>The blocks that the leader would have written next.</summary>
@@ -59,9 +59,6 @@ internal sealed class VolumeSurvey
 
     /// <summary>Whether every free metadata block is known.</summary>
     public bool KnowsFreeBlocks { get; private set; } = true;
-
-    /// <summary>Whether every free data extent is known.</summary>
-    public bool KnowsFreeExtents { get; private set; } = true;
 
     /// <summary>The roots were found by a scan.</summary>
     public bool IsGuessed { get; private set; }
@@ -96,7 +93,6 @@ internal sealed class VolumeSurvey
         {
             IsGuessed = true,
             KnowsFreeBlocks = false,
-            KnowsFreeExtents = false,
             CommittedSeq = ulong.MaxValue,
         };
         await survey.ReadFsRootAsync(roots.FsRoot ?? default);
@@ -155,7 +151,7 @@ internal sealed class VolumeSurvey
         if (!areLogsKnown)
         {
             AddUnknownLogs(_mergeSeq == 0 ? _fs.MaxSeq : 0, CommittedSeq);
-            (KnowsFreeBlocks, KnowsFreeExtents) = (false, false);
+            KnowsFreeBlocks = false;
         }
 
         await ReadFreeDataAsync(super.DataAlloc);
@@ -196,7 +192,7 @@ internal sealed class VolumeSurvey
         };
         _logged.Add(await ReadItemTreeAsync(log.ItemRoot, gaps));
         if (!IsGuessed)
-            Reachable.Add(log.BloomRef.Blkno);
+            Free.Add(log.BloomRef.Blkno);
         if (gaps.IsEmpty)
             return;
         Gaps.Logs.Add(gaps);
@@ -227,7 +223,7 @@ internal sealed class VolumeSurvey
     private async ValueTask ReadFreeDataAsync(AllocRoot root)
     {
         FreeDataTrees.Add(root.Root);
-        KnowsFreeExtents &= await WalkAsync(root.Root, null);
+        _ = await WalkAsync(root.Root, null);
     }
 
     private async ValueTask ReadLogMergeAsync(BtreeRoot root)
@@ -292,9 +288,10 @@ internal sealed class VolumeSurvey
     {
         if (reference.IsNone || height > SrchRadix.MaxHeight || Reachable.Contains(reference.Blkno))
             return;
-        Reachable.Add(reference.Blkno);
+        Free.Add(reference.Blkno);
         if (height <= 1 || await _blocks.ReadAsync(reference, BlockMagic.SrchParent, _buffer) == BlockState.Lost)
             return;
+        Reachable.Add(reference.Blkno);
         foreach (var child in SrchRadix.Refs(_buffer.Span).ToArray())
             await ReadSrchAsync(child, height - 1);
     }
@@ -307,9 +304,10 @@ internal sealed class VolumeSurvey
 
     private async ValueTask ReadListAsync(AllocListHead head, List<ulong>? firstEntries)
     {
+        var seen = new HashSet<ulong>();
         for (var next = head.Ref; !next.IsNone; firstEntries = null)
         {
-            if (Reachable.Contains(next.Blkno)
+            if (!seen.Add(next.Blkno)
                 || await _blocks.ReadAsync(next, BlockMagic.AllocList, _buffer) == BlockState.Lost
                 || !TryTakeList(firstEntries))
             {
@@ -317,8 +315,8 @@ internal sealed class VolumeSurvey
                 return;
             }
 
-            Reachable.Add(next.Blkno);
-            next = next.Blkno < _blocks.TotalBlocks ? Disk.Ref<AllocListBlock>(_buffer.Span).Next : default;
+            (_blocks.IsMisplaced(next) ? Free : Reachable).Add(next.Blkno);
+            next = Disk.Ref<AllocListBlock>(_buffer.Span).Next;
         }
     }
 
