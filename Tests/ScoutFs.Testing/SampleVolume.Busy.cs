@@ -474,7 +474,7 @@ public sealed partial class SampleVolume
             for (ulong ino = 1100; ino < 1160; ino++)
             {
                 byte flags = ino % 3 == 0 ? BtreeItem.FlagDeletion : (byte)0;
-                items.Add(new VolumeEditorItem(Keys.Inode(ino), 90, flags, flags == 0 ? new byte[168] : []));
+                items.Add(new VolumeEditorItem(Keys.Inode(ino), 10, flags, flags == 0 ? new byte[168] : []));
             }
 
             var tree = _builder.WriteTree(items, perLeaf: 10)!;

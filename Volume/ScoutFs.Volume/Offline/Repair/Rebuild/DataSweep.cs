@@ -18,6 +18,10 @@ internal enum ClaimKind : byte
     /// <summary>A file had them once. It does not get them back, but any earlier owner has lost them.</summary>
     Former,
 
+    /// <summary>Like <see cref="Doubtful"/>, of a file that may have changed. If one of its extents is contested, it
+    /// has changed, and it loses them all.</summary>
+    Unverified,
+
     /// <summary>A file keeps them, unless they are free or had a later owner.</summary>
     Doubtful,
 
@@ -44,6 +48,8 @@ internal readonly record struct DataClaim(
 internal sealed class DataSweep(RepairContext context, RebuildRecords records)
 {
     private readonly List<DataClaim> _active = [];
+    private readonly HashSet<ulong> _changed = [];
+    private bool _isTrial;
     private ulong _usedEnd = FormatConstants.FirstDataBlkno;
 
     /// <summary>The items of the new data_alloc.</summary>
@@ -72,9 +78,13 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
             }
         }
 
+        // The first sweep only finds the unverified files that have changed.
+        _isTrial = !source.Survey.Gaps.IsEmpty;
+        if (_isTrial)
+            await SweepAsync();
+        _isTrial = false;
         using (records.Claims)
-        using (var claims = await RecordReader.OpenAsync(records.Scratch, records.Claims))
-            await SweepAsync(claims);
+            await SweepAsync();
         TotalBlocks = _usedEnd > recordedBlocks ? deviceBlocks : recordedBlocks;
         Use(TotalBlocks, TotalBlocks);
     }
@@ -90,8 +100,9 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
         }
     }
 
-    private async ValueTask SweepAsync(RecordReader claims)
+    private async ValueTask SweepAsync()
     {
+        using var claims = await RecordReader.OpenAsync(records.Scratch, records.Claims);
         for (ulong start = 0, steps = 0; claims.HasRecord || _active.Count > 0; steps++)
         {
             if (steps % 4096 == 0)
@@ -122,23 +133,26 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
         for (int i = 0; i < active.Length; i++)
         {
             end = Math.Min(end, active[i].Blkno + active[i].Count);
-            if (active[i].Kind >= ClaimKind.Doubtful && (owner < 0 || Outranks(active[i], active[owner])))
+            if (active[i].Kind >= ClaimKind.Unverified && (owner < 0 || Outranks(active[i], active[owner])))
                 owner = i;
         }
 
         if (owner >= 0 && active.Length > 1 && IsContested(active, owner))
         {
-            if (active[owner].Kind == ClaimKind.Certain)
-                records.AddFact(active[owner].Ino, new InodeFact { Damage = FileDamage.Unverified });
-            else
+            if (active[owner].Kind != ClaimKind.Certain)
                 owner = -1;
+            else if (!_isTrial)
+                records.AddFact(active[owner].Ino, new InodeFact { Damage = FileDamage.Unverified });
         }
 
         int kept = 0;
         for (int i = 0; i < active.Length; i++)
         {
-            if (active[i].Kind >= ClaimKind.Doubtful)
-                Emit(active[i], start, end, isOwner: i == owner);
+            bool isUnverified = active[i].Kind == ClaimKind.Unverified;
+            if (_isTrial && isUnverified && i != owner && active[i].Flags == 0)
+                _ = _changed.Add(active[i].Ino);
+            if (!_isTrial && active[i].Kind >= ClaimKind.Unverified)
+                Emit(active[i], start, end, i == owner && !(isUnverified && _changed.Contains(active[i].Ino)));
             if (active[i].Blkno + active[i].Count > end)
                 active[kept++] = active[i];
         }
@@ -148,7 +162,7 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
     }
 
     private static bool Outranks(in DataClaim claim, in DataClaim other) =>
-        claim.Kind != other.Kind ? claim.Kind > other.Kind : claim.Seq > other.Seq;
+        (claim.Kind == ClaimKind.Certain, claim.Seq).CompareTo((other.Kind == ClaimKind.Certain, other.Seq)) > 0;
 
     private static bool IsContested(ReadOnlySpan<DataClaim> active, int index)
     {
@@ -158,7 +172,7 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
             var other = active[i];
             bool isSameMapping = other.Ino == owner.Ino && other.Blkno - other.First == owner.Blkno - owner.First;
             if (i != index && (other.Kind is ClaimKind.Free or ClaimKind.Certain
-                || (owner.Kind == ClaimKind.Doubtful && other.Seq >= owner.Seq && !isSameMapping)))
+                || (owner.Kind != ClaimKind.Certain && other.Seq >= owner.Seq && !isSameMapping)))
             {
                 return true;
             }

@@ -10,8 +10,7 @@ namespace ScoutFs.Volume.Offline.Repair.Rebuild;
 /// <summary>What is known about the file whose extents are judged.</summary>
 /// <param name="Currency">Whether its inode item is the last; null if that was made up.</param>
 /// <param name="InodeSeq">The seq of the inode item.</param>
-/// <param name="IsDataUnchanged">The data_seq index proves that nothing was written later, and no archiver can have
-/// released the file.</param>
+/// <param name="IsDataUnchanged">Its data_seq is proven to be the last, and no archiver can have released it.</param>
 internal readonly record struct ExtentEvidence(Currency? Currency, ulong InodeSeq, bool IsDataUnchanged);
 
 /// <summary>Decides which extents of a file are kept; docs/internals/repair.md has the rules.</summary>
@@ -25,9 +24,13 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
 
     private readonly List<Extent> _extents = [];
     private ulong _ino;
+    private ClaimKind _doubt;
 
     /// <summary>The number of extents that wait for a decision.</summary>
     public int Count => _extents.Count;
+
+    /// <summary>Whether all extents that wait are certain.</summary>
+    public bool AreAllCertain => _extents.TrueForAll(static extent => extent.Version.IsCertain);
 
     /// <summary>Whether an extent was kept that is not certain.</summary>
     public bool HasDoubtful { get; private set; }
@@ -46,7 +49,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     public void Begin(ulong ino)
     {
         _extents.Clear();
-        (_ino, HasDoubtful) = (ino, false);
+        (_ino, HasDoubtful, _doubt) = (ino, false, ClaimKind.Doubtful);
     }
 
     /// <summary>Takes an extent item. An invalid one is ignored; the block counts show that it is missing.</summary>
@@ -94,12 +97,15 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     /// <summary>Passes on the extents that can be trusted, and counts their blocks.</summary>
     public void End(ref InodeRecord file, in ExtentEvidence evidence)
     {
+        _doubt = evidence.Currency == Currency.Unknown && !keepsUnproven ? ClaimKind.Unverified : ClaimKind.Doubtful;
         var (trusted, isWhole) = Choose(ref file, evidence);
         foreach (ref readonly var extent in CollectionsMarshal.AsSpan(_extents))
         {
             var version = extent.Version;
             bool isTrusted = trusted.Includes(version) || (evidence.Currency is null or Currency.Unknown
-                && version.IsCommitted);
+                ? version.IsCommitted
+                : !isWhole && evidence.IsDataUnchanged && version.Origin != ItemOrigin.Freed
+                    && version.Seq >= file.Inode.DataSeq);
             bool isKept = extent.Blkno == 0
                 ? (version.IsCertain && evidence.Currency is not null)
                     || (file.Inode.OfflineBlocks > 0 && (isTrusted || !isWhole))
@@ -129,7 +135,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     private (Selection Trusted, bool IsWhole) Choose(ref InodeRecord file, in ExtentEvidence evidence)
     {
         var none = new Selection(ItemOrigin.Reachable, ulong.MaxValue);
-        if (evidence.Currency is not { } currency || _extents.TrueForAll(static extent => extent.Version.IsCertain))
+        if (evidence.Currency is not { } currency || AreAllCertain)
             return (none, false);
         bool isUnchanged = currency == Currency.Current || evidence.IsDataUnchanged;
         var fresh = new Selection(ItemOrigin.Freed, evidence.InodeSeq);
@@ -178,7 +184,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
         HasDoubtful |= !isCertain;
         if (extent.Blkno != 0)
         {
-            Claim(_ino, extent, isCertain ? ClaimKind.Certain : ClaimKind.Doubtful);
+            Claim(_ino, extent, isCertain ? ClaimKind.Certain : _doubt);
             return;
         }
 

@@ -401,8 +401,9 @@ internal sealed class InodeSalvage
     private void EndRegular(bool isInvented)
     {
         ref var inode = ref _file.Inode;
-        bool isDataUnchanged = !isInvented && _seen.Currency == Currency.Outdated && _xattrs.FindCopy() is null
-            && _index.Judge(KeyType.DataSeq, inode.DataSeq, needsProof: true) == Currency.Current;
+        bool isDataUnchanged = !isInvented && _seen.Currency != Currency.Unknown && !_extents.AreAllCertain
+            && _xattrs.FindCopy() is null && (_seen.Currency == Currency.Current
+                || _index.Judge(KeyType.DataSeq, inode.DataSeq, needsProof: true) == Currency.Current);
         var evidence = new ExtentEvidence(isInvented ? null : _seen.Currency, _seen.InodeSeq, isDataUnchanged);
         _extents.End(ref _file, evidence);
         _file.CanRecall = inode.OfflineBlocks > 0;
