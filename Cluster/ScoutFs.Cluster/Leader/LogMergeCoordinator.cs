@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -37,6 +38,12 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     // A part that dirties more blocks than this is worth a request.
     private const int SparseBlocks = 32;
 
+    // The same for blocks allocated or freed. A join frees a dirty block, so deletions do not add dirty blocks.
+    private const int SparseUsedBlocks = 2 * SparseBlocks;
+
+    // The same for descents, because deletions of absent items only read. The leader also commits after this many.
+    private const int SparseDescents = 128;
+
     // The leader commits after merging this many blocks itself, because other requests wait while it reads them.
     private const int SparseCommitBlocks = 64;
 
@@ -54,6 +61,9 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     // Owned by the holder. The second is the seq of a merge in which the leader failed to merge a part itself.
     private readonly MergeInputs _inputs = new();
     private ulong _failedSeq;
+
+    // Owned by the holder: its descents for sparse parts since it was admitted.
+    private long _descents;
 
     // A caller is between two commits of sparse parts. Others get no work, so that they do not queue up to do the same.
     private volatile bool _isMergingSparse;
@@ -136,6 +146,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     private async ValueTask<(FsError Error, LogMergeRequest Request)> GetAsync(
         LeaderTransaction transaction, ulong rid)
     {
+        _descents = 0;
         for (int sparseCommits = 0; ;)
         {
             if (!transaction.Clients.ContainsKey(rid))
@@ -158,17 +169,25 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             if (error != FsError.None || step == Step.Done)
                 return (error, request);
             if (step == Step.Restart)
+            {
                 error = await transaction.RestartAsync();
-            if (step == Step.Merged && transaction.RemainingBlocks <= LeaderCommit.HoldBlocks - SparseCommitBlocks)
+            }
+            else if (step == Step.Merged && (_descents >= SparseDescents
+                || transaction.RemainingBlocks <= LeaderCommit.HoldBlocks - SparseCommitBlocks))
             {
                 sparseCommits++;
                 _isMergingSparse = true;
                 error = await transaction.RestartAsync();
                 _isMergingSparse = false;
             }
+            else
+            {
+                continue;
+            }
 
             if (error != FsError.None)
                 return (error, default);
+            _descents = 0;
         }
     }
 
@@ -190,7 +209,9 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
 
         if (!isFound || status.NrRequests + status.NrComplete >= Batch || isScarce)
             return (FsError.None, Step.Done, default);
-        if (transaction.RemainingBlocks < StepBlocks)
+
+        // A part that turns out not to be sparse still needs its request.
+        if (transaction.RemainingBlocks < StepBlocks + (mayMerge ? SparseUsedBlocks : 0))
             return (FsError.None, Step.Restart, default);
         (error, bool hasItems, var start) = await _inputs.FindItemAsync(transaction, status.Seq, range);
         if (error == FsError.None)
@@ -220,7 +241,9 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         if (error != FsError.None)
             return (transaction.FailTrees(error), null);
         var end = range.End < subtree.End ? range.End : subtree.End;
-        var limits = new MergeLimits(false, transaction.Writer.DirtyBlocks + SparseBlocks, (2 * root.Height) + 4);
+        int usableBlocks = Math.Min(transaction.Allocator.AvailableBlocks, transaction.Allocator.FreedListSlots);
+        int minBlocks = Math.Max((2 * root.Height) + 4, usableBlocks - SparseUsedBlocks);
+        var limits = new MergeLimits(false, transaction.Writer.DirtyBlocks + SparseBlocks, minBlocks, SparseDescents);
         using var merge = new BtreeMerge(
             transaction.Cache, transaction.Writer, transaction.Allocator, SparseWindowBytes);
         var result = await merge.MergeAsync(_inputs.RootsUpTo(end), root, start, end, limits, CancellationToken.None);
@@ -231,6 +254,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             return (result.Error, null);
         }
 
+        _descents += merge.Descents;
         transaction.Super.FsRoot = result.Root;
         if (result.Remain is null && range.End > end)
             error = await AddRangeAsync(transaction, inputSeq, After(end), range.End);

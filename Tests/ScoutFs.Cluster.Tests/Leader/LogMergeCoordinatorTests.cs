@@ -78,6 +78,39 @@ internal sealed class LogMergeCoordinatorTests
         await AssertMergedAsync(world);
     }
 
+    // Neither adds dirty blocks: a join frees the dirty sibling, and the deletion of an absent item changes nothing.
+    [Test]
+    public async Task Merge_OfMassDeletions_IsLeftToTheMounts()
+    {
+        await using var world = await LeaderWorld.CreateAsync(600_000, 12_000_000);
+        var mounts = await MountAsync(world, 4);
+        for (int i = 0; i < 18; i++)
+            await mounts[i % 3].RunAsync(world.Leader, 1000, 0, blocksPerFile: 250);
+        _ = await MergeAsync();
+        Assert.That(world.Leader.Super.FsRoot.Height, Is.EqualTo(3));
+
+        for (int i = 0; i < 4; i++)
+            await mounts[3].RunAsync(world.Leader, 1000, 1000, blocksPerFile: 250);
+        long absent = await MergeAsync();
+        foreach (var mount in mounts)
+            await mount.RunAsync(world.Leader, 0, 2000);
+        long present = await MergeAsync();
+        Assert.That(new[] { absent, present }, Is.All.LessThan(300));
+        await AssertMergedAsync(world);
+
+        // Returns the leader's descents before it first assigns a part.
+        async Task<long> MergeAsync()
+        {
+            await StartMergeAsync(world, mounts);
+            long before = world.Counters[Counter.BtreeMergeWalk];
+            _ = await world.Leader.GetLogMergeAsync(mounts[0].Rid, CancellationToken.None);
+            long descents = world.Counters[Counter.BtreeMergeWalk] - before;
+            using var workers = new Workers(world, mounts);
+            await workers.RunAsync();
+            return descents;
+        }
+    }
+
     [Test]
     public async Task Merge_WithLostLeadersErrorsAndFencedMounts_KeepsEveryItemAndBlock(
         [Values(1UL, 2UL, 3UL, 4UL)] ulong seed)

@@ -55,6 +55,9 @@ public sealed class BtreeMerge : IDisposable
     /// <summary>Describes the corruption after an error.</summary>
     public Corruption Fault { get; private set; }
 
+    /// <summary>Number of descents to a leaf of the destination in the last merge.</summary>
+    public long Descents => _trees.MergeDescents;
+
     /// <summary>Merges the inputs' items of a range of keys.</summary>
     /// <param name="inputs">Roots of log trees; all their items are newer than the destination's.</param>
     /// <param name="root">Root of the destination, whose range of keys contains the range to merge.</param>
@@ -72,6 +75,7 @@ public sealed class BtreeMerge : IDisposable
         CancellationToken cancellationToken)
     {
         _counters.Add(Counter.BtreeMerge);
+        _trees.MergeDescents = 0;
         _inputs.Clear();
         foreach (var input in inputs)
             _inputs.Add(new Input(input, ItemKey.Min, _inputs.Count));

@@ -11,7 +11,9 @@ namespace ScoutFs.Volume.Btrees;
 /// <param name="MaxDirtyBlocks">The merge stops when the writer has this many dirty blocks.</param>
 /// <param name="MinBlocks">The merge stops when the allocator can allocate or free fewer blocks than this. Must be at
 /// least two per level of the destination, plus two.</param>
-public readonly record struct MergeLimits(bool IsSubtree, int MaxDirtyBlocks, int MinBlocks);
+/// <param name="MaxDescents">The merge stops after this many descents to a leaf, even if they changed nothing.</param>
+public readonly record struct MergeLimits(
+    bool IsSubtree, int MaxDirtyBlocks, int MinBlocks, long MaxDescents = long.MaxValue);
 
 /// <content>Merges sorted item versions into fs_root, with one descent per leaf (format §9.6).</content>
 public sealed partial class BtreeWriter
@@ -22,6 +24,9 @@ public sealed partial class BtreeWriter
         NeedsJoin,
         Failed,
     }
+
+    /// <summary>Descents of the current merge, over all its windows.</summary>
+    internal long MergeDescents { get; set; }
 
     /// <summary>Merges item versions, one per key, into a destination tree.</summary>
     /// <remarks>
@@ -52,6 +57,9 @@ public sealed partial class BtreeWriter
                 return (FsError.None, root, true);
             }
 
+            if (MergeDescents >= limits.MaxDescents)
+                return (FsError.None, root, true);
+            MergeDescents++;
             _counters.Add(Counter.BtreeMergeWalk);
             var error = await PrepareAsync(root, key, Change.Insert, cancellationToken);
             if (error != FsError.None)
