@@ -85,6 +85,10 @@ public sealed partial class FileLockClient : IFileLocks
 
             if (TryDecide(file, op, wanted, out var holder) is { } result)
                 return new((result, holder));
+
+            // A downgrade of a range that the owner holds entirely needs no grant.
+            if (file.InFlight.Count == 0 && file.HoldsMoreThan(wanted) && file.ListUndoOf(wanted).Count == 0)
+                return DowngradeAsync(file, wanted);
             Start(call = new Call(file, op, wanted));
         }
 
@@ -293,7 +297,7 @@ public sealed partial class FileLockClient : IFileLocks
             file.Undo.AddRange(file.ListUndoOf(granted));
         else
             file.KeepFromUndo(granted);
-        file.Set(granted);
+        file.Raise(granted);
     }
 
     // A reduction would follow the requests in flight, and take away what they are granted.
@@ -391,8 +395,25 @@ public sealed partial class FileLockClient : IFileLocks
         Call call, CancellationToken cancellationToken)
     {
         await using var registration = cancellationToken.UnsafeRegister(_ => Cancel(call), null);
-        return await call.Outcome.Task;
+        var outcome = await call.Outcome.Task;
+        if (outcome.Result != FileLockResult.Granted || call.Op == FileLockOp.Test)
+            return outcome;
+
+        // The grant has left the owner's write locks in the range.
+        ValueTask<(FileLockResult Result, FileLock Holder)> downgrading;
+        lock (_mutex)
+        {
+            if (_isEnded || !call.Client.HoldsMoreThan(call.Lock))
+                return outcome;
+            downgrading = DowngradeAsync(call.Client, call.Lock);
+        }
+
+        return await downgrading;
     }
+
+    // Like an unlock, it cannot be interrupted and does not wait for a leader. Called with _mutex held.
+    private ValueTask<(FileLockResult Result, FileLock Holder)> DowngradeAsync(ClientFile file, in FileLock range) =>
+        Reduce(file, range) is { } call ? new(call.Outcome.Task) : new((FileLockResult.Granted, default(FileLock)));
 
     // The leader decides between the cancellation and a grant.
     private void Cancel(Call call)

@@ -239,7 +239,7 @@ internal sealed class FileLockServer(IFileLockServerPort port)
         if (!file.TryFindConflict(wanted, out var holder))
         {
             if (request.Op != FileLockOp.Test)
-                file.Set(wanted);
+                file.Raise(wanted);
             Reply(request, new FileLockMessage(request.Op, default) { Delegation = file.Delegate(wanted) });
             return;
         }

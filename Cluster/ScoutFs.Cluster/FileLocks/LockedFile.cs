@@ -75,6 +75,26 @@ internal class LockedFile(FileLockKey key)
             Locks.Add(range);
     }
 
+    /// <summary>Strengthens an owner's locks in a range to at least the range's mode.</summary>
+    /// <remarks>A grant weakens nothing, because its response may be lost, and the owner would then still rely on the
+    /// stronger lock.</remarks>
+    public void Raise(in FileLock range)
+    {
+        if (!HoldsMoreThan(range))
+        {
+            Set(range);
+            return;
+        }
+
+        var parts = PartsWithin(range);
+        Set(range);
+        foreach (var held in parts)
+        {
+            if (held.Mode > range.Mode)
+                Set(held);
+        }
+    }
+
     /// <summary>Weakens an owner's locks in a range to at most the range's mode. Idempotent.</summary>
     public void Reduce(in FileLock range)
     {

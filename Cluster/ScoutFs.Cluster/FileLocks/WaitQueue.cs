@@ -55,7 +55,7 @@ internal sealed class WaitQueue
             if (file.TryFindConflict(waiter.Lock, out _))
                 continue;
             _ = Remove(waiter);
-            file.Set(waiter.Lock);
+            file.Raise(waiter.Lock);
             return waiter;
         }
 

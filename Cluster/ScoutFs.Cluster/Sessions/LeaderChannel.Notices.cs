@@ -45,7 +45,8 @@ public sealed partial class LeaderChannel : IChangeNotices
 
     private async Task AckNoticeAsync(ulong token, WireNotice notice)
     {
-        bool isWatched = _recipient is { } recipient
+        // The recipient is gone, but the session lasts as long as the leader withholds the farewell.
+        bool isWatched = !IsExiting && _recipient is { } recipient
             && await recipient(new ChangeNotice((NoticeKind)notice.Kind, notice.Ino, notice.Size));
         notice.IsWatched = isWatched ? (byte)1 : (byte)0;
         Respond(WireCommand.Notice, token, Disk.Bytes(in notice));

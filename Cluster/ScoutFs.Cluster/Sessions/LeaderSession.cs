@@ -323,6 +323,7 @@ internal sealed class LeaderSession
                     _ = AnswerAsync(command, id, requests.StatFsAsync(Rid, stopping));
                     return true;
                 case WireCommand.Farewell when payload.IsEmpty:
+                    _table.OnFarewell(Rid);
                     _ = AnswerAsync(command, id, requests.FarewellAsync(Rid, stopping));
                     return true;
                 default:

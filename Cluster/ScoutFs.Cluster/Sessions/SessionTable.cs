@@ -328,6 +328,14 @@ public sealed class SessionTable
             return !IsServed(rid) || _fileLocks.OnRequest(rid, requestId, payload);
     }
 
+    /// <summary>Drops the file locks of a mount that has sent its farewell. It has forgotten them and ignores recalls,
+    /// and its reclaim may have to wait until all other mounts unmount.</summary>
+    internal void OnFarewell(ulong rid)
+    {
+        lock (_mutex)
+            _fileLocks.Reclaim(rid);
+    }
+
     /// <summary>Handles a request for share bits.</summary>
     internal void OnShareRequest(ulong rid, ulong requestId, ShareClaim wanted)
     {

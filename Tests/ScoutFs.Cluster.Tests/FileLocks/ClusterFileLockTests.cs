@@ -172,6 +172,62 @@ internal sealed class ClusterFileLockTests
         Assert.That(cluster.Fences, Is.Empty);
     });
 
+    // The last two voters unmount together, so the leader withholds the farewell of the first.
+    [Test]
+    public void Claims_OfAVoterThatWaitsToUnmount_BlockNobody([Values(0, 1)] int leaving, [Values] bool handsOver) =>
+        Run(1, async (cluster, nodes) =>
+        {
+            var (leaver, stayer) = (nodes[leaving], nodes[1 - leaving]);
+            var exclusive = new ShareClaim(new ShareKey(1, 0), ShareBits.All);
+            Assert.That(await nodes[2].Node.UnmountAsync(), Is.EqualTo(FsError.None));
+            _ = await LockAsync(leaver, Write(1));
+            await leaver.Node.FileLocks.UnlockAsync(Write(1));
+            _ = await LockAsync(leaver, Write(2));
+            Assert.That(await LockAsync(stayer, Write(2)), Is.EqualTo(Conflict));
+            Assert.That(await leaver.Node.Fs.Shares!.AcquireAsync(exclusive, None), Is.EqualTo(FsError.None));
+            var unmounting = leaver.Node.UnmountAsync().AsTask();
+            await PauseAsync(cluster, 5);
+            if (handsOver)
+                _ = await nodes[0].Node.HandOverAsync(null, None);
+
+            Task<FileLockResult>[] calls = [LockAsync(stayer, Write(1)), LockAsync(stayer, Write(2), waits: true)];
+            var opening = stayer.Node.Fs.Shares!.AcquireAsync(exclusive, None).AsTask();
+            await PauseAsync(cluster, 30);
+            Assert.That(unmounting.IsCompleted, Is.False);
+            Assert.That(calls.All(static call => call.IsCompleted) && opening.IsCompleted, Is.True);
+            Assert.That(await Task.WhenAll(calls), Is.All.EqualTo(Granted));
+            Assert.That(await opening, Is.EqualTo(FsError.None));
+            Assert.That(nodes[handsOver ? 1 : 0].Node.IsLeading, Is.True);
+            Assert.That(await stayer.Node.UnmountAsync(), Is.EqualTo(FsError.None));
+            Assert.That(await unmounting, Is.EqualTo(FsError.None));
+        });
+
+    [Test]
+    public void Downgrade_InterruptedAfterALostResponse_LeavesNoConflict([Values] bool alsoExtends) =>
+        Run(1, async (cluster, nodes) =>
+        {
+            var read = Write(1) with { Mode = FileLockMode.Read };
+            _ = await LockAsync(nodes[1], Write(1));
+            var reader = LockAsync(nodes[2], read, waits: true);
+            await PauseAsync(cluster, 1);
+            cluster.Network.Cut(nodes[0].Network, nodes[1].Network);
+            using var signal = new CancellationTokenSource(TimeSpan.FromMilliseconds(50), cluster.Time);
+            var downgrade = nodes[1].Node.FileLocks.LockAsync(
+                read with { End = alsoExtends ? 19UL : 9UL }, waits: true, signal.Token).AsTask();
+            await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.Time);
+            nodes[0].Kill();
+            var (result, _) = await downgrade;
+            Assert.That(await LockAsync(nodes[1], Write(2)), Is.EqualTo(Granted), "there is a new leader");
+            await PauseAsync(cluster, 1);
+
+            // An interrupted call leaves the write lock.
+            Assert.That((result, reader.IsCompleted), Is.EqualTo(alsoExtends ? (Cancelled, false) : (Granted, true)));
+            Assert.That(
+                await LockAsync(nodes[2], read with { Owner = 2 }), Is.EqualTo(alsoExtends ? Conflict : Granted));
+            Assert.That(await LockAsync(nodes[1], read with { End = 19 }), Is.EqualTo(Granted));
+            Assert.That(await reader, Is.EqualTo(Granted));
+        });
+
     internal static async Task<FileLockResult> LockAsync(SimMember node, FileLock wanted, bool waits = false) =>
         (await node.Node.FileLocks.LockAsync(wanted, waits, None)).Result;
 
