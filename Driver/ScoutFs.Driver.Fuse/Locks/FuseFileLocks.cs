@@ -44,11 +44,10 @@ internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline, 
         }
 
         if (!isKnown)
-        {
             wanted = wanted with { Kind = await IdentifyAsync(wanted, request.Header.Pid) };
-            _owners.Add(wanted, arguments.Handle);
-        }
 
+        // Even a known owner: its ID may have been that of a closed file, whose late RELEASE must not end this lock.
+        _owners.Add(wanted, arguments.Handle);
         bool waits = request.Header.Opcode == FuseOpcode.SetLockWait;
         long startedMs = Environment.TickCount64;
         var error = wanted.Kind == FileLockKind.Flock

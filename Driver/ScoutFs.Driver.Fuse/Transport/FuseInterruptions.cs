@@ -49,12 +49,16 @@ internal sealed class FuseInterruptions
         _ = Task.Run(PollAsync);
     }
 
-    /// <summary>Whether a thread exists and has a fatal signal pending.</summary>
-    public static bool IsBeingKilled(uint thread)
+    /// <summary>Whether the caller of a request exists and has a signal pending that cancels the request.</summary>
+    public static bool HasCancelingSignal(FuseRequest request)
     {
+        uint thread = request.Header.Pid;
+        if (thread == 0)
+            return false;
         try
         {
-            return thread != 0 && IsDying(ReadStatus(thread));
+            string status = ReadStatus(thread);
+            return IsDying(status) || (request.Header.Opcode == FuseOpcode.SetLockWait && IsSignaled(status));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -65,14 +69,26 @@ internal sealed class FuseInterruptions
     /// <summary>Whether a thread is being killed. For any fatal signal, Linux marks SIGKILL pending on it.</summary>
     internal static bool IsDying(string status)
     {
-        const string label = "SigPnd:";
         const ulong killed = 1UL << 8;
+        return FindMask(status, "SigPnd:") is not { } pending || (pending & killed) != 0;
+    }
+
+    /// <summary>Whether a signal has interrupted a thread that waits for a reply.</summary>
+    /// <remarks>A signal for the process may be meant for another thread, and EINTR would then reach this one as
+    /// ERESTARTSYS. Only a thread that has been interrupted goes on to wait in state D.</remarks>
+    internal static bool IsSignaled(string status) =>
+        status.Contains("\nState:\tD", StringComparison.Ordinal)
+        && ((FindMask(status, "SigPnd:") | FindMask(status, "ShdPnd:")) & ~FindMask(status, "SigBlk:")) > 0;
+
+    private static ulong? FindMask(string status, string label)
+    {
         int start = status.IndexOf(label, StringComparison.Ordinal);
         if (start < 0)
-            return true;
+            return null;
         var digits = status.AsSpan(start + label.Length).TrimStart();
-        return ulong.TryParse(digits[..16], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong pending)
-            && (pending & killed) != 0;
+        return ulong.TryParse(digits[..16], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong mask)
+            ? mask
+            : 0;
     }
 
     private async Task PollAsync()

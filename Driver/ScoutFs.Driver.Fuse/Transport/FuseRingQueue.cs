@@ -106,9 +106,9 @@ internal sealed class FuseRingQueue : IDisposable
         return null;
     }
 
-    /// <summary>Cancels requests that were already in flight at the previous call and whose callers are being killed.
-    /// Thread-safe.</summary>
-    public void EndKilled()
+    /// <summary>Cancels requests that were already in flight at the previous call and whose callers are being killed,
+    /// or have any signal while they wait for a file lock. Thread-safe.</summary>
+    public void EndSignaled()
     {
         var lasting = new List<(FuseRingRequest Request, ulong Unique)>();
         lock (_requests)
@@ -122,7 +122,7 @@ internal sealed class FuseRingQueue : IDisposable
 
         foreach (var (request, unique) in lasting)
         {
-            if (FuseInterruptions.IsBeingKilled(request.Header.Pid))
+            if (FuseInterruptions.HasCancelingSignal(request))
                 _ = request.Interrupt(unique);
         }
     }

@@ -76,7 +76,7 @@ internal sealed partial class FuseRingTransport : IDisposable
         Decide(isStarted: true);
 
         // Poll, because the kernel sends no INTERRUPT for a signal that arrives just before it queues the request.
-        _killTimer = new Timer(_ => _queues.ForEach(queue => queue.EndKilled()), null, PollInterval, PollInterval);
+        _killTimer = new Timer(_ => _queues.ForEach(queue => queue.EndSignaled()), null, PollInterval, PollInterval);
     }
 
     /// <inheritdoc/>

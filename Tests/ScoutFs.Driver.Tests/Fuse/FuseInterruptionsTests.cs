@@ -68,6 +68,14 @@ internal sealed class FuseInterruptionsTests
     [TestCase("", ExpectedResult = true)]
     public bool Thread_WithKillPending_IsDying(string status) => FuseInterruptions.IsDying(status);
 
+    [TestCase('D', 2, 0, 0, ExpectedResult = true)]
+    [TestCase('D', 0, 2, 4, ExpectedResult = true)]
+    [TestCase('D', 2, 4, 6, ExpectedResult = false)]
+    [TestCase('S', 0, 2, 0, ExpectedResult = false)]
+    public bool Thread_InterruptedByAnUnblockedSignal_IsSignaled(char state, int own, int shared, int blocked) =>
+        FuseInterruptions.IsSignaled(
+            $"Name:\tx\nState:\t{state}\nSigPnd:\t{own:x16}\nShdPnd:\t{shared:x16}\nSigBlk:\t{blocked:x16}\n");
+
     private void Begin(uint thread) =>
         _request.Begin(new FuseInHeader { Opcode = FuseOpcode.Read, Unique = Unique, Pid = thread }, [], default);
 
