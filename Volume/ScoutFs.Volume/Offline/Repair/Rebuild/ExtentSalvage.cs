@@ -102,10 +102,13 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
         foreach (ref readonly var extent in CollectionsMarshal.AsSpan(_extents))
         {
             var version = extent.Version;
-            bool isTrusted = trusted.Includes(version) || (evidence.Currency is null or Currency.Unknown
-                ? version.IsCommitted
-                : !isWhole && evidence.IsDataUnchanged && version.Origin != ItemOrigin.Freed
-                    && version.Seq >= file.Inode.DataSeq);
+            bool isLastWrite = !isWhole && version.Origin != ItemOrigin.Freed && version.Seq >= file.Inode.DataSeq;
+            bool isTrusted = trusted.Includes(version) || evidence.Currency switch
+            {
+                null => version.IsCommitted,
+                Currency.Unknown => version.IsCommitted || isLastWrite,
+                _ => isLastWrite && evidence.IsDataUnchanged,
+            };
             bool isKept = extent.Blkno == 0
                 ? (version.IsCertain && evidence.Currency is not null)
                     || (file.Inode.OfflineBlocks > 0 && (isTrusted || !isWhole))

@@ -182,6 +182,7 @@ internal sealed class InodeSalvage
 
         if (key.Type is KeyType.Dirent or KeyType.Readdir or KeyType.LinkBackref)
             AddEntryItem(key, version, value);
+        _seen.HasLaterDeletion |= version.IsDeleted && version.Seq > _seen.InodeSeq;
         if (version.IsDeleted)
             return;
         _seen.HasItems = true;
@@ -213,6 +214,11 @@ internal sealed class InodeSalvage
             : _index.Judge(KeyType.MetaSeq, inode.MetaSeq, needsProof: version.IsCertain);
         if (_seen.Currency == Currency.Unknown && version.IsCertain)
             _seen.Currency = Currency.Current;
+        if (_seen.Currency == Currency.Unknown && !version.IsCommitted
+            && _source.Search!.Witnesses.ShowsDeletion(Keys.Inode(_ino), version))
+        {
+            (_seen.Currency, _seen.IsShownDeleted) = (Currency.Outdated, true);
+        }
 
         // Either its leaf or the index is not what it seemed to be, so the inode is neither trusted nor deleted.
         _seen.IsContradicted = version.IsCertain && _seen.Currency == Currency.Outdated;
@@ -325,10 +331,15 @@ internal sealed class InodeSalvage
     private void Assess()
     {
         ref var inode = ref _file.Inode;
+
+        // Without a name, it is not an unchanged file whose items have all survived.
+        if (_seen.Currency == Currency.Unknown && !_seen.HasName && _seen.HasLaterDeletion)
+            _seen.Currency = Currency.Outdated;
         if (_seen.Currency != Currency.Current)
         {
             _file.Damage = _seen.Currency == Currency.Outdated ? FileDamage.Outdated : FileDamage.Unverified;
-            _file.IsDisposable = _seen.Currency == Currency.Outdated && !_index.SuggestsExistence && !_file.IsDirectory;
+            _file.IsDisposable = _seen.Currency == Currency.Outdated && !_file.IsDirectory
+                && (_seen.IsShownDeleted || !_index.SuggestsExistence);
         }
         else if (_isDamaged)
         {
@@ -428,8 +439,10 @@ internal sealed class InodeSalvage
         public Currency Currency;
         public int TargetBytes;
         public bool IsDeleted;
+        public bool IsShownDeleted;
         public bool IsRecovered;
         public bool IsContradicted;
+        public bool HasLaterDeletion;
         public bool HasItems;
         public bool HasCertainItems;
         public bool HasCommittedItems;

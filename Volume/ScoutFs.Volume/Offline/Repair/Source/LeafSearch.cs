@@ -42,6 +42,9 @@ internal sealed class LeafSearch
     /// committed.</summary>
     public ulong MaxCommitSeq { get; private set; }
 
+    /// <summary>The leaves that <see cref="LoadAsync"/> found below lost parents without knowing their age.</summary>
+    public LeafWitnesses Witnesses { get; } = new();
+
     /// <summary>The greatest item seq in an unreachable leaf.</summary>
     public ulong MaxItemSeq { get; private set; }
 
@@ -113,6 +116,8 @@ internal sealed class LeafSearch
                 && _survey.Gaps.IsBelowLostParent(LeafSummary.RangeOf(leaf)) ? ItemOrigin.Unaccounted
             : ItemOrigin.Freed;
         ulong leafSeq = LeafSummary.Of(leaf).MaxSeq;
+        if (origin == ItemOrigin.Unaccounted && _survey.Gaps.Fs.IsBelowLostParent(LeafSummary.RangeOf(leaf)))
+            Witnesses.Add(leaf);
         for (int at = leaf.First(); at != 0; at = leaf.Next(at))
         {
             ref readonly var item = ref leaf.Item(at);
