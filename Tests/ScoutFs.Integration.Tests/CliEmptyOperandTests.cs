@@ -37,6 +37,14 @@ internal sealed class CliEmptyOperandTests
             ["cluster", "move-leader", "DIR"],
             ["link", "FILE", "NAME"],
             ["status", "DIR"],
+            ["top", "DIR"],
+            ["scrub", "start", "DIR"],
+            ["scrub", "pause", "DIR"],
+            ["scrub", "resume", "DIR"],
+            ["scrub", "cancel", "DIR"],
+            ["scrub", "status", "DIR"],
+            ["repair", "--dry-run", "META", "DATA"],
+            ["metadump", "META", "DATA", "FILE"],
             ["recalls", "PATH"],
             ["disks", "DISK"],
             ["mkfs", "-Q", "0,10.0.0.1,5000", "META", "DATA"],
@@ -93,7 +101,7 @@ internal sealed class CliEmptyOperandTests
     [TestCaseSource(nameof(Operands))]
     public async Task Program_EmptyOperand_IsAUsageErrorThatNamesIt(string[] line, string operand)
     {
-        bool isGroup = line[0] is "volume" or "cert" or "cluster" or "reservation";
+        bool isGroup = line[0] is "volume" or "cert" or "cluster" or "reservation" or "scrub";
         string command = isGroup ? $"{line[0]} {line[1]}" : line[0];
         string[] args = [.. line.Select(word => word == operand ? string.Empty : word)];
         (await CliRun.RunAsync(args)).ExpectUsageError(command, $"{operand} is empty");

@@ -91,7 +91,7 @@ internal static class FileLockText
             : "mount " + state.BlockingRid.ToString("x16", CultureInfo.InvariantCulture);
         return state.WaitsFor switch
         {
-            "holder" => $"{mount}, which has a {TextOf(state.Blocker)}",
+            "holder" => $"{mount}, which has the {TextOf(state.Blocker)}",
             "recall" => $"{mount}, which may have locks on the file, to respond or be fenced",
             "recovery" => "all mounts to report their locks to the new leader or be fenced",
             _ => "a leader to respond",
