@@ -81,7 +81,7 @@ internal static class ContentsCommands
             string path = parse.GetValue(archive)!;
             await using var contents = OpenContents(path);
             ulong bytes = parse.GetNumber(length) ?? (ulong)contents.Length;
-            using var opened = await ArchiveFile.OpenAsync(parse.GetValue(file)!, true, cancellationToken);
+            using var opened = await ArchiveFile.OpenForStagingAsync(parse.GetValue(file)!, cancellationToken);
             return await CliProgress.RunAsync(console, isShown: true, async progress =>
             {
                 byte[] piece = new byte[(int)Math.Min(bytes, PieceBytes)];

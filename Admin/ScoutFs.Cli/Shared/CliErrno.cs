@@ -18,6 +18,7 @@ internal static class CliErrno
     public const int OtherDevice = 18;
     public const int Invalid = 22;
     public const int NotTty = 25;
+    public const int TextBusy = 26;
     public const int OutOfRange = 34;
     public const int Overflow = 75;
     public const int NotSupported = 95;

@@ -44,6 +44,21 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
     }
 
     [Test]
+    public async Task Stage_OfAProgramThatWaitsToBeExecuted_LetsItRun()
+    {
+        const string original = "/bin/echo";
+        string file = At("echo");
+        File.Copy(original, file);
+        string version = (await PrintAsync("stat", "-s", "data_version", file)).Trim();
+        _ = await PrintAsync("release", "-V", version, file);
+        var running = RunAsync("sh", "-c", "timeout -s KILL 120 \"$0\" ran >&2", file);
+        while ((await PrintAsync("data-waiting", "-p", Mount, "-I", "0", "-B", "0")).Length == 0)
+            Assert.That(running.IsCompleted, Is.False);
+        _ = await PrintAsync("stage", "-V", version, original, file);
+        Assert.That(await running, Is.EqualTo("ran\n"));
+    }
+
+    [Test]
     public async Task Release_OnAVolumeThatAllowsLinuxNodes_Warns()
     {
         string file = Path.Combine(Directory.CreateDirectory(At("linux-readers")).FullName, "file");

@@ -11,6 +11,23 @@ namespace ScoutFs.Cli.Archive.Calls;
 /// daemon uses its admin socket instead, because an ioctl would carry only ordinary user privileges.</remarks>
 internal static class ArchiveFile
 {
+    /// <summary>Opens a file to stage it. Linux refuses to open a program for writing while execve(2) waits for its
+    /// recall, so that case uses the admin socket.</summary>
+    /// <exception cref="LinuxFailureException">It cannot be opened.</exception>
+    public static async Task<IArchiveFile> OpenForStagingAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await OpenAsync(path, isWriting: true, cancellationToken);
+        }
+        catch (LinuxFailureException failure) when (failure.Errno == CliErrno.TextBusy)
+        {
+            if (await NodeArchiveFile.TryOpenAsync(path, cancellationToken) is { } node)
+                return node;
+            throw;
+        }
+    }
+
     /// <summary>Opens a file or directory.</summary>
     /// <param name="path">The path as the user gave it.</param>
     /// <param name="isWriting">Whether the call modifies the file.</param>
