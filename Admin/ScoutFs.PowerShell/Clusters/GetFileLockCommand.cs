@@ -12,7 +12,7 @@ namespace ScoutFs.PowerShell.Clusters;
     + "waiting ones first. Windows, and Linux in standalone mode, keep their locks in the kernel, so the list is empty "
     + "there.")]
 [Example(
-    "Get-ScoutFsFileLock -Volume /mnt/archive | Where-Object WaitsFor",
+    "Get-ScoutFsFileLock -Volume S: | Where-Object WaitsFor",
     "List the processes that wait for a lock, and the mounts that block them")]
 public sealed class GetFileLockCommand : VolumeCmdlet
 {
