@@ -10,7 +10,9 @@ namespace ScoutFs.Volume.Offline.Repair.Rebuild;
 
 /// <summary>Reads the salvaged items once, decides about each inode from its own items, and distributes them to the
 /// sorters. Derived items are dropped.</summary>
+#pragma warning disable CA1001 // RunAsync disposes the index; a repair that fails drops all scratch space.
 internal sealed class InodeSalvage
+#pragma warning restore CA1001
 {
     private const int MaxWaitingExtents = 1024;
     private const int MetaSeqOffset = 8;

@@ -13,7 +13,9 @@ namespace ScoutFs.Volume.Offline.Repair.Target;
 /// <param name="blocks">The new device.</param>
 /// <param name="scratch">Holds the references to each level's blocks.</param>
 /// <param name="itemSeq">The seq of every item.</param>
+#pragma warning disable CA1001 // FinishAsync disposes the sorters; a repair that fails drops all scratch space.
 internal sealed class TreeWriter(TargetBlocks blocks, ScratchSpace scratch, ulong itemSeq)
+#pragma warning restore CA1001
 {
     // Blocks keep some room, so that the first changes do not split them all.
     private const int LeafBytes = BtreeBlockHeader.LeafHashOffset / 8 * 7;
