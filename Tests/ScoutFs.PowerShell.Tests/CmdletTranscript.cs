@@ -123,8 +123,8 @@ internal static partial class CmdletTranscript
     [GeneratedRegex(@"(?<address>127\.0\.0\.1[:, ]+)\d{4,5}\b")]
     private static partial Regex Port();
 
-    // When the files changed that have the first two numbers of a new volume.
-    [GeneratedRegex(@"\b\d+(?= +102[45] |\.102[45]\b)")]
+    // When the files changed that have the first two inode numbers that a cluster node allocates.
+    [GeneratedRegex(@"\b\d+(?= +(1024|2048) |\.(1024|2048)\b)")]
     private static partial Regex Seq();
 
     // Whichever node does not lead.
