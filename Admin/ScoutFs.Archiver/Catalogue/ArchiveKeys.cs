@@ -39,6 +39,9 @@ internal static class ArchiveKeys
     public static string NewBusyContents(ulong fsid, ulong ino, ulong version) =>
         $"{OfContents(fsid, ino, version)}.busy{Guid.NewGuid():n}";
 
+    /// <summary>Checks whether a key is from <see cref="NewBusyContents"/>.</summary>
+    public static bool IsBusyContents(string key) => key.Contains(".busy", StringComparison.Ordinal);
+
     /// <summary>Folder of the catalogue.</summary>
     public static string Catalogue(ulong fsid) => OfVolume(fsid) + "catalogue/";
 

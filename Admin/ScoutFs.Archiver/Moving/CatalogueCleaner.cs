@@ -135,6 +135,8 @@ internal sealed class CatalogueCleaner
 
                 // The tag of an unlinked file cannot be read, and may name any of its copies.
                 var history = InodeHistory.Of(all, presence == InodePresence.Unlinked ? 0 : since);
+                if (ForgetsCopy(all, history) && await IsUntaggedAsync(last.Ino, cancellationToken))
+                    history = InodeHistory.Of(all, 0);
                 containers.See(all, history.Kept);
                 foreach (var copy in history.Dropped)
                 {
@@ -187,8 +189,24 @@ internal sealed class CatalogueCleaner
                 return false;
             var released = await _volume.FindReleasedAsync(ino, inode.DataVersion, cancellationToken);
             var tag = await _volume.FindTagAsync(ino, cancellationToken);
-            return released?.Key == copy.Key || tag?.Copy?.Key == copy.Key;
+            return released?.Key == copy.Key || tag?.Copy?.Key == copy.Key
+                || await IsUntaggedAsync(ino, cancellationToken);
         }
+    }
+
+    private static bool ForgetsCopy(IReadOnlyList<InodeRecord> all, InodeHistory history) =>
+        history.Kept.Count < all.Count && all.Select(record => record.Copy).OfType<CopyRecord>()
+            .Except(history.Kept.Select(record => record.Copy).OfType<CopyRecord>()).Any();
+
+    // Any copy of such a file may have its offline blocks, and only the records lead to it.
+    private async Task<bool> IsUntaggedAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        if (await _volume.FindInodeAsync(ino, cancellationToken) is not { OfflineBlocks: > 0 })
+            return false;
+
+        // A file that cannot be described counts as untagged.
+        return await _volume.DescribeEachAsync([ino], (_, _) => Task.CompletedTask, cancellationToken) is not [var file]
+            || UntaggedCopies.IsUntagged(file);
     }
 
     // Without that permission each attempt would add another copy of the records.

@@ -48,6 +48,7 @@ internal sealed class ChangeArchiver
     private readonly MoverReport _report;
     private readonly TimeProvider _time;
     private readonly ExcludedPaths _excluded;
+    private readonly UntaggedCopies _untagged;
 
     // Directories that have been recorded in the catalogue since _directoriesSince.
     private readonly HashSet<ulong> _directories = [];
@@ -80,6 +81,7 @@ internal sealed class ChangeArchiver
         _report = report;
         _time = time;
         _excluded = new ExcludedPaths(settings.Exclude);
+        _untagged = new UntaggedCopies(volume, store);
     }
 
     /// <summary>Processes all changes in the given shards up to a seq.</summary>
@@ -310,7 +312,8 @@ internal sealed class ChangeArchiver
         var isKnown = batch.Files.ToLookup(file => !file.HasNewVersion || packed.ContainsKey(file.Inode.Ino));
         var others = await _volume.DescribeEachAsync(
             [.. isKnown[false].Select(file => file.Inode.Ino)], batch.Fail, cancellation);
-        var unchanged = isKnown[true].Concat(others).Where(batch.IsUnchanged);
+        var unchanged = await AdoptAsync(
+            fsid, [.. isKnown[true].Concat(others).Where(batch.IsUnchanged)], batch.Fail, cancellation);
 
         // All members of a container are in the first group, and so in one part: cleaning relies on that.
         var isSlow = unchanged.ToLookup(file => !packed.ContainsKey(file.Inode.Ino) && NeedsCopy(file));
@@ -324,6 +327,35 @@ internal sealed class ChangeArchiver
         }
 
         return durableAt;
+    }
+
+    // Gives offline files their lost tags back. One whose copy is not found fails, so its last record stays current.
+    private async Task<List<InodeDescription>> AdoptAsync(
+        ulong fsid, List<InodeDescription> files, Func<ulong, Exception, Task> fail, CancellationToken cancellation)
+    {
+        var copies = await _untagged.FindAsync(fsid, files, cancellation);
+        if (copies.Count == 0)
+            return files;
+        var remaining = new List<InodeDescription>(files.Count);
+        foreach (var file in files)
+        {
+            bool wasCopied = copies.TryGetValue(file.Inode.Ino, out var copy);
+            if (copy is not null)
+            {
+                var tag = new FileTag { Copy = copy, Used = file.Tag?.Used ?? file.Inode.Mtime.Seconds };
+                remaining.Add(file with { Tag = tag, Released = null });
+            }
+            else if (wasCopied && file.Tag?.Copy is null)
+            {
+                await fail(file.Inode.Ino, new VolumeCallException(VolumeFault.Refused, FilePlan.UntaggedReason));
+            }
+            else
+            {
+                remaining.Add(file);
+            }
+        }
+
+        return remaining;
     }
 
     private static bool NeedsCopy(InodeDescription file) =>

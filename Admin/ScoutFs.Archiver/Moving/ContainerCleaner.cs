@@ -171,7 +171,8 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
             {
                 candidate.Live.UnionWith(byIno[file.Inode.Ino].Where(member =>
                     member.Version == file.Inode.DataVersion || member.Version == file.Tag?.Copy?.Version
-                    || (file.Inode.OfflineBlocks > 0 && member.Version == file.Released?.Version)));
+                    || (file.Inode.OfflineBlocks > 0 && member.Version == file.Released?.Version)
+                    || UntaggedCopies.IsUntagged(file)));
             }
 
             Task KeepAsync(ulong ino, Exception exception)

@@ -18,6 +18,11 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     /// <summary>Why an excluded file is not released.</summary>
     public const string ExcludedReason = "The configuration excludes it (archive.exclude).";
 
+    /// <summary>Why an offline file that has lost its tag cannot be recalled.</summary>
+    public const string UntaggedReason =
+        "Its data is offline, it has lost the archiver's xattr, and the catalogue has only other versions of it. "
+        + "Restore one of them, or stage its data with \"scoutfs stage\".";
+
     /// <summary>The plan for a file that a repair has marked. Its last record stays current, so its copy is
     /// kept.</summary>
     public static FilePlan ForDamaged { get; } = new(
@@ -48,7 +53,8 @@ internal sealed record FilePlan(FileStep Step, string Reason)
         {
             return tag?.Copy is null
                 ? new FilePlan(
-                    FileStep.Leave, "Some of its data is offline and belongs to another archive.")
+                    FileStep.Leave,
+                    "Some of its data is offline and belongs to another archive, or it has lost the archiver's xattr.")
                 : new FilePlan(
                     FileStep.RecallAndCopy,
                     "It was changed while some of its data was offline. That data is recalled first.");

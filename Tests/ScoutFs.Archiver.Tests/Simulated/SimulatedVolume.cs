@@ -117,6 +117,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
         }
     }
 
+    /// <summary>Removes all of the archiver's xattrs, as a repair may.</summary>
+    public void LoseXattrs(ulong ino)
+    {
+        lock (_mutex)
+            _inodes[ino] = Touch(_inodes[ino] with { Tag = null, Released = [], Index = [], Mark = default });
+    }
+
     /// <summary>Changes the root directory, as each new file does.</summary>
     public void TouchRoot()
     {
