@@ -69,8 +69,8 @@ internal static class ExplainCommand
             }
 
             Console.WriteLine($"  archive  {Describe(plan.Step)}: {plan.Reason}");
-            bool isPinned = await session.Volume.DescribeAsync([ino], cancellationToken) is [{ IsPinned: true }];
-            string? held = (isPinned ? FilePlan.PinnedReason : null)
+            var described = await session.Volume.DescribeAsync([ino], cancellationToken);
+            string? held = FilePlan.WhyKept(described is [var file] ? file : null)
                 ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, DateTimeOffset.UtcNow)
                 ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
             Console.WriteLine(held is null

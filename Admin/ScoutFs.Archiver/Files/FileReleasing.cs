@@ -48,8 +48,8 @@ internal sealed class FileReleasing(
     {
         if (file.Inode.OnlineBlocks == 0)
             return attempts == 0 ? FileResult.Unchanged : FileResult.Done;
-        if (file.IsPinned)
-            return FileResult.Skipped(FilePlan.PinnedReason);
+        if (FilePlan.WhyKept(file) is { } kept)
+            return FileResult.Skipped(kept);
         if (await excluded.CoversAsync(volume, file, cancellationToken))
             return FileResult.Skipped(FilePlan.ExcludedReason);
         if (await releaser.IsRetainedAsync(file.Inode.Ino, cancellationToken))

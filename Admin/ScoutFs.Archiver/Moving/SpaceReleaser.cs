@@ -139,8 +139,8 @@ internal sealed class SpaceReleaser
         await foreach (ulong[] batch in changed.Chunk(ChangeArchiver.BatchInodes).WithCancellation(cancellationToken))
         {
             var files = await _volume.PeekEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
-            if (files.Any(file => file is { IsPinned: false, Inode: { IsFile: true, OnlineBlocks: > 0 } inode }
-                && inode.Size >= minSize && !IsHeld(inode.Ino)))
+            if (files.Any(file => file is { Inode: { IsFile: true, OnlineBlocks: > 0 } inode }
+                && FilePlan.WhyKept(file) is null && inode.Size >= minSize && !IsHeld(inode.Ino)))
                 return true;
         }
 
@@ -217,7 +217,7 @@ internal sealed class SpaceReleaser
         {
             var found = await DescribeAsync(files, cancellationToken);
             var moves = new List<TagChange>();
-            foreach (var file in files.Where(file => found.GetValueOrDefault(file.Ino) is not { IsPinned: true }))
+            foreach (var file in files.Where(file => FilePlan.WhyKept(found.GetValueOrDefault(file.Ino)) is null))
             {
                 var placed = file;
                 if (found.TryGetValue(file.Ino, out var now) && MoveOf(file, now) is { } move)
@@ -336,7 +336,8 @@ internal sealed class SpaceReleaser
         // Checked last: a file may have been pinned or moved while its copies were being verified.
         foreach (var file in await _volume.DescribeAsync(releases.Keys, cancellationToken))
         {
-            if (file.IsPinned || IsHeld(file.Inode.Ino) || await IsRetainedAsync(file.Inode.Ino, cancellationToken))
+            if (FilePlan.WhyKept(file) is not null || IsHeld(file.Inode.Ino)
+                || await IsRetainedAsync(file.Inode.Ino, cancellationToken))
                 _ = releases.Remove(file.Inode.Ino);
         }
 

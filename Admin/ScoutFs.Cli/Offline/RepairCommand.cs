@@ -41,7 +41,7 @@ internal static class RepairCommand
         var scratch = PathOption(
             "--scratch",
             "DIR",
-            "Sort in a file in this directory. [default: on NEWMETA; in a dry run, the temporary directory]");
+            "Sort in a file in this directory. [default: on NEWMETA; if that is not written, the temporary directory]");
         var memory = new Option<int>("--memory-mib")
         {
             Description = $"Memory for sorting in MiB, 1 to {MaxMemoryMib}.",
@@ -141,10 +141,12 @@ internal static class RepairCommand
             : Open(request.Target, writing);
         if (target is not null)
             await RequireNoForeignDataAsync(console, target, options.Force, cancellationToken);
-        using var scratchFile = new MkfsImages();
-        await using var scratch = request.Scratch is null && !options.IsDryRun
-            ? null
-            : OpenScratch(scratchFile, request.Scratch ?? Path.GetTempPath(), (ulong)meta.SizeBytes);
+        await using var scratch = new RepairScratch(request.Scratch ?? Path.GetTempPath(), (ulong)meta.SizeBytes);
+        options = options with
+        {
+            Scratch = request.Scratch is null ? null : scratch.OpenFile(),
+            OpenScratch = scratch.OpenFile,
+        };
         using var output = new RepairOutput(console, request.IsJson, request.Report) { Committing = created.Keep };
         var report = await CliProgress.RunAsync(console, isShown: true, async progress =>
         {
@@ -152,12 +154,12 @@ internal static class RepairCommand
             try
             {
                 return await VolumeRepair.RunAsync(
-                    meta, data, target, options with { Scratch = scratch, Observer = output }, cancellationToken);
+                    meta, data, target, options with { Observer = output }, cancellationToken);
             }
             catch (VolumeException failure) when (failure.Error == FsError.Io)
             {
                 throw new VolumeException(
-                    FsError.Io, failure.Message + RawBlockDevice.ReasonOf(target ?? data, scratch ?? data));
+                    FsError.Io, failure.Message + RawBlockDevice.ReasonOf(target ?? data, scratch.Device ?? data));
             }
         });
         output.Finish(report, request.Meta, request.Data, request.Target);
@@ -201,16 +203,31 @@ internal static class RepairCommand
             + $"remove them, erase it before the repair: {CliSignatures.EraseAdvice}.");
     }
 
-    private static IBlockDevice OpenScratch(MkfsImages files, string directory, ulong metaBytes)
+    // A file that is created only if the repair asks for it.
+    private sealed class RepairScratch(string directory, ulong metaBytes) : IAsyncDisposable
     {
-        string path = Path.Combine(directory, $"scoutfs-repair-{RandomNumberGenerator.GetHexString(16, true)}");
-        files.Create(path, Math.Clamp(Math.Min(metaBytes, MaxScratchBytes) * 4, 1UL << 30, MaxScratchBytes));
-        var device = Open(path, DeviceOpenOptions.ForWriting);
+        private readonly MkfsImages _files = new();
 
-        // Unlinked now, it disappears even if the process is killed.
-        if (!OperatingSystem.IsWindows())
-            File.Delete(path);
-        return device;
+        public IBlockDevice? Device { get; private set; }
+
+        public IBlockDevice OpenFile()
+        {
+            string path = Path.Combine(directory, $"scoutfs-repair-{RandomNumberGenerator.GetHexString(16, true)}");
+            _files.Create(path, Math.Clamp(Math.Min(metaBytes, MaxScratchBytes) * 4, 1UL << 30, MaxScratchBytes));
+            Device = Open(path, DeviceOpenOptions.ForWriting);
+
+            // Unlinked now, it disappears even if the process is killed.
+            if (!OperatingSystem.IsWindows())
+                File.Delete(path);
+            return Device;
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            if (Device is not null)
+                await Device.DisposeAsync();
+            _files.Dispose();
+        }
     }
 
     private sealed record Request(

@@ -96,24 +96,26 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     }
 
     /// <inheritdoc/>
-    public void OnCommitting()
+    public void OnCommitting(RepairReport report)
     {
+        if (_omitted > 0)
+            _held.Add(Format($"  and {_omitted} more. To list all, repeat the command with --report."));
+        foreach (string line in _isJson ? [] : SummaryOf(report))
+            WriteLine(line, isOptional: false);
         _file?.Flush(flushToDisk: true);
         _console.Output.Flush();
         Committing();
     }
 
-    /// <summary>Writes the summary.</summary>
+    /// <summary>Writes the lines that were held back, and the outcome.</summary>
     public void Finish(RepairReport report, string metaPath, string dataPath, string? targetPath)
     {
         _isHolding = false;
         _held.ForEach(_console.Output.WriteLine);
-        if (_omitted > 0)
-            _console.Print(Format($"  and {_omitted} more. To list all, repeat the command with --report."));
         if (_isJson)
             WriteLine((_files == 0 ? JsonStart : "") + "]," + JsonOf(writer => WriteSummary(writer, report))[1..]);
         else
-            PrintSummary(report, metaPath, dataPath, targetPath);
+            PrintOutcome(report, metaPath, dataPath, targetPath);
         _file?.Flush(flushToDisk: true);
     }
 
@@ -168,6 +170,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         writer.WriteBoolean("roots_guessed", report.AreRootsGuessed);
         writer.WriteNumber("meta_bytes_used", BytesOf(report.MetaBlocksUsed));
         writer.WriteNumber("meta_bytes_needed", BytesOf(report.MetaBlocksNeeded));
+        writer.WriteNumber("kernel_meta_bytes_needed", BytesOf(report.KernelMetaBlocksNeeded));
         writer.WriteNumber("affected_files", report.AffectedFiles);
         writer.WriteStartObject("files_by_damage");
         foreach (var (kind, name, _) in Kinds.Where(kind => report.FilesByDamage.ContainsKey(kind.Kind)))
@@ -176,17 +179,21 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         WriteStrings(writer, "notes", report.Notes);
     }
 
-    private void PrintSummary(RepairReport report, string metaPath, string dataPath, string? targetPath)
+    private IEnumerable<string> SummaryOf(RepairReport report)
     {
-        WriteLine(_files == 0 ? NoFiles : "");
+        yield return _files == 0 ? NoFiles : "";
         foreach (var (kind, name, meaning) in Kinds.Where(kind => report.FilesByDamage.ContainsKey(kind.Kind)))
-            WriteLine(Format($"{report.FilesByDamage[kind],10} {name}: {meaning}"));
+            yield return Format($"{report.FilesByDamage[kind],10} {name}: {meaning}");
         foreach (string note in report.Notes)
-            WriteLine($"note: {note}");
-        WriteLine(
-            Format($"{report.Inodes} inodes, {report.Items} items, {report.DamagedBlocks} corrupt blocks. ")
+            yield return $"note: {note}";
+        yield return Format($"{report.Inodes} inodes, {report.Items} items, {report.DamagedBlocks} corrupt blocks. ")
             + $"The metadata takes {SizeText.Of(BytesOf(report.MetaBlocksUsed))}, and needs a device of "
-            + $"{SizeText.Of(BytesOf(report.MetaBlocksNeeded))} or more.");
+            + $"{SizeText.Of(BytesOf(report.MetaBlocksNeeded))} or more "
+            + $"({SizeText.Of(BytesOf(report.KernelMetaBlocksNeeded))} for a kernel-module node).";
+    }
+
+    private void PrintOutcome(RepairReport report, string metaPath, string dataPath, string? targetPath)
+    {
         WriteLine(NameText.Escape(report.Outcome switch
         {
             RepairOutcome.DryRun => "Dry run: nothing was written.",
@@ -208,12 +215,12 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         return Encoding.UTF8.GetString(_json.GetBuffer(), 0, (int)_json.Length);
     }
 
-    private void WriteLine(string line)
+    private void WriteLine(string line, bool isOptional = true)
     {
         _file?.Write(Encoding.UTF8.GetBytes(line + "\n"));
         if (!_isHolding)
             _console.Output.WriteLine(line);
-        else if (_held.Count < MaxHeldLines)
+        else if (_held.Count < MaxHeldLines || !isOptional)
             _held.Add(line);
         else
             _omitted++;

@@ -55,6 +55,20 @@ internal sealed class ChangeArchiverTests
     }
 
     [Test]
+    public async Task File_MarkedByARepair_IsNotReleasedUntilItIsAccepted()
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "film", Bytes(1, 100));
+        await archive.ArchiveAsync();
+        archive.Volume.Damaged.Add(10);
+
+        Assert.That(await archive.ReleaseAsync(), Is.Zero);
+
+        archive.Volume.Damaged.Clear();
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
     public async Task Change_SeenAgainAfterItsTag_CostsNoCopyAndNoRecord()
     {
         var archive = new SimulatedArchive();

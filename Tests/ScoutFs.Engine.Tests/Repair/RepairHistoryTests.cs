@@ -75,6 +75,50 @@ public sealed class RepairHistoryTests : MountedFixture
     }
 
     [Test]
+    public async Task Run_KeepUnprovenExtentOfACurrentInode_MarksTheFile()
+    {
+        ulong ino = await MakeFileAsync("file", Random(40_000));
+        await SyncAsync();
+        var early = await SnapshotAsync();
+        await WriteAsync(ino, 0, Random(40_000, 2));
+        await SyncAsync();
+        var volume = await SnapshotAsync();
+        Regress(volume, early, IsExtent);
+
+        var run = await new RepairRun().RunAsync(
+            volume.Meta, volume.Data, RepairRun.Options with { KeepUnproven = true });
+
+        Assert.That(run.DamageOf(ino), Is.EqualTo(FileDamage.Unverified));
+        Assert.That(await ContentsAsync(run, volume, ino), Is.EqualTo(Random(40_000, 2)));
+    }
+
+    [Test]
+    public async Task Run_OutdatedArchivedFileWithNewerExtents_IsNotRecalled()
+    {
+        ulong ino = await MakeFileAsync("file", Random(40_000));
+        ulong version = await VersionAsync(ino);
+        await SetXattrAsync(
+            ino,
+            "scoutfs.hide.srch.archiver",
+            FormattableString.Invariant($$$"""{"copy":{"key":"k","version":{{{version}}},"size":40000}}"""));
+        await SyncAsync();
+        var early = await SnapshotAsync();
+        await WriteAsync(ino, 100 * Block, Random(4096, 2));
+        await SyncAsync();
+        var volume = await SnapshotAsync();
+        volume.RemoveLive(volume.LiveItems().First(IsExtent).Key);
+        Regress(volume, early, item => item.Key == Keys.Inode(ino));
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(run.DamageOf(ino), Is.EqualTo(FileDamage.Outdated | FileDamage.DataLost));
+        using var repaired = await OfflineVolume.OpenAsync(run.Target, volume.Data, 4 << 20, None);
+        using var reader = new VolumeReader(repaired);
+        var inode = await reader.GetInodeAsync(ino, None);
+        Assert.That((inode.DataVersion.Value, inode.OfflineBlocks.Value), Is.EqualTo((version + (1UL << 32), 0UL)));
+    }
+
+    [Test]
     public async Task Run_StaleSuperBlock_FindsTheLaterCommits()
     {
         _ = await MakeFileAsync("first", Random(5000));
@@ -174,6 +218,55 @@ public sealed class RepairHistoryTests : MountedFixture
         byte[] block = early.ReadLarge(leaf);
         Disk.Ref<BlockHeader>(block.AsSpan()).Blkno = 150_000;
         volume.WriteLarge(150_000, block);
+    }
+
+    // Splits the only log leaf so that one item has a leaf of its own, loses that leaf, and leaves an earlier version
+    // of the item in a free block.
+    private static void Regress(VolumeEditor volume, VolumeEditor early, Func<VolumeEditorItem, bool> isLost)
+    {
+        const ulong Below = 140_000, Lost = 140_001, Above = 140_002, Old = 150_000;
+        ulong root = volume.Logs.Single().ItemRoot.Ref.Blkno;
+        var items = volume.ItemsOf(root);
+        int at = items.FindIndex(item => isLost(item));
+        var old = early.LiveItems().Single(isLost);
+        ulong seq = volume.Logs.Single().ItemRoot.Ref.Seq;
+        Leaf(Below, items[..at]);
+        Leaf(Above, items[(at + 1)..]);
+        Leaf(Old, [old]);
+        (ItemKey Key, ulong Blkno)[] children = at + 1 < items.Count
+            ? [(items[at].Key.Previous(), Below), (items[at].Key, Lost), (ItemKey.Max, Above)]
+            : [(items[at].Key.Previous(), Below), (ItemKey.Max, Lost)];
+        volume.EditLarge(root, static block => Disk.Ref<BtreeBlockHeader>(block.AsSpan()).Level = 1);
+        volume.Rebuild(root, parent =>
+        {
+            parent.Clear();
+            foreach (var (key, blkno) in children)
+            {
+                var reference = new BlockRef(blkno, seq);
+                parent.Add(new VolumeEditorItem(key, 0, 0, Disk.Bytes(in reference).ToArray()));
+            }
+        });
+        var log = volume.Logs.Single();
+        volume.EditLog(log.Rid, log.Nr, static (ref LogTrees trees) => trees.ItemRoot.Height = 2);
+        foreach (ulong blkno in volume.Meta.AllocatedOffsets().Select(static offset => (ulong)offset / 65536).Where(
+            blkno => blkno is > 1 and < Below && blkno != root && blkno != volume.Super.FsRoot.Ref.Blkno
+                && Disk.Ref<BlockHeader>(volume.ReadLarge(blkno).AsSpan()).Magic == (uint)BlockMagic.Btree
+                && volume.ItemsOf(blkno).Exists(static item => item.Key.Zone <= KeyZone.Fs)).ToList())
+        {
+            volume.WriteLarge(blkno, new byte[65536], isChecksumRenewed: false);
+        }
+
+        void Leaf(ulong blkno, List<VolumeEditorItem> contents)
+        {
+            byte[] block = volume.ReadLarge(root);
+            Disk.Ref<BlockHeader>(block.AsSpan()).Blkno = blkno;
+            volume.WriteLarge(blkno, block);
+            volume.Rebuild(blkno, leaf =>
+            {
+                leaf.Clear();
+                leaf.AddRange(contents);
+            });
+        }
     }
 
     private static async Task<byte[]> ContentsAsync(RepairRun run, VolumeEditor volume, ulong ino)

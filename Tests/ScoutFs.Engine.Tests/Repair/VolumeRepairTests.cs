@@ -292,10 +292,56 @@ public sealed class VolumeRepairTests
         await RefusedAsync("at least", volume.Meta, volume.Data, new MemoryBlockDevice("small", 1 << 29));
         var dry = await VolumeRepair.RunAsync(volume.Meta, volume.Data, target, plain with { IsDryRun = true }, None);
 
+        Assert.That(dry.KernelMetaBlocksNeeded - dry.MetaBlocksUsed, Is.EqualTo(94_000));
         Assert.That(dry.Outcome, Is.EqualTo(RepairOutcome.DryRun));
         Assert.That(target.AllocatedChunks, Is.Zero);
         Assert.That(volume.Meta.ChangedOffsets().Concat(volume.Data.ChangedOffsets()), Is.Empty);
         Assert.That(await FitsAsync(otherMeta, otherData), Is.True);
+    }
+
+    [Test]
+    public async Task Run_FromAnUnfinishedTarget_IsRefused()
+    {
+        var volume = SampleVolume.Busy.Edit();
+        var half = RepairRun.NewTarget();
+        await RefusedAsync("Cannot write", volume.Meta, volume.Data, new Stopping(half, [3]));
+
+        await RefusedAsync("did not finish", half, volume.Data, RepairRun.NewTarget());
+        await RefusedAsync("did not finish", volume.Meta, half, RepairRun.NewTarget());
+        Assert.That(volume.Data.ChangedOffsets(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Run_ToADeviceOfTheVolumeWithoutItsSuperBlock_IsRefused(
+        [Values] bool isData, [Values(0, 0x5a)] int filler)
+    {
+        var volume = SampleVolume.Plain.Edit();
+        var own = isData ? volume.Data : volume.Meta;
+        byte[] head = [.. Enumerable.Repeat((byte)filler, 65536)];
+        own.Write(SuperOffset, head);
+
+        await RefusedAsync("own devices", volume.Meta, volume.Data, new Alias(own));
+
+        byte[] after = new byte[head.Length];
+        own.Read(SuperOffset, after);
+        Assert.That(after, Is.EqualTo(head));
+        Assert.That(volume.Meta.ChangedOffsets().Concat(volume.Data.ChangedOffsets()), Has.Exactly(1).Items);
+    }
+
+    [Test]
+    public async Task Run_AfterItFinished_WritesNothingToTheTarget()
+    {
+        var golden = await GoldenVolume.LoadAsync("g8-srch");
+        var scratch = RepairRun.NewTarget();
+        var options = RepairRun.Options with { MemoryBytes = 1 << 20, OpenScratch = () => scratch };
+        var run = await new RepairRun().RunAsync(golden.Meta, golden.DataDevice, options);
+        Assert.That(scratch.AllocatedChunks, Is.Zero);
+
+        var again = await VolumeRepair.RunAsync(
+            golden.Meta, golden.DataDevice, new Stopping(run.Target, [0]), options, None);
+
+        Assert.That(again.Outcome, Is.EqualTo(RepairOutcome.AlreadyRepaired));
+        Assert.That(scratch.AllocatedChunks, Is.Positive);
     }
 
     [Test]
@@ -382,6 +428,12 @@ public sealed class VolumeRepairTests
 
         public override ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) =>
             --budget[0] < 0 ? new(FsError.Io) : base.FlushAsync(cancellationToken);
+    }
+
+    // Another path to a device, which is large enough to be a target.
+    private sealed class Alias(IBlockDevice device) : PassingDevice(device), IBlockDevice
+    {
+        long IBlockDevice.SizeBytes => 8L << 30;
     }
 
     private sealed class Unreadable(IBlockDevice device, long[] sectors) : PassingDevice(device)

@@ -125,7 +125,7 @@ internal sealed class RepairRun : IRepairObserver
             TakeOver = true,
             Force = _damaged.IsDataSuperDamaged,
             IsDryRun = target is null,
-            Scratch = target is null ? new VolumeEditorDevice("scratch", TargetBytes) : null,
+            OpenScratch = static () => new VolumeEditorDevice("scratch", TargetBytes),
             MemoryBytes = _memoryBytes,
             Observer = this,
         };

@@ -19,7 +19,8 @@ public interface IRepairObserver
 
     /// <summary>All files have been reported, and the volume is about to switch to the new device. This is the time
     /// to make the report durable.</summary>
-    void OnCommitting()
+    /// <param name="report">The summary, whose outcome holds only if the switch succeeds.</param>
+    void OnCommitting(RepairReport report)
     {
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -23,6 +24,8 @@ internal sealed class RepairDevices
     private readonly RepairContext _context;
     private readonly Memory<byte> _block = AlignedBuffer.Create(SmallBytes);
     private byte[] _metaHead = [];
+    private byte[] _dataHead = [];
+    private byte[] _targetHead = [];
     private SuperBlock _super;
 
     private RepairDevices(RepairContext context, IBlockDevice meta, IBlockDevice data, IBlockDevice? target) =>
@@ -75,6 +78,8 @@ internal sealed class RepairDevices
     }
 
     /// <summary>Makes the target unmountable before its blocks are written.</summary>
+    /// <exception cref="VolumeException">It is another path to one of the volume's devices, or a node has written to
+    /// them. The target is then unchanged.</exception>
     public async ValueTask ClaimTargetAsync(ulong firstSeq)
     {
         _block.Span.Clear();
@@ -82,19 +87,27 @@ internal sealed class RepairDevices
             HeaderOf(UnfinishedMagic, FormatConstants.SuperBlkno) with { Seq = firstSeq };
         await WriteAsync(Target!, FormatConstants.SuperBlkno);
         await FlushAsync(Target!);
+
+        // Only a write tells an empty device from another path to one whose head is erased. Canceling must not skip
+        // the undoing.
+        byte[] metaHead = await ReadHeadAsync(Meta, default);
+        byte[] dataHead = await ReadHeadAsync(Data, default);
+        bool isMetaChanged = !metaHead.AsSpan().SequenceEqual(_metaHead);
+        if (!isMetaChanged && dataHead.AsSpan().SequenceEqual(_dataHead))
+            return;
+        _targetHead.AsSpan(0, SmallBytes).CopyTo(_block.Span);
+        var error = await Target!.WriteAsync((long)FormatConstants.SuperBlkno * SmallBytes, _block, default);
+        _context.Require(error, Target, "write");
+        await FlushAsync(Target);
+        throw IsUnfinished(metaHead) || IsUnfinished(dataHead) ? OwnDevice() : Changed(isMetaChanged ? Meta : Data);
     }
 
     /// <summary>Throws if a node has written to the corrupt device since it was opened.</summary>
     public async ValueTask RequireUnchangedAsync()
     {
-        byte[] head = await ReadHeadAsync(Meta);
+        byte[] head = await ReadHeadAsync(Meta, _context.Cancellation);
         if (!head.AsSpan().SequenceEqual(_metaHead))
-        {
-            throw new VolumeException(
-                FsError.VolumeInUse,
-                $"{Meta.Name} changed during the repair, so a node has the volume mounted. The repair has not changed "
-                + "the volume. Unmount it on all nodes, and run the repair again.");
-        }
+            throw Changed(Meta);
     }
 
     /// <summary>Writes the quorum blocks and both super blocks.</summary>
@@ -122,6 +135,17 @@ internal sealed class RepairDevices
 
     private static VolumeException Refusal(string message, FsError error = FsError.Invalid) => new(error, message);
 
+    private static VolumeException Changed(IBlockDevice device) => Refusal(
+        $"{device.Name} changed during the repair, so a node has the volume mounted. The repair has not changed "
+        + "the volume. Unmount it on all nodes, and run the repair again.",
+        FsError.VolumeInUse);
+
+    private static VolumeException Unfinished(IBlockDevice device) => Refusal(
+        $"{device.Name} is the target of a repair that did not finish. Run that repair again, with the volume's own "
+        + "metadata and data devices.");
+
+    private static bool IsUnfinished(ReadOnlySpan<byte> head) => Disk.Ref<BlockHeader>(head).Magic == UnfinishedMagic;
+
     private static SuperBlock? SuperIn(ReadOnlySpan<byte> head)
     {
         Span<byte> block = head[..SmallBytes].ToArray();
@@ -134,18 +158,22 @@ internal sealed class RepairDevices
 
     private async ValueTask IdentifyAsync()
     {
-        _metaHead = await ReadHeadAsync(Meta);
-        byte[] dataHead = await ReadHeadAsync(Data);
-        byte[] targetHead = Target is null ? new byte[HeadBytes] : await ReadHeadAsync(Target);
-        var (meta, data, target) = (SuperIn(_metaHead), SuperIn(dataHead), SuperIn(targetHead));
-        var remains = Disk.Ref<SuperBlock>(dataHead.AsSpan()).Uuid;
+        _metaHead = await ReadHeadAsync(Meta, _context.Cancellation);
+        _dataHead = await ReadHeadAsync(Data, _context.Cancellation);
+        _targetHead = Target is null ? new byte[HeadBytes] : await ReadHeadAsync(Target, _context.Cancellation);
+
+        // The placeholder would pass for a lost super block, and the part that was written for the whole volume.
+        if (IsUnfinished(_metaHead) || IsUnfinished(_dataHead))
+            throw Unfinished(IsUnfinished(_metaHead) ? Meta : Data);
+        var (meta, data, target) = (SuperIn(_metaHead), SuperIn(_dataHead), SuperIn(_targetHead));
+        var remains = Disk.Ref<SuperBlock>(_dataHead.AsSpan()).Uuid;
         RequirePair(meta, data, remains);
 
         // The last write of a repair may have been torn.
         var uuid = data?.Uuid ?? (RepairUuid.Succeeds(remains, _super.Uuid) ? remains : _super.Uuid);
         bool isSuperseded = meta is not null && !RepairUuid.AreEqual(_super.Uuid, uuid);
         if (target is { } unused && IsMeta(unused) && RepairUuid.AreEqual(unused.Uuid, uuid) && unused.Header.Seq == 1
-            && unused.Seq == RepairUuid.FirstSeqOf(uuid) && !_metaHead.AsSpan().SequenceEqual(targetHead)
+            && unused.Seq == RepairUuid.FirstSeqOf(uuid) && !_metaHead.AsSpan().SequenceEqual(_targetHead)
             && (meta is null || (isSuperseded && RepairUuid.Succeeds(uuid, _super.Uuid))))
         {
             Finished = unused;
@@ -157,7 +185,7 @@ internal sealed class RepairDevices
 
         FirstSeq = Finished is not null && meta is null ? 0 : RepairUuid.FirstSeqOf(_super.Uuid);
         if (Finished is null && Target is not null)
-            RequireSpare(target, targetHead);
+            RequireSpare(target, _targetHead);
         IsInUse = await IsMarkedInUseAsync();
         if (IsInUse && !_context.Options.TakeOver && !_context.Options.IsDryRun && Finished is null)
         {
@@ -216,11 +244,11 @@ internal sealed class RepairDevices
         }
     }
 
-    private VolumeException Superseded(in UuidBytes current) => Refusal(
-        RepairUuid.Succeeds(_super.Uuid, current)
-            ? $"{Meta.Name} is the target of a repair that did not finish. Run that repair again."
-            : $"{Meta.Name} is no longer the metadata device of {Data.Name}: a repair has replaced it, and its extents "
-                + "may now hold other files' data. Use the device that the last repair wrote.");
+    private VolumeException Superseded(in UuidBytes current) => RepairUuid.Succeeds(_super.Uuid, current)
+        ? Unfinished(Meta)
+        : Refusal(
+            $"{Meta.Name} is no longer the metadata device of {Data.Name}: a repair has replaced it, and its extents "
+            + "may now hold other files' data. Use the device that the last repair wrote.");
 
     private VolumeException OwnDevice() => Refusal(
         $"{Target!.Name} is one of the volume's own devices, or a copy of one. The repair needs a third device. If it "
@@ -234,7 +262,8 @@ internal sealed class RepairDevices
         bool isOurs = found?.Header.Fsid == _super.Header.Fsid;
 
         // Two paths can lead to one disk, so a copy is refused like the original.
-        if ((head.AsSpan().SequenceEqual(_metaHead) && head.AsSpan().ContainsAnyExcept((byte)0))
+        bool isSame = head.AsSpan().SequenceEqual(_metaHead) || head.AsSpan().SequenceEqual(_dataHead);
+        if ((isSame && head.AsSpan().ContainsAnyExcept((byte)0))
             || (found is { } same && isOurs && (!IsMeta(same) || RepairUuid.AreEqual(same.Uuid, _super.Uuid))))
         {
             throw OwnDevice();
@@ -270,13 +299,13 @@ internal sealed class RepairDevices
     }
 
     // The super block and the quorum blocks, with zeros for what cannot be read.
-    private async ValueTask<byte[]> ReadHeadAsync(IBlockDevice device)
+    private async ValueTask<byte[]> ReadHeadAsync(IBlockDevice device, CancellationToken cancellationToken)
     {
         byte[] head = new byte[HeadBytes];
         for (int i = 0; i < HeadBytes / SmallBytes; i++)
         {
             var error = await SmallBlocks.ReadAsync(
-                device, FormatConstants.SuperBlkno + (ulong)i, _block, _context.Cancellation);
+                device, FormatConstants.SuperBlkno + (ulong)i, _block, cancellationToken);
             if (error == FsError.None)
                 _block.Span.CopyTo(head.AsSpan(i * SmallBytes));
             else if (error != FsError.OutOfRange && (error != FsError.Io || device == Target))

@@ -15,7 +15,7 @@ public sealed record RepairOptions
     /// <summary>The time stamp of inodes that the repair creates.</summary>
     public required DateTimeOffset Now { get; init; }
 
-    /// <summary>Only report. Nothing but <see cref="Scratch"/> is written.</summary>
+    /// <summary>Only report. Nothing but scratch data is written.</summary>
     public bool IsDryRun { get; init; }
 
     /// <summary>Accept a volume that is marked as in use. The caller vouches that no node is running.</summary>
@@ -30,8 +30,12 @@ public sealed record RepairOptions
     /// <summary>The budget for sorting in bytes. Values below 1 MiB count as 1 MiB.</summary>
     public long MemoryBytes { get; init; } = DefaultMemoryBytes;
 
-    /// <summary>Holds what does not fit in memory; null: the end of the target, unless this is a dry run.</summary>
+    /// <summary>Holds what does not fit in memory; null: the end of the target, if that is written.</summary>
     public IBlockDevice? Scratch { get; init; }
+
+    /// <summary>Provides the scratch device if there is none and the target is not written: in a dry run, or if the
+    /// repair has already finished. It is called at most once, and the caller disposes of the device.</summary>
+    public Func<IBlockDevice>? OpenScratch { get; init; }
 
     /// <summary>Receives progress and affected files.</summary>
     public IRepairObserver? Observer { get; init; }

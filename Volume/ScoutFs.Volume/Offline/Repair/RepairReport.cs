@@ -47,6 +47,9 @@ public sealed record RepairReport
     /// <summary>The smallest usable target in blocks of 64 KiB, including the reserve.</summary>
     public required ulong MetaBlocksNeeded { get; init; }
 
+    /// <summary>The smallest target in blocks of 64 KiB on which one kernel-module node can create files.</summary>
+    public required ulong KernelMetaBlocksNeeded { get; init; }
+
     /// <summary>Whether the unreferenced blocks of the device were searched.</summary>
     public required bool WasScanned { get; init; }
 

@@ -53,10 +53,10 @@ public static class VolumeRepair
         if (isWritten)
             await devices.ClaimTargetAsync(super.Seq);
 
-        // A finished target that was never mounted has only free blocks at its end, like an empty one.
-        var scratch = options.Scratch is not null || options.IsDryRun
-            ? new ScratchSpace(context, options.Scratch, null)
-            : new ScratchSpace(context, target, chunk => ScratchOffsetOf(blocks, devices, chunk));
+        // A finished target is the volume's device, which another host may mount at any time.
+        var scratch = options.Scratch is null && isWritten
+            ? new ScratchSpace(context, target, blocks.ScratchOffsetOf)
+            : new ScratchSpace(context, options.Scratch ?? options.OpenScratch?.Invoke(), null);
         var records = new RebuildRecords(scratch);
         var salvage = new InodeSalvage(context, source, records, super.FormatVersion, DataBlocksOf(devices, source));
         await salvage.RunAsync();
@@ -79,13 +79,8 @@ public static class VolumeRepair
             context.Note("The new device has less than 6 GiB free, which kernel-module nodes need to create files.");
 
         await devices.RequireUnchangedAsync();
-        options.Observer?.OnCommitting();
-        if (isWritten)
-            await devices.CommitAsync(super);
-        else if (!options.IsDryRun)
-            await devices.CommitAgainAsync();
         var uuid = (devices.Finished ?? (isWritten ? super : devices.Super)).Uuid;
-        return new RepairReport
+        var report = new RepairReport
         {
             Outcome = devices.Finished is not null ? RepairOutcome.AlreadyRepaired
                 : isWritten ? RepairOutcome.Repaired
@@ -98,24 +93,18 @@ public static class VolumeRepair
             AffectedFiles = context.AffectedFiles,
             MetaBlocksUsed = blocks.NextBlkno,
             MetaBlocksNeeded = TargetBlocks.NeededFor(blocks.NextBlkno),
+            KernelMetaBlocksNeeded = blocks.NextBlkno + KernelFreeBlocks,
             WasScanned = source.Search is not null || source.Survey.IsGuessed,
             AreRootsGuessed = source.Survey.IsGuessed,
             FilesByDamage = context.FilesByDamage,
             Notes = context.Notes,
         };
-    }
-
-    // The blocks of a finished repair must survive even if this run needs fewer.
-    private static long ScratchOffsetOf(TargetBlocks blocks, RepairDevices devices, long chunk)
-    {
-        long offsetBytes = blocks.ScratchOffsetOf(chunk);
-        return devices.Finished is not { } finished
-            || (ulong)(offsetBytes / FormatConstants.LargeBlockBytes) > finished.MetaAlloc[1].Root.Ref.Blkno
-            ? offsetBytes
-            : throw new VolumeException(
-                FsError.TooSmall,
-                $"The repair to {devices.Target!.Name} has already finished. To list its files again, give it scratch "
-                + "space (--scratch).");
+        options.Observer?.OnCommitting(report);
+        if (isWritten)
+            await devices.CommitAsync(super);
+        else if (!options.IsDryRun)
+            await devices.CommitAgainAsync();
+        return report;
     }
 
     private static async ValueTask<(SuperBlock Super, long Items)> RebuildAsync(

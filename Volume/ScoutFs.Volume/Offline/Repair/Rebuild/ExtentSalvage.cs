@@ -11,7 +11,9 @@ namespace ScoutFs.Volume.Offline.Repair.Rebuild;
 /// <param name="Currency">Whether its inode item is the last; null if that was made up.</param>
 /// <param name="InodeSeq">The seq of the inode item.</param>
 /// <param name="IsDataUnchanged">Its data_seq is proven to be the last, and no archiver can have released it.</param>
-internal readonly record struct ExtentEvidence(Currency? Currency, ulong InodeSeq, bool IsDataUnchanged);
+/// <param name="DataCurrency">Whether its data_seq is the last.</param>
+internal readonly record struct ExtentEvidence(
+    Currency? Currency, ulong InodeSeq, bool IsDataUnchanged, Currency DataCurrency);
 
 /// <summary>Decides which extents of a file are kept; docs/internals/repair.md has the rules.</summary>
 /// <remarks>An extent that was freed may hold another file's data, and that file may be lost too. So it is not enough
@@ -35,6 +37,9 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     /// <summary>Whether an extent was kept that is not certain.</summary>
     public bool HasDoubtful { get; private set; }
 
+    /// <summary>Whether data was kept that may be newer than the inode, so that no archived copy fits it.</summary>
+    public bool HasNewerData { get; private set; }
+
     /// <summary>The block after the last one that a committed extent has data for.</summary>
     public ulong WrittenEnd
     {
@@ -49,7 +54,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     public void Begin(ulong ino)
     {
         _extents.Clear();
-        (_ino, HasDoubtful, _doubt) = (ino, false, ClaimKind.Doubtful);
+        (_ino, HasDoubtful, HasNewerData, _doubt) = (ino, false, false, ClaimKind.Doubtful);
     }
 
     /// <summary>Takes an extent item. An invalid one is ignored; the block counts show that it is missing.</summary>
@@ -99,25 +104,57 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     {
         _doubt = evidence.Currency == Currency.Unknown && !keepsUnproven ? ClaimKind.Unverified : ClaimKind.Doubtful;
         var (trusted, isWhole) = Choose(ref file, evidence);
-        foreach (ref readonly var extent in CollectionsMarshal.AsSpan(_extents))
+        var extents = CollectionsMarshal.AsSpan(_extents);
+
+        // An overwrite in place leaves the extent as it was, so the index may be the only sign.
+        for (int i = 0; i < extents.Length && evidence.DataCurrency != Currency.Current && !HasNewerData; i++)
         {
-            var version = extent.Version;
-            bool isLastWrite = !isWhole && version.Origin != ItemOrigin.Freed && version.Seq >= file.Inode.DataSeq;
-            bool isTrusted = trusted.Includes(version) || evidence.Currency switch
-            {
-                null => version.IsCommitted,
-                Currency.Unknown => version.IsCommitted || isLastWrite,
-                _ => isLastWrite && evidence.IsDataUnchanged,
-            };
-            bool isKept = extent.Blkno == 0
-                ? (version.IsCertain && evidence.Currency is not null)
-                    || (file.Inode.OfflineBlocks > 0 && (isTrusted || !isWhole))
-                : version.IsCertain || (file.Inode.Nlink > 0 && (isTrusted || (keepsUnproven && !isWhole)));
-            if (isKept)
-                Keep(extent, ref file);
-            else
-                Claim(_ino, extent, ClaimKind.Former);
+            HasNewerData = extents[i].Flags == 0
+                && (evidence.DataCurrency == Currency.Outdated || extents[i].Version.Seq > evidence.InodeSeq)
+                && Judge(extents[i], file.Inode, evidence, trusted, isWhole) != Verdict.Dropped;
         }
+
+        foreach (ref readonly var extent in extents)
+        {
+            var verdict = Judge(extent, file.Inode, evidence, trusted, isWhole);
+            if (verdict == Verdict.Unproven)
+                file.Damage |= FileDamage.Unverified;
+            if (verdict == Verdict.Dropped)
+            {
+                Claim(_ino, extent, ClaimKind.Former);
+            }
+            else if (HasNewerData && (extent.Flags & Offline) != 0)
+            {
+                // A recall would mix two versions.
+                file.Damage |= FileDamage.DataLost;
+                if (extent.Blkno != 0)
+                    Keep(extent with { Flags = Unwritten }, ref file);
+            }
+            else
+            {
+                Keep(extent, ref file);
+            }
+        }
+    }
+
+    private Verdict Judge(
+        in Extent extent, in InodeItem inode, in ExtentEvidence evidence, Selection trusted, bool isWhole)
+    {
+        var version = extent.Version;
+        bool isLastWrite = !isWhole && version.Origin != ItemOrigin.Freed && version.Seq >= inode.DataSeq;
+        bool isTrusted = trusted.Includes(version) || evidence.Currency switch
+        {
+            null => version.IsCommitted,
+            Currency.Unknown => version.IsCommitted || isLastWrite,
+            _ => isLastWrite && evidence.IsDataUnchanged,
+        };
+        bool isKept = extent.Blkno == 0
+            ? (version.IsCertain && evidence.Currency is not null)
+                || (inode.OfflineBlocks > 0 && (isTrusted || !isWhole))
+            : version.IsCertain || (inode.Nlink > 0 && isTrusted);
+        return isKept ? Verdict.Kept
+            : extent.Blkno != 0 && inode.Nlink > 0 && keepsUnproven && !isWhole ? Verdict.Unproven
+            : Verdict.Dropped;
     }
 
     private Extent? Parse(in ItemKey key, in ItemVersion version, ReadOnlySpan<byte> value)
@@ -203,6 +240,15 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
         records.Claims.AddStruct(
             DataClaim.KeyOf(extent.Blkno),
             new DataClaim(extent.Blkno, extent.Count, kind, ino, extent.First, extent.Version.Seq, extent.Flags));
+    }
+
+    private enum Verdict
+    {
+        Dropped,
+        Kept,
+
+        // Kept only on request.
+        Unproven,
     }
 
     // The certain extents, and those from credible enough leaves that were written no earlier than a seq.

@@ -414,11 +414,16 @@ internal sealed class InodeSalvage
     private void EndRegular(bool isInvented)
     {
         ref var inode = ref _file.Inode;
+        var dataCurrency = isInvented || _seen.Currency == Currency.Current
+            ? Currency.Current
+            : _index.Judge(KeyType.DataSeq, inode.DataSeq, needsProof: true);
         bool isDataUnchanged = !isInvented && _seen.Currency != Currency.Unknown && !_extents.AreAllCertain
-            && _xattrs.FindCopy() is null && (_seen.Currency == Currency.Current
-                || _index.Judge(KeyType.DataSeq, inode.DataSeq, needsProof: true) == Currency.Current);
-        var evidence = new ExtentEvidence(isInvented ? null : _seen.Currency, _seen.InodeSeq, isDataUnchanged);
-        _extents.End(ref _file, evidence);
+            && _xattrs.FindCopy() is null && dataCurrency == Currency.Current;
+        _extents.End(
+            ref _file,
+            new ExtentEvidence(isInvented ? null : _seen.Currency, _seen.InodeSeq, isDataUnchanged, dataCurrency));
+        if (_extents.HasNewerData)
+            return;
         _file.CanRecall = inode.OfflineBlocks > 0;
 
         // Parsing the tag is slow, and only a file that may lose an extent needs it.
