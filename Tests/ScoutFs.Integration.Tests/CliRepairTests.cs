@@ -20,7 +20,7 @@ internal sealed class CliRepairTests
         Assert.That(await File.ReadAllTextAsync(report), Is.EqualTo(first.Output.ReplaceLineEndings("\n")));
         var second = (await CliRun.RunAsync([.. repair, "--json"])).Expect(0);
 
-        Assert.That(first.OutputLines[^2], Does.Match(@"\(5\.\d+ GiB for a kernel-module node\)"));
+        Assert.That(first.OutputLines[^2], Does.Match(@"\(5\.\d+ GB for a kernel-module node\)"));
         Assert.That(first.OutputLines[^1], Does.StartWith("Repaired."));
         Assert.That((string?)JsonNode.Parse(second.Output)!["result"], Is.EqualTo("already_repaired"));
         _ = (await CliRun.RunAsync("check", target, images.Data)).Expect(0);

@@ -32,6 +32,9 @@ internal static class RepairCommand
         var dryRun = Flag("--dry-run", "Report what a repair would do and how much space it needs. --to is optional.");
         var takeOver = Flag("--take-over", "Accept a volume that was not cleanly unmounted. Every node must be down.");
         var force = Flag("--force", "Overwrite other data on NEWMETA, and accept a data device without a super block.");
+        var replaced = Flag(
+            "--from-replaced",
+            "Accept the META that the last repair replaced. If files were written since, others may show their data.");
         var keep = Flag(
             "--keep-unproven",
             "Keep file data that cannot be proven current. Such a file may then show data of another, lost file.");
@@ -68,7 +71,7 @@ internal static class RepairCommand
         };
         command.Add(meta);
         command.Add(data);
-        Option[] options = [target, dryRun, takeOver, force, keep, create, report, scratch, memory, json];
+        Option[] options = [target, dryRun, takeOver, force, replaced, keep, create, report, scratch, memory, json];
         foreach (var option in options)
             command.Add(option);
         memory.Validators.Add(result =>
@@ -99,6 +102,7 @@ internal static class RepairCommand
                     IsDryRun = parse.GetValue(dryRun),
                     TakeOver = parse.GetValue(takeOver),
                     Force = parse.GetValue(force),
+                    FromReplaced = parse.GetValue(replaced),
                     KeepUnproven = parse.GetValue(keep),
                     MemoryBytes = (long)parse.GetRequiredValue(memory) << 20,
                 },

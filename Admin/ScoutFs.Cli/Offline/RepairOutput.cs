@@ -58,7 +58,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         if (path is null)
             return;
         RequireReplaceable(path);
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         _file = new FileStream(path, options);
@@ -98,6 +98,8 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     /// <inheritdoc/>
     public void OnCommitting(RepairReport report)
     {
+        if (_isJson && _files == 0)
+            WriteLine(JsonStart);
         if (_omitted > 0)
             _held.Add(Format($"  and {_omitted} more. To list all, repeat the command with --report."));
         foreach (string line in _isJson ? [] : SummaryOf(report))
@@ -112,11 +114,20 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     {
         _isHolding = false;
         _held.ForEach(_console.Output.WriteLine);
-        if (_isJson)
-            WriteLine((_files == 0 ? JsonStart : "") + "]," + JsonOf(writer => WriteSummary(writer, report))[1..]);
-        else
-            PrintOutcome(report, metaPath, dataPath, targetPath);
-        _file?.Flush(flushToDisk: true);
+        string last = _isJson
+            ? "]," + JsonOf(writer => WriteSummary(writer, report))[1..]
+            : OutcomeOf(report, metaPath, dataPath, targetPath);
+        _console.Output.WriteLine(last);
+        try
+        {
+            _file?.Write(Encoding.UTF8.GetBytes(last + "\n"));
+            _file?.Flush(flushToDisk: true);
+        }
+        catch (IOException failure) when (report.Outcome != RepairOutcome.DryRun)
+        {
+            // The exit code must not call a repair failed that has happened.
+            _console.Note($"The volume is repaired, but the report lacks its last line: {failure.Message}");
+        }
     }
 
     /// <inheritdoc/>
@@ -179,6 +190,14 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         WriteStrings(writer, "notes", report.Notes);
     }
 
+    private static string OutcomeOf(RepairReport report, string metaPath, string dataPath, string? targetPath) =>
+        NameText.Escape(report.Outcome switch
+        {
+            RepairOutcome.DryRun => "Dry run: nothing was written.",
+            RepairOutcome.Repaired => $"Repaired. Mount {targetPath} with {dataPath}; {metaPath} no longer fits.",
+            _ => $"Already repaired. Mount {targetPath} with {dataPath}; {metaPath} no longer fits.",
+        });
+
     private IEnumerable<string> SummaryOf(RepairReport report)
     {
         yield return _files == 0 ? NoFiles : "";
@@ -190,16 +209,6 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
             + $"The metadata takes {SizeText.Of(BytesOf(report.MetaBlocksUsed))}, and needs a device of "
             + $"{SizeText.Of(BytesOf(report.MetaBlocksNeeded))} or more "
             + $"({SizeText.Of(BytesOf(report.KernelMetaBlocksNeeded))} for a kernel-module node).";
-    }
-
-    private void PrintOutcome(RepairReport report, string metaPath, string dataPath, string? targetPath)
-    {
-        WriteLine(NameText.Escape(report.Outcome switch
-        {
-            RepairOutcome.DryRun => "Dry run: nothing was written.",
-            RepairOutcome.Repaired => $"Repaired. Mount {targetPath} with {dataPath}; {metaPath} no longer fits.",
-            _ => $"Already repaired. Mount {targetPath} with {dataPath}; {metaPath} no longer fits.",
-        }));
     }
 
     private string JsonOf(Action<Utf8JsonWriter> writeMembers)

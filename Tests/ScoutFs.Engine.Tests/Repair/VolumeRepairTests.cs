@@ -272,6 +272,23 @@ public sealed class VolumeRepairTests
     }
 
     [Test]
+    public async Task Run_FromAReplacedDeviceOnRequest_RetiresTheLastResult()
+    {
+        var volume = SampleVolume.Plain.Edit();
+        var items = ItemsOf(volume);
+        var first = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+        await (await TestNode.StartAsync(first.Target, volume.Data)).UnmountAsync();
+        var options = RepairRun.Options with { FromReplaced = true };
+        await RefusedAsync("own devices", volume.Meta, volume.Data, first.Target, options);
+
+        var second = await new RepairRun().RunAsync(volume.Meta, volume.Data, options);
+
+        Assert.That(ItemsOf(await EditAsync(second, volume)), Is.EqualTo(items));
+        Assert.That(await FitsAsync(first.Target, volume.Data), Is.False);
+        await RefusedAsync("no longer", first.Target, volume.Data, RepairRun.NewTarget(), options);
+    }
+
+    [Test]
     public async Task Run_Mistakes_AreRefusedWithoutAWrite()
     {
         var volume = SampleVolume.Busy.Edit();

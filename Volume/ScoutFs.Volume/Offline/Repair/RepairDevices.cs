@@ -52,7 +52,8 @@ internal sealed class RepairDevices
     /// <summary>The least seq of any current item on the corrupt device.</summary>
     public ulong FirstSeq { get; private set; }
 
-    /// <summary>The greatest seq that earlier contents of the target are known to have.</summary>
+    /// <summary>The greatest seq that earlier contents of the target, or a discarded repair, are
+    /// known to have.</summary>
     public ulong TargetSeq { get; private set; }
 
     /// <summary>The target's super block, if an earlier run has finished this repair.</summary>
@@ -180,12 +181,20 @@ internal sealed class RepairDevices
         }
         else if (isSuperseded)
         {
-            throw Superseded(uuid);
+            if (!_context.Options.FromReplaced || !RepairUuid.Succeeds(uuid, _super.Uuid))
+                throw Superseded(uuid);
+            if (target is { } current && RepairUuid.AreEqual(current.Uuid, uuid))
+                throw OwnDevice();
+            _context.Note(
+                "The metadata is from before the last repair. If files were written since, they are gone, and older "
+                + "files may contain their data.");
         }
 
         FirstSeq = Finished is not null && meta is null ? 0 : RepairUuid.FirstSeqOf(_super.Uuid);
         if (Finished is null && Target is not null)
             RequireSpare(target, _targetHead);
+        if (isSuperseded)
+            TargetSeq = Math.Max(TargetSeq, RepairUuid.FirstSeqOf(uuid));
         IsInUse = await IsMarkedInUseAsync();
         if (IsInUse && !_context.Options.TakeOver && !_context.Options.IsDryRun && Finished is null)
         {
@@ -248,7 +257,10 @@ internal sealed class RepairDevices
         ? Unfinished(Meta)
         : Refusal(
             $"{Meta.Name} is no longer the metadata device of {Data.Name}: a repair has replaced it, and its extents "
-            + "may now hold other files' data. Use the device that the last repair wrote.");
+            + "may now hold other files' data. Use the device that the last repair wrote."
+            + (RepairUuid.Succeeds(current, _super.Uuid)
+                ? " If that is lost or wrong, and no file has been written since, use --from-replaced."
+                : ""));
 
     private VolumeException OwnDevice() => Refusal(
         $"{Target!.Name} is one of the volume's own devices, or a copy of one. The repair needs a third device. If it "

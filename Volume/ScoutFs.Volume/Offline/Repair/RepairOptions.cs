@@ -24,6 +24,10 @@ public sealed record RepairOptions
     /// <summary>Overwrite a target that holds another volume, and accept a data device without a super block.</summary>
     public bool Force { get; init; }
 
+    /// <summary>Accept the metadata device that the last repair replaced. The caller vouches that no file has been
+    /// written since.</summary>
+    public bool FromReplaced { get; init; }
+
     /// <summary>Keep extents that cannot be proven current, unless they are free or belong to another file.</summary>
     public bool KeepUnproven { get; init; }
 
