@@ -27,6 +27,8 @@ internal sealed class CliRepairTests
         Assert.That(
             (await CliRun.RunAsync("volume", "ls", images.Meta, images.Data, "/")).Expect(1).Error,
             Does.Contain("a repair has replaced it"));
+        Assert.That(
+            (await CliRun.RunAsync("check", images.Meta, images.Data)).Error, Does.Contain("a repair has replaced it"));
     }
 
     [Test]
@@ -57,6 +59,7 @@ internal sealed class CliRepairTests
         await RefusedAsync("another scoutfs volume", "--to", others.Meta);
         await RefusedAsync("need at least 1", "--to", target, "--create", "500M");
         await RefusedAsync("not the report", "--to", target, "--create", "8G", "--report", others.Meta);
+        await RefusedAsync("another place", "--to", target, "--create", "8G", "--report", images.InDirectory("no/r"));
         await images.MarkInUseAsync();
         await RefusedAsync("--take-over", "--to", target, "--create", "8G");
 

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Repair;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;
@@ -38,6 +39,14 @@ internal static class CheckOperands
                 FsError.Invalid,
                 $"The metadata and data devices are swapped: {data.Name} is the metadata device, {meta.Name} the data "
                 + "device. Name the metadata device first.");
+        }
+
+        if (VolumeRepair.IsRetired(metaSuper, dataSuper))
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                $"{meta.Name} is not the current metadata device of {data.Name}: a repair has replaced it, or did not "
+                + "finish writing it. Check the device that the last successful repair wrote.");
         }
 
         bool isOneVolume = metaSuper.Header.Fsid == dataSuper.Header.Fsid

@@ -86,7 +86,7 @@ internal static class MetadumpCommand
             console.Note("The volume is mounted or was not unmounted cleanly. The dump fails if the volume changes.");
         var report = isPiped
             ? await WriteAsync(console.OutputBytes)
-            : await VolumePackCommands.WriteNewAsync(paths.File, WriteAsync);
+            : await VolumePackCommands.WriteNewAsync(paths.File, WritePrivatelyAsync);
         NoteOmissions(console, report, isObfuscated);
         string names = isObfuscated ? "Names are obfuscated." : "It contains all names and xattrs.";
         if (isJson)
@@ -94,6 +94,14 @@ internal static class MetadumpCommand
         else if (!isPiped)
             console.Print($"Dumped {Text(report.Blocks)} metadata blocks to {paths.File}. {names}");
         return 0;
+
+        // A dump shows the names and xattrs of all users.
+        Task<MetadumpReport> WritePrivatelyAsync(Stream to)
+        {
+            if (!OperatingSystem.IsWindows())
+                File.SetUnixFileMode(paths.File, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            return WriteAsync(to);
+        }
 
         Task<MetadumpReport> WriteAsync(Stream to) => CliProgress.RunAsync(
             console,

@@ -61,7 +61,14 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        _file = new FileStream(path, options);
+        try
+        {
+            _file = new FileStream(path, options);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw Unwritable(failure);
+        }
     }
 
     /// <summary>Shows the progress.</summary>
@@ -138,6 +145,11 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     }
 
     private static string Format(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    private static VolumeException Unwritable(Exception failure) => new(
+        FsError.Invalid,
+        $"Cannot write the report: {failure.Message.TrimEnd('.')}. The volume is unchanged. Choose another place for "
+        + "--report.");
 
     private static ulong BytesOf(ulong blocks) => blocks * FormatConstants.LargeBlockBytes;
 
@@ -226,7 +238,15 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
 
     private void WriteLine(string line, bool isOptional = true)
     {
-        _file?.Write(Encoding.UTF8.GetBytes(line + "\n"));
+        try
+        {
+            _file?.Write(Encoding.UTF8.GetBytes(line + "\n"));
+        }
+        catch (IOException failure)
+        {
+            throw Unwritable(failure);
+        }
+
         if (!_isHolding)
             _console.Output.WriteLine(line);
         else if (_held.Count < MaxHeldLines || !isOptional)

@@ -263,8 +263,7 @@ public sealed class OfflineVolume : IDisposable
             return;
         }
 
-        if (meta.Header.Fsid == data.Header.Fsid && meta.FormatVersion == data.FormatVersion
-            && (RepairUuid.IsRepaired(meta.Uuid) || RepairUuid.IsRepaired(data.Uuid)))
+        if (VolumeRepair.IsRetired(meta, data))
         {
             throw new VolumeException(
                 FsError.Invalid,

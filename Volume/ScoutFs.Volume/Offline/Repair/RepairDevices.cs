@@ -226,12 +226,17 @@ internal sealed class RepairDevices
                 + $"{Data.Name} to {OfflineVolume.FormatUuid(other)}. Name the two devices of one volume.");
         }
 
-        if (data is null && !_context.Options.Force && !RepairUuid.AreEqual(dataUuid, _super.Uuid)
-            && !RepairUuid.Succeeds(dataUuid, _super.Uuid))
+        if (data is null && !RepairUuid.AreEqual(dataUuid, _super.Uuid) && !RepairUuid.Succeeds(dataUuid, _super.Uuid))
         {
-            throw Refusal(
-                $"{Data.Name} has no super block that shows it to belong to {Meta.Name}. Check the path. If "
-                + "it is right, and no other repair has replaced that metadata device, use --force.");
+            string doubt = $"{Data.Name} has no super block that shows it to belong to {Meta.Name}.";
+            if (!_context.Options.Force)
+            {
+                throw Refusal(
+                    $"{doubt} Check the path. If it is right, and no other repair has replaced that metadata device, "
+                    + "use --force.");
+            }
+
+            _context.Note($"{doubt} If it does not, every file has wrong data. Mount it read-only, and check some.");
         }
 
         // An interrupted upgrade has changed only one of them.

@@ -107,6 +107,14 @@ public static class VolumeRepair
         return report;
     }
 
+    /// <summary>Whether a repair has replaced a metadata device, or did not finish writing it.</summary>
+    /// <param name="meta">Its super block.</param>
+    /// <param name="data">The data device's.</param>
+    public static bool IsRetired(in SuperBlock meta, in SuperBlock data) =>
+        meta.Header.Fsid == data.Header.Fsid && meta.FormatVersion == data.FormatVersion
+        && !RepairUuid.AreEqual(meta.Uuid, data.Uuid)
+        && (RepairUuid.IsRepaired(meta.Uuid) || RepairUuid.IsRepaired(data.Uuid));
+
     private static async ValueTask<(SuperBlock Super, long Items)> RebuildAsync(
         RepairContext context,
         RepairDevices devices,
