@@ -182,7 +182,7 @@ internal static class RepairCommand
         }
     }
 
-    private static IBlockDevice Open(string path, DeviceOpenOptions options)
+    private static RawBlockDevice Open(string path, DeviceOpenOptions options)
     {
         var opened = BlockDevices.Open(path, options);
         return opened.Device ?? throw new VolumeException(

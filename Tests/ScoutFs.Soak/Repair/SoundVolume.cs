@@ -13,6 +13,8 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Soak.Repair;
 
+#pragma warning disable VSTHRD011 // These lazy tasks deadlock only with a synchronization context, and there is none.
+
 /// <summary>A consistent volume, of which copies are damaged, and the facts that their repairs are judged by.</summary>
 internal sealed class SoundVolume
 {
