@@ -7,7 +7,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Offline.Repair;
 using ScoutFs.Volume.Primitives;
 
@@ -194,7 +193,7 @@ internal static class RepairCommand
 
     // The repair itself judges scoutfs super blocks, because it accepts its own unfinished result.
     private static async Task RequireNoForeignDataAsync(
-        CliConsole console, IBlockDevice target, bool isForced, CancellationToken cancellationToken)
+        CliConsole console, RawBlockDevice target, bool isForced, CancellationToken cancellationToken)
     {
         var found = (await CliSignatures.FindAsync(target, cancellationToken))
             .Where(static signature => !CliSignatures.IsScoutFs(signature)).ToList();
@@ -212,9 +211,9 @@ internal static class RepairCommand
     {
         private readonly MkfsImages _files = new();
 
-        public IBlockDevice? Device { get; private set; }
+        public RawBlockDevice? Device { get; private set; }
 
-        public IBlockDevice OpenFile()
+        public RawBlockDevice OpenFile()
         {
             string path = Path.Combine(directory, $"scoutfs-repair-{RandomNumberGenerator.GetHexString(16, true)}");
             _files.Create(path, Math.Clamp(Math.Min(metaBytes, MaxScratchBytes) * 4, 1UL << 30, MaxScratchBytes));

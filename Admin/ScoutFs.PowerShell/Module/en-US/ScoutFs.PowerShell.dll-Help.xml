@@ -1574,7 +1574,7 @@
     <command:examples>
       <command:example>
         <maml:title>Example 1: List the processes that wait for a lock, and the mounts that block them</maml:title>
-        <dev:code>Get-ScoutFsFileLock -Volume /mnt/archive | Where-Object WaitsFor</dev:code>
+        <dev:code>Get-ScoutFsFileLock -Volume S: | Where-Object WaitsFor</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
