@@ -59,8 +59,8 @@ internal static class CatalogueReplicas
     /// <summary>The parts of the first store that another store lacks.</summary>
     public static async Task<IReadOnlyList<string>> ListPendingAsync(
         ArchiveStore store, ulong fsid, CancellationToken cancellationToken) =>
-        [.. (await CatalogueReader.ListAsync(store.Set.First, fsid, cancellationToken))
-            .Except(await CatalogueReader.ListAsync(store, fsid, cancellationToken))];
+        [.. (await CatalogueReader.ListOnceAsync(store.Set.First, fsid, cancellationToken))
+            .Except(await CatalogueReader.ListOnceAsync(store, fsid, cancellationToken))];
 
     /// <summary>Reads every part in every available store, and replaces damaged ones from another store.</summary>
     /// <returns>A message for each damaged part, and whether it was repaired. Those that stay damaged in the first
@@ -73,7 +73,7 @@ internal static class CatalogueReplicas
             return faults;
         foreach (var store in check.Available)
         {
-            foreach (string part in await CatalogueReader.ListAsync(store, fsid, cancellationToken))
+            foreach (string part in await CatalogueReader.ListOnceAsync(store, fsid, cancellationToken))
             {
                 // A merge may have replaced it since it was listed.
                 if (await GzipObjects.IsIntactAsync(store, part, cancellationToken)

@@ -131,12 +131,27 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         }
         catch (StoreException) when (isNew)
         {
-            // The next pass would accept it by its length, although its read-back failed.
-            await ((IObjectStore)target).DiscardAsync(key, cancellationToken);
+            // The next pass would accept it by its length, although its read-back failed. An intact one stays: another
+            // replicator may have written it, and counts on it.
+            if (!await IsStoredAsync())
+                await ((IObjectStore)target).DiscardAsync(key, cancellationToken);
             throw;
         }
 
         return intact;
+
+        async Task<bool> IsStoredAsync()
+        {
+            try
+            {
+                var stored = await new ContainerStore(target).ReadAsync(key, cancellationToken);
+                return stored.Bytes.Span.SequenceEqual(image.Bytes.Span);
+            }
+            catch (StoreException)
+            {
+                return false;
+            }
+        }
     }
 
     // Without an index nothing tells the other members from damage, so no container is replaced.

@@ -27,7 +27,7 @@ internal sealed class ReplicationBacklog(ulong fsid)
             try
             {
                 var ours = await CatalogueReader.ListAsync(store.Set.First, fsid, cancellationToken);
-                var theirs = await CatalogueReader.ListAsync(store, fsid, cancellationToken);
+                var theirs = await CatalogueReader.ListOnceAsync(store, fsid, cancellationToken);
                 foreach (var done in _parts.Keys.Where(key => key.Store == store)
                     .ExceptBy(ours.Except(theirs), key => key.Part))
                     _ = _parts.TryRemove(done, out _);

@@ -132,7 +132,7 @@ internal sealed class Replicator : IDisposable
                         return null;
                 }
 
-                return "The catalogue was merged repeatedly while it was being copied.";
+                return "The catalogue was merged repeatedly while it was being copied. Try again.";
             }
             catch (Exception exception) when (IsFailure(exception))
             {
@@ -164,17 +164,26 @@ internal sealed class Replicator : IDisposable
             var ours = await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken);
 
             // A listing is not atomic, and may miss both a part and the one that replaces it.
-            var later = deleted.Count == 0 ? [] : await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
+            var later = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
             bool isStable = later.Where(Tombstones.IsPart).All(deleted.Contains);
             var theirs = await CatalogueReplicas.ListAsync(replica, fsid, cancellationToken);
             await StoreNotes.CopyAsync(_stores.First, replica, fsid, cancellationToken);
-            bool isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
-            if (pullFailure is not null)
-                throw new StoreException(pullFailure.Message, inner: pullFailure);
-            if (!isPulled || !isPushed || !isStable)
-                return false;
-            await DeleteAsync(replica, fsid, deleted, [.. ours.Keys.Except(deleted)], cancellationToken);
-            return true;
+            try
+            {
+                bool isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
+                if (pullFailure is not null)
+                    throw new StoreException(pullFailure.Message, inner: pullFailure);
+                if (!isPulled || !isPushed || !isStable)
+                    return false;
+                await DeleteAsync(replica, fsid, deleted, [.. ours.Keys.Except(deleted)], theirs, cancellationToken);
+                return true;
+            }
+            catch (Exception exception) when (IsFailure(exception))
+            {
+                if (await HasChangedAsync(replica, fsid, ours, theirs, cancellationToken))
+                    return false;
+                throw;
+            }
         }
         finally
         {
@@ -195,11 +204,40 @@ internal sealed class Replicator : IDisposable
             // Tombstones last: a part gets its tombstone before it is deleted.
             var ours = await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken);
             var deleted = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
-            return await CopyPartsAsync(theirs, _stores.First, ours, deleted, cancellationToken);
+            try
+            {
+                return await CopyPartsAsync(theirs, _stores.First, ours, deleted, cancellationToken);
+            }
+            catch (Exception exception) when (IsFailure(exception))
+            {
+                if (await HasChangedAsync(replica, fsid, ours, theirs, cancellationToken))
+                    return false;
+                throw;
+            }
         }
         finally
         {
             _ = _writers[_stores.First].Release();
+        }
+    }
+
+    // Whether a failure may be due to a cleaner or another replicator, which delete parts in both stores.
+    private async Task<bool> HasChangedAsync(
+        ArchiveStore replica,
+        ulong fsid,
+        SortedDictionary<string, long> ours,
+        SortedDictionary<string, long> theirs,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CatalogueReader.IsAnyReplacedAsync(_stores.First, fsid, ours.Keys, cancellationToken)
+                || await CatalogueReader.IsAnyReplacedAsync(replica, fsid, theirs.Keys, cancellationToken);
+        }
+        catch (Exception exception) when (IsFailure(exception))
+        {
+            // The first failure is the one to report.
+            return false;
         }
     }
 
@@ -248,9 +286,16 @@ internal sealed class Replicator : IDisposable
     }
 
     private async Task DeleteAsync(
-        ArchiveStore replica, ulong fsid, HashSet<string> deleted, string[] parts, CancellationToken cancellationToken)
+        ArchiveStore replica,
+        ulong fsid,
+        HashSet<string> deleted,
+        string[] parts,
+        SortedDictionary<string, long> present,
+        CancellationToken cancellationToken)
     {
-        var applied = deleted.Intersect(_applied.GetValueOrDefault((replica, fsid)) ?? []).ToHashSet();
+        // Another replicator may have finished copying a part after it was deleted here.
+        var applied = deleted.Intersect(_applied.GetValueOrDefault((replica, fsid)) ?? []).Except(present.Keys)
+            .ToHashSet();
         if (applied.Count < deleted.Count)
         {
             applied.UnionWith(await new ReplicaCleaner(replica, fsid, _time).ApplyAsync(

@@ -78,8 +78,8 @@ internal sealed class Scrubber(
     private async Task<bool> WalkAsync(
         CopyCheck check, bool isNew, Func<bool> mayContinue, CancellationToken cancellationToken)
     {
-        var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
-        await using var inodes = CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken)
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(_store, fsid, cancellationToken);
+        await using var inodes = catalogue.ReadInodesAsync(Skip, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         bool hasMore = await inodes.MoveNextAsync();
 
@@ -95,7 +95,7 @@ internal sealed class Scrubber(
             ulong ino = inodes.Current[0].Ino;
             if (ino < _state.NextIno)
                 continue;
-            if (!mayContinue() || !await TryScrubAsync(check, inodes.Current, parts, cancellationToken))
+            if (!mayContinue() || !await TryScrubAsync(check, inodes.Current, catalogue, cancellationToken))
                 return false;
             _state = _state with { NextIno = ino + 1 };
             Progress?.Invoke(_state);
@@ -115,12 +115,12 @@ internal sealed class Scrubber(
 
     // The first failure is retried. A second one at the same inode must not stop the scrub permanently.
     private async Task<bool> TryScrubAsync(
-        CopyCheck check, IReadOnlyList<InodeRecord> records, IReadOnlyList<string> parts, CancellationToken end)
+        CopyCheck check, IReadOnlyList<InodeRecord> records, CatalogueSnapshot catalogue, CancellationToken end)
     {
         ulong ino = records[0].Ino;
         try
         {
-            return await ScrubAsync(check, records, parts, end);
+            return await ScrubAsync(check, records, catalogue, end);
         }
         catch (StoreException exception)
         {
@@ -140,7 +140,7 @@ internal sealed class Scrubber(
     private async Task<bool> ScrubAsync(
         CopyCheck check,
         IReadOnlyList<InodeRecord> records,
-        IReadOnlyList<string> parts,
+        CatalogueSnapshot catalogue,
         CancellationToken cancellation)
     {
         ulong ino = records[0].Ino;
@@ -152,7 +152,7 @@ internal sealed class Scrubber(
             if (findings.Any(found => found.State is CopyState.Bad or CopyState.Unavailable))
             {
                 // Cleaning may have deleted the copy, after replacing the parts.
-                if (_doubted != ino && parts.Except(await CatalogueReader.ListAsync(_store, fsid, cancellation)).Any())
+                if (_doubted != ino && await catalogue.IsOutdatedAsync(cancellation))
                 {
                     _doubted = ino;
                     return false;

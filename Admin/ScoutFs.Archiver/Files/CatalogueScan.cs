@@ -12,8 +12,6 @@ namespace ScoutFs.Archiver.Files;
 /// <param name="number">The volume's number in it.</param>
 internal sealed class CatalogueScan(IObjectStore store, ulong number)
 {
-    private const int MaxAttempts = 5;
-
     private readonly HashSet<string> _damage = new(StringComparer.Ordinal);
 
     /// <summary>The volume's number in the archive.</summary>
@@ -26,27 +24,8 @@ internal sealed class CatalogueScan(IObjectStore store, ulong number)
     public async IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        for (int attempt = 1; ; attempt++)
-        {
-            var parts = await CatalogueReader.ListAsync(store, number, cancellationToken);
-            await using var inodes = CatalogueReader
-                .ReadInodesAsync(store, parts, damage => _damage.Add(damage.Message), cancellationToken)
-                .GetAsyncEnumerator(cancellationToken);
-            bool hasMore;
-            try
-            {
-                // This fetches all parts.
-                hasMore = await inodes.MoveNextAsync();
-            }
-            catch (StoreException exception) when (exception.IsMissing && attempt < MaxAttempts)
-            {
-                // A merge has replaced a listed part.
-                continue;
-            }
-
-            for (; hasMore; hasMore = await inodes.MoveNextAsync())
-                yield return inodes.Current;
-            yield break;
-        }
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, number, cancellationToken);
+        await foreach (var inode in catalogue.ReadInodesAsync(damage => _damage.Add(damage.Message), cancellationToken))
+            yield return inode;
     }
 }

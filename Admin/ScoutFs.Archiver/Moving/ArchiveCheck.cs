@@ -31,6 +31,9 @@ internal sealed class ArchiveCheck
     private readonly Action<string> _report;
     private readonly TimeProvider _time;
 
+    // Bad copies of deleted files and earlier versions, by inode number. They are repaired last.
+    private readonly ConcurrentDictionary<ulong, (CopyRecord Copy, IReadOnlyList<CopyFinding> Findings)> _earlier = [];
+
     // Read before the catalogue is listed: a file that was tagged up to here has its record in the listed parts.
     private ulong _committedSeq;
 
@@ -96,9 +99,8 @@ internal sealed class ArchiveCheck
         foreach (var (message, isRepaired) in await CatalogueReplicas.RepairAsync(_copies, _fsid, cancellationToken))
             Report(message, isRepaired);
         _committedSeq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
-        var parts = await CatalogueReader.ListAsync(_store, _fsid, cancellationToken);
-        await using var catalogue = CatalogueReader
-            .ReadInodesAsync(_store, parts, damage => Report(damage.Message), cancellationToken)
+        await using var snapshot = await CatalogueSnapshot.TakeAsync(_store, _fsid, cancellationToken);
+        await using var catalogue = snapshot.ReadInodesAsync(damage => Report(damage.Message), cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         bool hasMore = await catalogue.MoveNextAsync();
 
@@ -118,6 +120,7 @@ internal sealed class ArchiveCheck
         }
 
         _ = await ReadUpToAsync(ulong.MaxValue, []);
+        await RepairEarlierAsync(snapshot, cancellationToken);
         foreach (var (store, fault) in _copies.Unavailable.Where(_ => Replicator is not null))
             Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
 
@@ -136,7 +139,7 @@ internal sealed class ArchiveCheck
                 if (files.ContainsKey(last.Ino))
                     recorded[last.Ino] = last;
                 else if (last.Copy is { } copy)
-                    _ = await CheckCopyAsync(last.Ino, copy, isRecorded: true, cancellationToken);
+                    await CheckEarlierAsync(last.Ino, copy, cancellationToken);
             }
 
             return recorded;
@@ -197,8 +200,15 @@ internal sealed class ArchiveCheck
         var copy = inode.OfflineBlocks > 0 ? OfflineCopy.Of(file)
             : plan.Step == FileStep.Record && inode.IsFile && inode.Size > 0 ? tag?.Copy
             : null;
-        bool hasOther = last?.Copy is { } other && other.Key != copy?.Key
-            && !(await CheckCopyAsync(inode.Ino, other, isRecorded: true, cancellationToken)).IsLost;
+        bool hasOther = false;
+        if (last?.Copy is { } other && other.Key != copy?.Key)
+        {
+            if (other.Version == copy?.Version)
+                hasOther = !(await CheckCopyAsync(inode.Ino, other, isRecorded: true, cancellationToken)).IsLost;
+            else
+                await CheckEarlierAsync(inode.Ino, other, cancellationToken);
+        }
+
         if (inode.OfflineBlocks > 0 && copy is null)
             await ReportAsync(inode.Ino, "It is offline, and this archive does not have its data.", cancellationToken);
 
@@ -262,14 +272,49 @@ internal sealed class ArchiveCheck
 
     // Returns the copy that the file has afterwards. One that the catalogue lacks has not been replicated.
     private async Task<(CopyRecord Copy, bool IsLost)> CheckCopyAsync(
-        ulong ino, CopyRecord copy, bool isRecorded, CancellationToken cancellationToken)
+        ulong ino, CopyRecord copy, bool isRecorded, CancellationToken cancellationToken) =>
+        await RepairAsync(ino, copy, await InspectAsync(copy, isRecorded, cancellationToken), cancellationToken);
+
+    // The file no longer has this data, so a cleaning may have deleted the copy since the catalogue was read.
+    private async Task CheckEarlierAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        var findings = await InspectAsync(copy, isRecorded: true, cancellationToken);
+        if (findings.Any(found => found.State is CopyState.Bad or CopyState.Unavailable))
+            _earlier[ino] = (copy, findings);
+    }
+
+    private async Task RepairEarlierAsync(CatalogueSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        IEnumerable<ulong> named = _earlier.Keys.Order();
+        if (!_earlier.IsEmpty && await snapshot.IsOutdatedAsync(cancellationToken))
+        {
+            await snapshot.RefreshAsync(cancellationToken);
+            named = await snapshot.ReadInodesAsync(_ => { }, cancellationToken)
+                .Where(records => _earlier.TryGetValue(records[0].Ino, out var bad)
+                    && records.Any(record => record.Copy == bad.Copy))
+                .Select(records => records[0].Ino)
+                .ToListAsync(cancellationToken);
+        }
+
+        foreach (ulong ino in named)
+            _ = await RepairAsync(ino, _earlier[ino].Copy, _earlier[ino].Findings, cancellationToken);
+    }
+
+    private async Task<IReadOnlyList<CopyFinding>> InspectAsync(
+        CopyRecord copy, bool isRecorded, CancellationToken cancellationToken)
     {
         var findings = isRecorded && Replicator is not null
             ? await _copies!.InspectAsync(copy, IsQuick, cancellationToken)
             : [await _copies!.InspectAsync(_copies.Stores.First, copy, IsQuick, cancellationToken)];
         _ = Interlocked.Add(ref _copyCount, findings.Count);
         _ = Interlocked.Add(ref _bytes, findings.Count * (long)copy.Bytes);
-        var (faults, current) = await _repair.RepairAsync(_copies, ino, copy, findings, cancellationToken);
+        return findings;
+    }
+
+    private async Task<(CopyRecord Copy, bool IsLost)> RepairAsync(
+        ulong ino, CopyRecord copy, IReadOnlyList<CopyFinding> findings, CancellationToken cancellationToken)
+    {
+        var (faults, current) = await _repair.RepairAsync(_copies!, ino, copy, findings, cancellationToken);
         foreach (var (message, isRepaired) in faults)
             Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
         return (current, faults.Any(fault => !fault.IsRepaired));

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -28,6 +29,8 @@ internal sealed class CatalogueCleaner
     /// <summary>Level of the part that a cleaning makes of all others.</summary>
     public const int WholeLevel = 9;
 
+    private const int MaxAttempts = 4;
+
     // An incomplete write older than this is abandoned.
     private static readonly TimeSpan Unfinished = TimeSpan.FromDays(2);
 
@@ -51,9 +54,30 @@ internal sealed class CatalogueCleaner
 
     /// <summary>Merges small parts to keep their number low. No record is dropped.</summary>
     /// <returns>The number of parts that were merged.</returns>
-    public async Task<int> MergeAsync(ulong fsid, CancellationToken cancellationToken)
+    public Task<int> MergeAsync(ulong fsid, CancellationToken cancellationToken) => CatalogueReader.UsePartsAsync(
+        _store, fsid, parts => MergeAsync(fsid, parts, cancellationToken), cancellationToken);
+
+    /// <summary>Detects deleted inodes, and deletes records and copies older than the retention period.</summary>
+    /// <param name="fsid">The volume.</param>
+    /// <param name="isDry">Only count.</param>
+    /// <param name="progress">Receives the number of inodes checked so far.</param>
+    /// <param name="cancellationToken">Cancels the cleaning. What has not been deleted yet is kept.</param>
+    public async Task<CleanResult> CleanAsync(
+        ulong fsid, bool isDry, Action<long>? progress, CancellationToken cancellationToken)
     {
-        var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(_store, fsid, cancellationToken);
+        for (int attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            if (await TryCleanAsync(fsid, catalogue, isDry, progress, cancellationToken) is { } result)
+                return result;
+            await catalogue.RefreshAsync(cancellationToken);
+        }
+
+        throw new StoreException($"Other archivers keep cleaning {_store.Name}. Try again when they have finished.");
+    }
+
+    private async Task<int> MergeAsync(ulong fsid, IReadOnlyList<string> parts, CancellationToken cancellationToken)
+    {
         if (parts.Except(_damaged.Keys).GroupBy(ArchiveKeys.LevelOf).Where(level => level.Key < WholeLevel)
                 .MaxBy(level => level.Count()) is not { } max
             || max.Count() < PartsOfLevel)
@@ -73,19 +97,18 @@ internal sealed class CatalogueCleaner
             await writer.CompleteAsync(cancellationToken);
         }
 
-        await ReplaceAsync(merged, whole, count, cancellationToken);
-        return merged.Length;
+        return await TryReplaceAsync(parts, merged, whole, count, cancellationToken) ? merged.Length : 0;
     }
 
-    /// <summary>Detects deleted inodes, and deletes records and copies older than the retention period.</summary>
-    /// <param name="fsid">The volume.</param>
-    /// <param name="isDry">Only count.</param>
-    /// <param name="progress">Receives the number of inodes checked so far.</param>
-    /// <param name="cancellationToken">Cancels the cleaning. What has not been deleted yet is kept.</param>
-    public async Task<CleanResult> CleanAsync(
-        ulong fsid, bool isDry, Action<long>? progress, CancellationToken cancellationToken)
+    // Null: another cleaning has replaced the result, and nothing was deleted.
+    private async Task<CleanResult?> TryCleanAsync(
+        ulong fsid,
+        CatalogueSnapshot catalogue,
+        bool isDry,
+        Action<long>? progress,
+        CancellationToken cancellationToken)
     {
-        var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
+        var parts = catalogue.Parts;
         var result = new CleanResult();
         if (parts.Count == 0)
             return result;
@@ -99,13 +122,13 @@ internal sealed class CatalogueCleaner
         var containers = new ContainerCleaner(_volume, fsid, since, _time) { IsDry = isDry };
         _damagedContainers = containers.Damage;
         var census = new InodeCensus(_volume);
-        var replaced = new ReplacedNames(_volume, _store, fsid, parts);
+        var replaced = new ReplacedNames(_volume, _store, fsid, catalogue);
         string whole = ArchiveKeys.NewSegment(fsid, WholeLevel, _time.GetUtcNow());
         long count = 0;
         var writer = isDry ? null : new CatalogueWriter(_store, whole, 0);
         try
         {
-            await foreach (var records in CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken))
+            await foreach (var records in catalogue.ReadInodesAsync(Skip, cancellationToken))
             {
                 result.InodeCount++;
                 progress?.Invoke(result.InodeCount);
@@ -167,7 +190,16 @@ internal sealed class CatalogueCleaner
                 await writer.DisposeAsync();
         }
 
-        await ReplaceAsync(parts, whole, count, cancellationToken);
+        if (!await TryReplaceAsync(parts, parts, whole, count, cancellationToken))
+            return null;
+
+        // A rebuild that registers after this check reads the catalogue without the dropped records.
+        if (dropped.Count > 0 && await VolumeRecord.HasHeirsAsync(_store, fsid, cancellationToken))
+        {
+            dropped.Clear();
+            (result.ForgottenCount, result.BytesForgotten) = (0, 0);
+        }
+
         foreach (var (ino, copy) in dropped)
         {
             // Check again, because the scan may have taken a long time.
@@ -215,13 +247,30 @@ internal sealed class CatalogueCleaner
 
     private void Skip(CatalogueError damage) => _damaged[damage.Part] = damage.Message;
 
-    private async Task ReplaceAsync(
-        IEnumerable<string> parts, string whole, long recordCount, CancellationToken cancellationToken)
+    // False: another cleaner has replaced the new part before it was read back.
+    private async Task<bool> TryReplaceAsync(
+        IReadOnlyList<string> listed,
+        IEnumerable<string> parts,
+        string whole,
+        long recordCount,
+        CancellationToken cancellationToken)
     {
         await _store.FlushAsync(cancellationToken);
-        long found = recordCount == 0
-            ? 0
-            : await CatalogueReader.ReadAsync(_store, [whole], cancellationToken).LongCountAsync(cancellationToken);
+        long found;
+        try
+        {
+            found = recordCount == 0
+                ? 0
+                : await CatalogueReader.ReadAsync(_store, [whole], cancellationToken).LongCountAsync(cancellationToken);
+        }
+        catch (Exception exception) when (exception is StoreException or IOException)
+        {
+            var now = await CatalogueReader.ListAsync(_store, ArchiveKeys.FsidOf(whole)!.Value, cancellationToken);
+            if (!now.Contains(whole) && now.Except(listed).Any(part => ArchiveKeys.LevelOf(part) > 0))
+                return false;
+            throw;
+        }
+
         if (found != recordCount)
         {
             throw new StoreException(
@@ -231,5 +280,6 @@ internal sealed class CatalogueCleaner
 
         foreach (string part in parts.Except(_damaged.Keys))
             await _store.DeleteAsync(part, cancellationToken);
+        return true;
     }
 }

@@ -141,9 +141,8 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
         var byVersion = all.ToLookup(one => (one.member.Ino, one.member.Version));
         var byData = all.ToLookup(one => (one.candidate.Stored.First, one.member.Sha256));
         bool isComplete = true;
-        var parts = await CatalogueReader.ListAsync(store, fsid, cancellationToken);
-        await foreach (var records in CatalogueReader.ReadInodesAsync(
-            store, parts, _ => isComplete = false, cancellationToken))
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
+        await foreach (var records in catalogue.ReadInodesAsync(_ => isComplete = false, cancellationToken))
         {
             foreach (var record in InodeHistory.Of(records, since).Kept)
             {
@@ -249,7 +248,18 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
         if (await store.FindLengthAsync(ContainerKey.IndexOf(to), cancellationToken) is not null)
             return false;
         var (image, index) = ContainerImage.Build(files);
-        await containers.WriteAsync(to, image, index, readsBack: true, cancellationToken);
+        try
+        {
+            await containers.WriteAsync(to, image, index, readsBack: true, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            // Another cleaner has taken it for the remains of an interrupted cleaning, and replaced it.
+            if (await store.FindLengthAsync(ContainerKey.IndexOf(to), cancellationToken) is null)
+                return false;
+            throw;
+        }
+
         await store.FlushAsync(cancellationToken);
         return true;
     }

@@ -14,7 +14,7 @@ namespace ScoutFs.Archiver.Moving;
 /// <remarks>If such a deletion were recorded first, a rebuild would have neither the old file nor the new
 /// one.</remarks>
 internal sealed class ReplacedNames(
-    IArchiveVolume volume, IObjectStore store, ulong fsid, IReadOnlyList<string> parts)
+    IArchiveVolume volume, IObjectStore store, ulong fsid, CatalogueSnapshot catalogue)
 {
     private readonly Dictionary<LinkRecord, ulong> _pending = [];
     private readonly HashSet<ulong> _replaced = [];
@@ -72,7 +72,7 @@ internal sealed class ReplacedNames(
     private async Task RemoveRecordedAsync(CancellationToken cancellationToken)
     {
         _hasReadCatalogue = true;
-        await foreach (var records in CatalogueReader.ReadInodesAsync(store, parts, _ => { }, cancellationToken))
+        await foreach (var records in catalogue.ReadInodesAsync(_ => { }, cancellationToken))
         {
             var last = records[^1];
             if (last is { Copy: null, Size: > 0 } && new InodeState { Ino = last.Ino, Mode = last.Mode }.IsFile)

@@ -43,15 +43,23 @@ internal sealed class UntaggedCopies(IArchiveVolume volume, IObjectStore store)
         var times = new Dictionary<ulong, long>();
         for (ulong epoch = fsid; ; epoch = unchecked(epoch + 1))
         {
-            foreach (string part in await CatalogueReader.ListAsync(store, epoch, cancellationToken))
+            bool isCurrent = epoch == number;
+            _ = await CatalogueReader.UsePartsAsync(
+                store, epoch, parts => SearchAllAsync(parts, isCurrent), cancellationToken);
+            if (isCurrent)
+                return found;
+        }
+
+        async Task<bool> SearchAllAsync(IReadOnlyList<string> parts, bool isCurrent)
+        {
+            foreach (string part in parts)
             {
                 if (!_ranges.TryGetValue(part, out var range)
                     || wanted.Keys.Any(ino => ino >= range.First && ino <= range.Last))
-                    await SearchAsync(part, isCurrent: epoch == number);
+                    await SearchAsync(part, isCurrent);
             }
 
-            if (epoch == number)
-                return found;
+            return true;
         }
 
         async Task SearchAsync(string part, bool isCurrent)

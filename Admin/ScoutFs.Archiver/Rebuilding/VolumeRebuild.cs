@@ -64,24 +64,25 @@ internal sealed class VolumeRebuild
     public async Task RunAsync(
         ulong fsid, ulong number, long time, int parallelCount, CancellationToken cancellationToken)
     {
-        var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(_store, fsid, cancellationToken);
         var damage = new HashSet<string>(StringComparer.Ordinal);
-        bool hasRecords = false;
+        await RequireRecordsAsync();
+        await VolumeRecord.AddHeirAsync(_store, fsid, number, cancellationToken);
+
+        // A cleaning that began before that may be deleting copies, but only ones that the catalogue no longer names.
+        if (await catalogue.IsOutdatedAsync(cancellationToken))
+        {
+            await catalogue.RefreshAsync(cancellationToken);
+            await RequireRecordsAsync();
+        }
+
         await foreach (var records in ReadAsync())
         {
             if (InodeHistory.At(records, time) is not { } record)
                 continue;
-            hasRecords = true;
             _names.See(record);
             if (IsDirectory(record))
                 _directories[record.Ino] = record;
-        }
-
-        if (!hasRecords)
-        {
-            throw new StoreException(
-                $"The catalogue of volume {fsid:x16} has no record of that time. Nothing was created. Choose a later "
-                + "time with --at, or another volume with --from.");
         }
 
         if (_names.AnyContested)
@@ -93,7 +94,6 @@ internal sealed class VolumeRebuild
             }
         }
 
-        await VolumeRecord.AddHeirAsync(_store, fsid, number, cancellationToken);
         await RebuildMark.ClearAsync(_store, number, cancellationToken);
         foreach (var directory in _directories.Values.OrderBy(directory => directory.Ino))
             await MakeDirectoryAsync(directory, cancellationToken);
@@ -127,8 +127,17 @@ internal sealed class VolumeRebuild
         if (time == long.MaxValue)
             Result.OutdatedCount = unarchived.Listed.Count + unarchived.UnlistedCount;
 
-        IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() =>
-            CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken);
+        IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() => catalogue.ReadInodesAsync(Skip, cancellationToken);
+
+        async Task RequireRecordsAsync()
+        {
+            if (!await ReadAsync().AnyAsync(records => InodeHistory.At(records, time) is not null, cancellationToken))
+            {
+                throw new StoreException(
+                    $"The catalogue of volume {fsid:x16} has no record of that time. Nothing was created. Choose a "
+                    + "later time with --at, or another volume with --from.");
+            }
+        }
 
         // The catalogue is read several times.
         void Skip(CatalogueError found)

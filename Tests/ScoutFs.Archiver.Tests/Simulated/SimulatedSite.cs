@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
@@ -212,11 +213,28 @@ internal sealed class SimulatedSite
     {
         public override string Name => disk.Name;
 
+        // As in a directory, a listing misses both the objects that are created and those that are deleted meanwhile.
+        public override async IAsyncEnumerable<StoredObject> ListAsync(
+            string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
+        {
+            var names = await base.ListAsync(folder, cancellationToken).ToListAsync(cancellationToken);
+            bool hasWorked = await CountCallAsync();
+            foreach (var found in names.Where(found => !hasWorked || disk.Objects.ContainsKey(found.Key)))
+                yield return found;
+        }
+
         protected override async ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken)
         {
-            if (Interlocked.Decrement(ref site._callsUntilWork) == 0 && site._work is { } work)
-                await work();
+            _ = await CountCallAsync();
             return disk;
+        }
+
+        private async Task<bool> CountCallAsync()
+        {
+            if (Interlocked.Decrement(ref site._callsUntilWork) != 0 || site._work is not { } work)
+                return false;
+            await work();
+            return true;
         }
     }
 

@@ -1,0 +1,231 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Copies;
+
+/// <summary>A command gives the same result if another process cleans or replicates before any of its calls to a
+/// store, or in the middle of any listing.</summary>
+internal sealed class ConcurrentProcessTests
+{
+    private const ulong Fsid = SimulatedVolume.Fsid;
+
+    private static readonly CancellationToken None = CancellationToken.None;
+    private static readonly TimeSpan Month = TimeSpan.FromDays(30);
+
+    private SimulatedSite _site = null!;
+
+    [Test]
+    public async Task Replication_WhileAnotherProcessReplicates_Succeeds([Values] bool hasContainers)
+    {
+        await BeginAsync("ab", hasContainers);
+        await _site.CleanAsync();
+        await AtEachCallAsync(_site.ReplicateAsync, ReplicateAsync);
+    }
+
+    [Test]
+    public async Task Replication_WhileAnotherProcessCleans_Succeeds()
+    {
+        await BeginAsync("ab");
+        _site.Write(13);
+        await _site.ArchiveAsync();
+        await AtEachCallAsync(CleanAndReplicateAsync, ReplicateAsync);
+    }
+
+    [Test]
+    public async Task Clean_WhileAnotherProcessCleans_Succeeds([Values] bool hasContainers)
+    {
+        await BeginAsync("a", hasContainers);
+        await AtEachCallAsync(_site.CleanAsync, async () =>
+        {
+            await _site.CleanAsync();
+            Assert.That(await _site.ListIntactAsync('a'), Is.EqualTo([10UL]));
+        });
+    }
+
+    [Test]
+    public async Task Repacking_WhileAnotherProcessMerges_KeepsADeletedFileForTheRetentionPeriod()
+    {
+        await BeginAsync("a", hasContainers: true);
+        var copy = await _site.CopyOfAsync(10);
+        _ = await CleanAsync(Month);
+        _site.Time.Pass(Month * 2);
+        _site.Volume.Delete(10);
+        await AtEachCallAsync(MergeAsync, async () =>
+        {
+            _ = await CleanAsync(Month);
+            Assert.That(await _site.Contents.FindFaultAsync(copy, None), Is.Null);
+        });
+        Assert.That(_site.KeysOf('a'), Has.No.Member(copy.Key));
+
+        async Task MergeAsync()
+        {
+            var disk = _site.Disks['a'];
+            var parts = await CatalogueReader.ListAsync(disk, Fsid, None);
+            string merged = ArchiveKeys.NewSegment(Fsid, 1, _site.Time.GetUtcNow());
+            await CatalogueWriter.WriteAsync(disk, merged, await ReadAsync(), None);
+            foreach (string part in parts)
+                await disk.DeleteAsync(part, None);
+        }
+    }
+
+    [Test]
+    public async Task Merge_WhileAnotherProcessCleans_LosesNoRecord()
+    {
+        await BeginAsync("a");
+        for (ulong ino = 100; ino < 100 + CatalogueCleaner.PartsOfLevel; ino++)
+        {
+            await CatalogueWriter.WriteAsync(
+                _site.Disks['a'],
+                ArchiveKeys.NewSegment(Fsid, 0, _site.Time.GetUtcNow()),
+                [new InodeRecord { Ino = ino, Time = _site.Time.GetUtcNow().ToUnixTimeSeconds() }],
+                None);
+        }
+
+        var inos = (await ReadAsync()).Select(record => record.Ino).Distinct().ToList();
+        await AtEachCallAsync(() => CleanAsync(Month), async () =>
+        {
+            _ = await new CatalogueCleaner(_site.Volume, _site.Contents.Store, new(default, Month), _site.Time)
+                .MergeAsync(Fsid, None);
+            Assert.That((await ReadAsync()).Select(record => record.Ino).Distinct(), Is.EqualTo(inos));
+        });
+    }
+
+    [Test]
+    public async Task Verify_WhileAnotherProcessCleans_FindsNoFault()
+    {
+        await BeginAsync("ab");
+        await AtEachCallAsync(
+            CleanAndReplicateAsync, async () => Assert.That((await _site.VerifyAsync()).Faults, Is.Zero, Said));
+    }
+
+    [Test]
+    public async Task Scrub_WhileAnotherProcessCleans_ReadsTheCopiesAndFindsNoFault()
+    {
+        await BeginAsync("a");
+        await AtEachCallAsync(_site.CleanAsync, async () =>
+        {
+            var state = await _site.ScrubAsync();
+            state = state.NextIno == 0 ? state : await _site.ScrubAsync();
+            Assert.That((state.NextIno, state.Unrepaired, state.Repaired), Is.EqualTo((0UL, 0L, 0L)), Said);
+            Assert.That(state.Copies, Is.Positive);
+        });
+    }
+
+    [Test]
+    public async Task UntaggedFile_WhileAnotherProcessCleans_FindsItsCopy()
+    {
+        await BeginAsync("a");
+        var copy = await _site.CopyOfAsync(10);
+        _site.Volume.LoseXattrs(10);
+        await AtEachCallAsync(_site.CleanAsync, async () =>
+        {
+            var found = await new UntaggedCopies(_site.Volume, _site.Contents.Store)
+                .FindAsync(Fsid, await _site.Volume.DescribeAsync([10], None), None);
+            Assert.That(found.Values, Is.EqualTo([copy]));
+        });
+    }
+
+    [Test]
+    public async Task Rebuild_WhileAnotherProcessCleans_CreatesOnlyFilesThatCanBeRead()
+    {
+        await BeginAsync("a");
+        await AtEachCallAsync(
+            _site.CleanAsync, async () => await AssertReadableAsync(await RebuildAsync(long.MaxValue)));
+    }
+
+    [Test]
+    public async Task Clean_WhileAnotherProcessRebuildsAnEarlierState_KeepsItsCopies()
+    {
+        await BeginAsync("a");
+        long earlier = _site.Time.GetUtcNow().ToUnixTimeSeconds();
+        SimulatedVolume? rebuilt = null;
+        await AtEachCallAsync(async () => rebuilt = await RebuildAsync(earlier), async () =>
+        {
+            rebuilt = null;
+            await _site.CleanAsync();
+            if (rebuilt is not null)
+                await AssertReadableAsync(rebuilt);
+        });
+    }
+
+    private string Said() => string.Join('\n', _site.Said);
+
+    // File 10 is offline. The files 11 and 12 are deleted, which the catalogue does not have yet.
+    private async Task BeginAsync(string stores, bool hasContainers = false)
+    {
+        _site = await SimulatedSite.BeginAsync(stores, hasContainers);
+        _ = await _site.ReleaseAsync();
+        _ = await _site.RunOnceAsync();
+        _site.Volume.Delete(11);
+        _site.Volume.Delete(12);
+        _site.Volume.Commit();
+    }
+
+    private async Task AtEachCallAsync(Func<Task> other, Func<Task> command)
+    {
+        var restores = _site.Disks.Values.Select(disk => disk.TakeBackup()).ToList();
+        bool hasRun = true;
+        for (int call = 1; hasRun; call++)
+        {
+            restores.ForEach(restore => restore());
+            _site.Said.Clear();
+            hasRun = false;
+            _site.Interleave(call, () =>
+            {
+                hasRun = true;
+                return other();
+            });
+            await command();
+        }
+    }
+
+    private async Task ReplicateAsync()
+    {
+        Assert.That(await _site.ReplicateAsync(), Is.True);
+        _site.Interleave(0, null);
+        Assert.That(_site.Said, Is.Empty);
+        Assert.That(await _site.ListIntactAsync('b'), Is.EqualTo(await _site.ListIntactAsync('a')));
+    }
+
+    private async Task CleanAndReplicateAsync()
+    {
+        await _site.CleanAsync();
+        Assert.That(await _site.ReplicateAsync(), Is.True);
+    }
+
+    private Task<CleanResult> CleanAsync(TimeSpan keep) =>
+        new CatalogueCleaner(_site.Volume, _site.Contents.Store, new CleanSettings(default, keep), _site.Time)
+            .CleanAsync(Fsid, isDry: false, null, None);
+
+    private async Task<InodeRecord[]> ReadAsync() => await CatalogueReader
+        .ReadAsync(_site.Disks['a'], await CatalogueReader.ListAsync(_site.Disks['a'], Fsid, None), None)
+        .ToArrayAsync();
+
+    private async Task<SimulatedVolume> RebuildAsync(long time)
+    {
+        var volume = new SimulatedVolume();
+        volume.TouchRoot();
+        var rebuild = new VolumeRebuild(volume, _site.Contents.Store, _site.Said.Add);
+        await rebuild.RunAsync(Fsid, number: 7, time, parallelCount: 1, None);
+        Assert.That(rebuild.Result.FaultCount, Is.Zero, Said);
+        return volume;
+    }
+
+    private async Task AssertReadableAsync(SimulatedVolume volume)
+    {
+        var recall = new ContentsRecall(volume, new ContentsArchive(volume, _site.Disks['a'], readsBack: false));
+        ulong[] files = [.. volume.Inodes.Where(ino => ino != SimulatedVolume.RootIno)];
+        foreach (ulong ino in files)
+            _ = await recall.RecallAsync(ino, 0, long.MaxValue, None);
+        Assert.That(files.Select(volume.Read), Has.None.Null.And.Some.EqualTo(SimulatedSite.DataOf(10)));
+    }
+}
