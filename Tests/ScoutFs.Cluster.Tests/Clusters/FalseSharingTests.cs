@@ -129,6 +129,29 @@ internal sealed class FalseSharingTests
         Assert.That(groups.Select(group => group - groups[0]), Is.EqualTo(new ulong[] { 0, 1, 2, 2, 3, 3 }));
     });
 
+    [Test]
+    public void Deletion_OfABatchWhoseLockAnotherNodeWants_LetsThatNodeInAndThenContinues() => Run(0, async (_, nodes) =>
+    {
+        const int count = 200;
+        var (remover, mount) = (nodes[1], nodes[1].Node.Mount);
+        ulong kept = await remover.CreateAsync("kept");
+        for (int i = 0; i < count; i++)
+        {
+            await remover.CreateAsync($"f{i}");
+            var error = await remover.Node.Fs.UnlinkAsync(
+                FormatConstants.RootIno, ModelText.ToBytes($"f{i}"), false, None);
+            Assert.That(error, Is.EqualTo(FsError.None));
+        }
+
+        // The lock request reaches the remover while it waits for the open inode map.
+        var reading = nodes[2].Node.Fs.GetAttributesAsync(kept, None);
+        var drained = mount.Deletion.DrainAsync();
+        Assert.That((await reading).Error, Is.EqualTo(FsError.None));
+        Assert.That(mount.Counters[Counter.InodeDeleted], Is.EqualTo(64));
+        Assert.That(await drained, Is.EqualTo(FsError.None));
+        Assert.That(mount.Counters[Counter.InodeDeleted], Is.EqualTo(count));
+    });
+
     private static async Task AppendAsync(SimMember member, ulong ino)
     {
         var (error, _) = await member.Node.Fs.WriteAsync(

@@ -27,8 +27,9 @@ public sealed class InodeDeletion
     private const int MaxWorkers = 4;
     private const int EnoughForAnother = 256;
 
-    // Batch size, after which the group's lock is released for other mounts.
-    private const int MaxPerLock = 64;
+    // The group's lock is released after a batch, or after the smaller count if another mount is waiting for it.
+    private const int MaxPerLock = 256;
+    private const int MinPerLock = 64;
 
     // 64 MiB.
     private const long PromptCommitBlocks = 16384;
@@ -240,9 +241,13 @@ public sealed class InodeDeletion
         await GatherAsync();
         while (TakeBatch(batch, out ulong group))
         {
-            await DeleteBatchAsync(group, batch, CancellationToken.None);
-            EndBatch();
-            CommitIfMuchWasFreed();
+            while (batch.Count > 0)
+            {
+                batch.RemoveRange(0, await DeleteBatchAsync(group, batch, CancellationToken.None));
+                EndBatch();
+                CommitIfMuchWasFreed();
+            }
+
             await GatherAsync();
         }
     }
@@ -284,7 +289,6 @@ public sealed class InodeDeletion
 
     private bool TakeBatch(List<ulong> batch, out ulong group)
     {
-        batch.Clear();
         lock (_mount.Gate)
         {
             if (!_groups.TryDequeue(out group))
@@ -306,21 +310,24 @@ public sealed class InodeDeletion
     }
 
     // Holds the write lock from the open inode map request to the end, so no mount can start to use the inodes.
-    private async ValueTask DeleteBatchAsync(ulong group, List<ulong> batch, CancellationToken cancellationToken)
+    // Returns how many inodes from the start of the batch it has handled.
+    private async ValueTask<int> DeleteBatchAsync(ulong group, List<ulong> batch, CancellationToken cancellationToken)
     {
         var (error, clusterLock) = await _mount.Locks.WaitAsync(
             LockRange.InodeGroup(batch[0]), LockMode.Write, cancellationToken);
         if (error != FsError.None)
         {
             batch.ForEach(Forget);
-            return;
+            return batch.Count;
         }
 
         try
         {
             (error, var map) = await _leader.OpenInoMapAsync(group, cancellationToken);
-            foreach (ulong ino in batch)
+            int count = 0;
+            while (count < batch.Count && (count < MinPerLock || !IsContended(clusterLock!)))
             {
+                ulong ino = batch[count++];
                 if (error == FsError.None && !_isAbandoned && Defer(ino))
                     continue;
 
@@ -331,12 +338,20 @@ public sealed class InodeDeletion
                 if (error == FsError.None && IsSet(map.Bits, ino))
                     await DeferAsync(ino, clusterLock!, cancellationToken);
             }
+
+            return count;
         }
         finally
         {
             lock (_mount.Gate)
                 _mount.Locks.Release(clusterLock!, LockMode.Write, _mount.Transaction.TransSeq);
         }
+    }
+
+    private bool IsContended(ClusterLock group)
+    {
+        lock (_mount.Gate)
+            return group.IsContended;
     }
 
     // A temporary file that was linked, or an orphan item that was out of date, must not be polled forever.
