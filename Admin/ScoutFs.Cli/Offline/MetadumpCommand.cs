@@ -84,9 +84,11 @@ internal static class MetadumpCommand
         var dump = await MetadataDump.OpenAsync(meta, data, prng, cancellationToken);
         if (dump.IsInUse)
             console.Note("The volume is mounted or was not unmounted cleanly. The dump fails if the volume changes.");
+
+        // A dump shows the names and xattrs of all users.
         var report = isPiped
             ? await WriteAsync(console.OutputBytes)
-            : await VolumePackCommands.WriteNewAsync(paths.File, WritePrivatelyAsync);
+            : await VolumePackCommands.WriteNewAsync(paths.File, WriteAsync, isPrivate: true);
         NoteOmissions(console, report, isObfuscated);
         string names = isObfuscated ? "Names are obfuscated." : "It contains all names and xattrs.";
         if (isJson)
@@ -94,14 +96,6 @@ internal static class MetadumpCommand
         else if (!isPiped)
             console.Print($"Dumped {Text(report.Blocks)} metadata blocks to {paths.File}. {names}");
         return 0;
-
-        // A dump shows the names and xattrs of all users.
-        Task<MetadumpReport> WritePrivatelyAsync(Stream to)
-        {
-            if (!OperatingSystem.IsWindows())
-                File.SetUnixFileMode(paths.File, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-            return WriteAsync(to);
-        }
 
         Task<MetadumpReport> WriteAsync(Stream to) => CliProgress.RunAsync(
             console,

@@ -90,9 +90,12 @@ internal static class VolumePackCommands
     }
 
     /// <summary>Creates a file, which must not exist, and lets a function fill it. It is removed on failure.</summary>
-    public static async Task<T> WriteNewAsync<T>(string file, Func<Stream, Task<T>> write)
+    /// <param name="file">Its path.</param>
+    /// <param name="write">Fills it.</param>
+    /// <param name="isPrivate">On Linux, only its owner may open it.</param>
+    public static async Task<T> WriteNewAsync<T>(string file, Func<Stream, Task<T>> write, bool isPrivate = false)
     {
-        var to = CreatePacked(file);
+        var to = CreatePacked(file, isPrivate);
         try
         {
             await using (to)
@@ -141,15 +144,18 @@ internal static class VolumePackCommands
         }));
     }
 
-    private static FileStream CreatePacked(string file)
+    private static FileStream CreatePacked(string file, bool isPrivate)
     {
         // Check the parent first, because .NET reports ENOTDIR as a missing directory.
         string full = Path.GetFullPath(file);
         if (Path.GetDirectoryName(full) is { } parent && File.Exists(parent))
             throw new VolumeException(FsError.NotDirectory, $"Cannot create {file}: {parent} is a file.");
+        var options = new FileStreamOptions { Mode = System.IO.FileMode.CreateNew, Access = FileAccess.Write };
+        if (isPrivate && !OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         try
         {
-            return new FileStream(full, System.IO.FileMode.CreateNew, FileAccess.Write);
+            return new FileStream(full, options);
         }
         catch (IOException exception) when (CliErrors.ErrorOf(exception) == FsError.Exists)
         {
