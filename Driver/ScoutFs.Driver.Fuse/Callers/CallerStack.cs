@@ -19,9 +19,9 @@ internal static class CallerStack
     private static readonly Lazy<bool> HasPathWalkSymbol = new(() => Try(static () =>
         File.ReadLines("/proc/kallsyms").Any(static line => line.Contains(" " + PathWalk, StringComparison.Ordinal))));
 
-    /// <summary>Whether this process can read the kernel stacks of threads.</summary>
-    public static bool IsAvailable =>
-        OperatingSystem.IsLinux() && Try(static () => Read((uint)Libc.CurrentThread()).Length > 0);
+    /// <summary>Whether this process can read and interpret the kernel stacks of threads.</summary>
+    public static bool IsAvailable => OperatingSystem.IsLinux()
+        && Try(static () => Read((uint)Libc.CurrentThread()).Length > 0) && HasPathWalkSymbol.Value;
 
     /// <summary>Whether a thread that waits for a GETATTR has certainly finished its path walk.</summary>
     public static bool IsPastPathWalk(uint thread) =>

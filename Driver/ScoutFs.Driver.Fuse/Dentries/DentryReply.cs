@@ -5,7 +5,11 @@ namespace ScoutFs.Driver.Fuse.Dentries;
 /// <param name="IsDirectory">Whether the inode is a directory.</param>
 /// <param name="Source">The kind of request.</param>
 /// <param name="ReceivedMs">When the request arrived; see <see cref="DentryLeases.NowMs"/>.</param>
-internal readonly record struct DentryReply(ulong Ino, bool IsDirectory, DentrySource Source, long ReceivedMs);
+internal readonly record struct DentryReply(ulong Ino, bool IsDirectory, DentrySource Source, long ReceivedMs)
+{
+    /// <summary>An arrival time for which no lease is granted.</summary>
+    public const long NeverQuiet = -1;
+}
 
 /// <summary>The requests that give the kernel dentries.</summary>
 internal enum DentrySource

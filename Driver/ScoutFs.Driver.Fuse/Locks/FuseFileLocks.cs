@@ -149,7 +149,7 @@ internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline, 
             && (uint)values[1] is 37 or 38;
     }
 
-    // An OFD lock whose caller cannot be inspected passes for a POSIX lock, and still ends with its RELEASE.
+    // An OFD lock whose caller cannot be inspected passes for a POSIX lock, and ends with its owner's last RELEASE.
     private async ValueTask<FileLockKind> IdentifyAsync(FileLock wanted, uint thread)
     {
         int slot = (int)(wanted.Owner % (ulong)_processes.Length);

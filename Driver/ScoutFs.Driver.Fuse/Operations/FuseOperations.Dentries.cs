@@ -39,7 +39,11 @@ internal sealed partial class FuseOperations
             FuseOpcode.Lookup or FuseOpcode.ReadDirPlus => DentrySource.Lookup,
             _ => DentrySource.Creation,
         };
-        var reply = new DentryReply(ino, InodeAccess.IsDirectory(item), source, request.ReceivedMs);
+
+        // This reply waits for a commit, so the kernel's timeout would start later than the lease, and outlast it.
+        var reply = _syncsNames && source == DentrySource.Creation
+            ? new DentryReply(ino, InodeAccess.IsDirectory(item), DentrySource.Lookup, DentryReply.NeverQuiet)
+            : new DentryReply(ino, InodeAccess.IsDirectory(item), source, request.ReceivedMs);
         return _cachesUnderLocks ? (ulong)_leases!.Grant(directory, name, reply) : 0;
     }
 

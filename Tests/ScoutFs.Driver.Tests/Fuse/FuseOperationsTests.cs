@@ -62,6 +62,17 @@ internal sealed class FuseOperationsTests : MountedFixture
         Assert.That(_request.Read<FuseAttrOut>().ValidSec, Is.Zero);
     }
 
+    [TestCase("", true)]
+    [TestCase("dirsync", false)]
+    public async Task Dentry_OfANewName_IsCachedUnlessTheReplyWaitsForACommit(string generalOptions, bool isCached)
+    {
+        await InitializeSharedAsync(generalOptions: generalOptions);
+        Assert.That(await AskAsync(FuseOpcode.MkDir, Root, default(FuseMkDirIn), "new\0"u8), Is.Zero);
+        Assert.That(_request.Read<FuseEntryOut>().EntryValidSec > 0, Is.EqualTo(isCached));
+        Assert.That(await AskAsync<byte>(FuseOpcode.Lookup, Root, 0, "new\0"u8), Is.Zero);
+        Assert.That(_request.Read<FuseEntryOut>().EntryValidSec, Is.Positive);
+    }
+
     [Test]
     public async Task Create_OfAFileThatAnotherNodeJustCreated_OpensAndTruncatesIt()
     {
@@ -392,10 +403,10 @@ internal sealed class FuseOperationsTests : MountedFixture
         where T : unmanaged =>
         AnswerAsync(_request.Ask(opcode, node, arguments, payload));
 
-    private async Task InitializeSharedAsync(uint minor = 45)
+    private async Task InitializeSharedAsync(uint minor = 45, string generalOptions = "")
     {
-        _operations = new FuseOperations(
-            Fs, new FuseOptions { MountPoint = "/nowhere", IsShared = true }, new FuseNotifier(null), "");
+        var options = new FuseOptions { MountPoint = "/nowhere", IsShared = true, GeneralOptions = generalOptions };
+        _operations = new FuseOperations(Fs, options, new FuseNotifier(null), "");
         var init = new FuseInitIn { Major = 7, Minor = minor, Flags = AllFlags, Flags2 = AllFlags };
         Assert.That(await AskAsync(FuseOpcode.Init, 0, init), Is.Zero);
     }
