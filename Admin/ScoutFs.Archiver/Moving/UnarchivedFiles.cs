@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Platform.Text;
 
@@ -37,10 +38,11 @@ internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int Unl
             if (file.Path is not null && !(file.Path + "/").StartsWith(prefix, StringComparison.Ordinal))
                 continue;
             string name = file.Path ?? string.Create(CultureInfo.InvariantCulture, $"inode {file.Ino}");
-            yield return (
-                $"The last change of {name} was not archived, so that file is missing or outdated. The cause was: "
-                + file.Cause,
-                file.Path is not null);
+            string message = file.Cause.Contains(FilePlan.ForDamaged.Reason, StringComparison.Ordinal)
+                ? $"\"scoutfs repair\" marked {name} as damaged. What the archive has of it is from before the damage."
+                : $"The last change of {name} was not archived, so that file is missing or outdated. The cause was: "
+                    + file.Cause;
+            yield return (message, file.Path is not null);
         }
 
         if (UnlistedCount > 0)

@@ -103,6 +103,20 @@ internal sealed class VolumeRebuildTests
         Assert.That(unarchived.Describe(["di"]), Is.Empty);
     }
 
+    [Test]
+    public async Task Describe_OfAFileThatARepairMarked_SaysThatItsCopyIsFromBefore()
+    {
+        await _lost.ArchiveAsync();
+        _ = _lost.Volume.Damaged.Add(10);
+        _lost.Volume.Write(10, "file", [9]);
+        await _lost.ArchiveAsync();
+        await new MoverGroup(_lost.Store, SimulatedVolume.Fsid, "one", _lost.Time).BeatAsync(_lost.Positions, None);
+        var unarchived = await UnarchivedFiles.ReadAsync(_lost.Store, SimulatedVolume.Fsid, None);
+        Assert.That(
+            unarchived.Describe(["file"]).Single().Message,
+            Does.Contain("from before the damage").And.Not.Contain("outdated").And.Not.Contain("Restore it"));
+    }
+
     private async Task AssertCompleteAsync()
     {
         var contents = new ContentsArchive(Volume, _lost.Store, readsBack: false);
