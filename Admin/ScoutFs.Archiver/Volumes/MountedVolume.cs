@@ -12,6 +12,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Client;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;
@@ -48,10 +49,19 @@ internal sealed class MountedVolume : IArchiveVolume
     /// <param name="mountPoint">The mount point.</param>
     /// <param name="archive">The archive's <see cref="StoreMark.Id"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="NodeException">It is a metadump, whose xattrs may name the archive of the original.</exception>
     public static async Task<MountedVolume> OpenAsync(
         string mountPoint, string archive, CancellationToken cancellationToken)
     {
         var volume = await RunAsync(ScoutFsVolume.OpenAsync(mountPoint, cancellationToken));
+        if (MetadumpFsid.IsMatch(volume.Fsid))
+        {
+            volume.Dispose();
+            throw new NodeException(
+                $"The volume at {mountPoint} was restored from a \"scoutfs metadump\" and has no file data, so the "
+                + "archiver does not use it. Mount the original volume, or correct \"volume\" in the configuration.");
+        }
+
         var state = await RunAsync(volume.GetStateAsync(cancellationToken));
         return new MountedVolume(volume, archive, state);
     }

@@ -6,6 +6,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Platform.Text;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
@@ -35,6 +36,7 @@ public sealed class MetadataDumpTests
         Assert.That(copy.LiveItems(), Has.Count.EqualTo(volume.LiveItems().Count));
         Assert.That(copy.Data.AllocatedOffsets(), Is.EqualTo([65536L]));
         Assert.That(copy.Super.Header.Fsid, Is.Not.EqualTo(volume.Super.Header.Fsid));
+        Assert.That(MetadumpFsid.IsMatch(copy.Super.Header.Fsid));
         Assert.That(OfflineVolume.FormatUuid(copy.Super), Is.Not.EqualTo(OfflineVolume.FormatUuid(volume.Super)));
         Assert.That(copy.Super.QuorumConfig.Slots[1].Addr.Value, Is.EqualTo(0x7f000001));
         Assert.That(Contains(copy.Meta, BitConverter.GetBytes(SampleVolume.RidA)), Is.False);

@@ -130,6 +130,18 @@ stop_archiver
 enter "scoutfs-archiver run --once"
 manual how-to/run-the-archiver "Verify the archive"
 scoutfs umount /mnt/archive
+
+# A copy of the metadata has the original's tags, and must leave its archive alone.
+scoutfs metadump meta.img data.img volume.metadump
+scoutfs volume unpack volume.metadump copy-meta.img copy-data.img
+scoutfs mount copy-meta.img copy-data.img /mnt/archive
+list /backup >backup.before
+for command in "run --once" clean "init --take-over"; do
+  if scoutfs-archiver $command >output.log 2>&1; then echo "\"$command\" accepted a metadump."; exit 1; fi
+  grep 'restored from a "scoutfs metadump"' output.log || { cat output.log; exit 1; }
+done
+list /backup | diff backup.before -
+scoutfs umount /mnt/archive
 mount_new_volume /mnt/new
 
 manual how-to/rebuild-from-the-archive "Rebuild a lost volume"

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Numerics;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -8,9 +9,10 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Metadump;
 
 /// <summary>Makes the blocks of a copy belong to another volume than the original.</summary>
-/// <remarks>A new fsid and uuid keep the copy's devices, certificates and archive apart from the original's. Loopback
-/// addresses and other mount IDs keep a mount of the copy from contacting or fencing the original's nodes. Flipped bits
-/// in the fsid and the uuid stay flipped. The caller updates the checksums.</remarks>
+/// <remarks>A new fsid and uuid keep the copy's devices and certificates apart from the original's, and the archiver
+/// refuses a <see cref="MetadumpFsid"/>. Loopback addresses and other mount IDs keep a mount of the copy from
+/// contacting or fencing the original's nodes. Flipped bits in the fsid and the uuid stay flipped. The caller updates
+/// the checksums.</remarks>
 internal sealed class CopyIdentity
 {
     private const uint Loopback = 0x7f000001;
@@ -29,7 +31,9 @@ internal sealed class CopyIdentity
     public CopyIdentity(in SuperBlock super, Prng prng)
     {
         _fsid = super.Header.Fsid;
-        _fsidChange = prng.NextUInt64() | 1;
+
+        // The lowest bit always changes, also in the copy of a copy.
+        _fsidChange = (_fsid ^ MetadumpFsid.Of((uint)prng.NextUInt64())) | 1;
         prng.Fill(_uuidChange);
 
         // Keep the version and the variant.
