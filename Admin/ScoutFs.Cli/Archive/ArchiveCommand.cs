@@ -21,7 +21,7 @@ internal static class ArchiveCommand
     /// <summary>Creates a command that mirrors one of Linux scoutfs.</summary>
     public static CliCommand Create(string name, string description, params CliExample[] examples)
     {
-        var command = new CliCommand(name, description) { IsOfLinux = true };
+        var command = new CliCommand(name, description) { IsOfLinux = true, HasLinuxErrno = true };
         command.Examples.AddRange(examples);
         return command;
     }

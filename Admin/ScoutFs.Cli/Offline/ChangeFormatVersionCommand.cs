@@ -26,6 +26,7 @@ internal static class ChangeFormatVersionCommand
             "Upgrades the format version of a volume. The upgrade is irreversible, and every node must support the new "
             + "version. The volume must be unmounted on all nodes.")
         {
+            HasLinuxErrno = true,
             Examples = { new("change-format-version -F -V 2 /dev/sdb /dev/sdc", "Upgrade to version 2") },
         };
         command.Add(offline);

@@ -21,6 +21,7 @@ internal static class ChangeQuorumConfigCommand
             "change-quorum-config",
             "Replaces all quorum slots of a volume. The volume must be cleanly unmounted on all nodes.")
         {
+            HasLinuxErrno = true,
             Examples =
             {
                 new("change-quorum-config -F -Q 0,10.0.0.1,5000 -Q 1,10.0.0.2,5000 /dev/sdb", "Set two quorum slots"),

@@ -53,6 +53,7 @@ internal static class MkfsCommand
             "Creates a volume on two devices. All data on them is lost. Devices with a known signature are rejected "
             + "unless --force is given.")
         {
+            HasLinuxErrno = true,
             Examples =
             {
                 new("mkfs -Q 0,10.0.0.1,5000 /dev/sdb /dev/sdc", "Create a volume with one quorum member"),

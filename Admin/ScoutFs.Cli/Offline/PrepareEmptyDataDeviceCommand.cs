@@ -31,6 +31,7 @@ internal static class PrepareEmptyDataDeviceCommand
             "Replaces the data device of a volume that has no online data. The volume must be cleanly unmounted, and "
             + "all data on the old device must be released.")
         {
+            HasLinuxErrno = true,
             Examples =
             {
                 new("prepare-empty-data-device -c /dev/sdb", "Check whether the data device can be replaced"),

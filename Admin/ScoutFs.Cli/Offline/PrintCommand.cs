@@ -47,6 +47,7 @@ internal static class PrintCommand
             "Prints a volume's on-disk metadata structures. Every version of an item appears in its own tree. "
             + "Printing continues past corruption.")
         {
+            HasLinuxErrno = true,
             Examples =
             {
                 new("print -S meta.img", "The super block, quorum blocks and small trees"),

@@ -32,6 +32,9 @@ internal sealed class CliCommand : Command
     /// <summary>The command mirrors the syntax and error messages of Linux scoutfs(8).</summary>
     public bool IsOfLinux { get; init; }
 
+    /// <summary>Linux scoutfs has this command too, so scripts expect an errno line after every failure.</summary>
+    public bool HasLinuxErrno { get; init; }
+
     /// <summary>The message that Linux scoutfs prints for each missing operand.</summary>
     public Dictionary<Argument, string> MissingOperands { get; } = [];
 
@@ -49,6 +52,6 @@ internal sealed class CliCommand : Command
         {
             var console = (CliConsole)parse.InvocationConfiguration;
             return CliErrors.RunAsync(
-                Name, console, failureExitCode, () => run(parse, console, cancellationToken));
+                Name, console, failureExitCode, () => run(parse, console, cancellationToken), HasLinuxErrno);
         });
 }

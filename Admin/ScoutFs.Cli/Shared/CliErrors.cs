@@ -6,6 +6,7 @@ using System.CommandLine.Parsing;
 using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
+using Grpc.Core;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Import;
@@ -124,10 +125,12 @@ internal static class CliErrors
     /// <param name="console">Where to report.</param>
     /// <param name="failureExitCode">Exit code of a failure.</param>
     /// <param name="run">The command.</param>
+    /// <param name="hasLinuxErrno">See <see cref="CliCommand.HasLinuxErrno"/>.</param>
     public static async Task<int> RunAsync(
-        string name, CliConsole console, int failureExitCode, Func<Task<int>> run)
+        string name, CliConsole console, int failureExitCode, Func<Task<int>> run, bool hasLinuxErrno = false)
     {
         FsError error;
+        bool isIoFailure = false;
         try
         {
             return await run();
@@ -139,6 +142,7 @@ internal static class CliErrors
         catch (Exception exception) when (exception is VolumeException or NodeAdminException)
         {
             error = ErrorOf(exception);
+            isIoFailure = exception is NodeAdminException { Code: StatusCode.DataLoss };
             if (error != FsError.Cancelled)
                 console.Refuse(error, exception.Message);
         }
@@ -164,6 +168,7 @@ internal static class CliErrors
         {
             // From local files, during export, pack or unpack.
             error = ErrorOf(exception);
+            isIoFailure = exception is ExportException or ImportException or { HResult: CliErrno.Io };
             console.Refuse(error, MessageOf(exception));
         }
         catch (Exception exception)
@@ -174,7 +179,10 @@ internal static class CliErrors
 
         int exitCode = error == FsError.Cancelled ? Program.ExitInterrupted : failureExitCode;
         exitCode = await FlushAsync(console, exitCode);
-        console.Note($"scoutfs: {name} failed: {TextOf(error)} ({NumberOf(error)})");
+
+        // EIO also stands for every failure without an errno of its own, which must not look like a faulty disk.
+        if (NumberOf(error) != CliErrno.Io || isIoFailure || hasLinuxErrno)
+            console.Note($"scoutfs: {name} failed: {TextOf(error)} ({NumberOf(error)})");
         return exitCode;
     }
 

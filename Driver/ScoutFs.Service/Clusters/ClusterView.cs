@@ -94,8 +94,8 @@ internal static class ClusterView
         {
             throw new NodeException(await node.FindLeaderAsync(cancellationToken) is { } other
                 ? $"This node is not the leader. Run the command on the node of quorum slot {other.Slot.Nr} at "
-                    + $"{other.Slot.AddressText}."
-                : "The volume has no leader at the moment.");
+                    + $"{other.Slot.AddressText}, which \"scoutfs status\" shows as the leader."
+                : "The volume has no leader at the moment. Try again when \"scoutfs status\" shows one.");
         }
 
         var (leader, obstacle) = await node.HandOverAsync(slot, cancellationToken);

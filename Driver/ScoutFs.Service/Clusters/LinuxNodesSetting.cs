@@ -51,7 +51,7 @@ internal static class LinuxNodesSetting
         if (change.Allow.Count + change.Refuse.Count == 0 && !change.IsRefusingAll)
             return old;
         if (now.Allowed.Count > LinuxNodes.MaxAddresses)
-            throw new NodeException($"At most {LinuxNodes.MaxAddresses} addresses are allowed.");
+            throw new NodeException($"At most {LinuxNodes.MaxAddresses} addresses are allowed. Remove some first.");
         error = await fs.SetXattrAsync(
             FormatConstants.RootIno, Name, Encoding.ASCII.GetBytes(now.ToString()), XattrMode.Any, cancellationToken);
         Require(error, "set");

@@ -74,7 +74,7 @@ internal static class SingleWriterSetting
         var now = new SingleWriterPatterns(start.Except(change.Remove, comparer).Concat(change.Add));
         return now.Patterns.Length <= SingleWriterPatterns.MaxCount
             ? now
-            : throw Refusal($"At most {SingleWriterPatterns.MaxCount} patterns are allowed.");
+            : throw Refusal($"At most {SingleWriterPatterns.MaxCount} patterns are allowed. Remove some first.");
     }
 
     private static SingleWriterReply ReplyOf(SingleWriterPatterns list) =>

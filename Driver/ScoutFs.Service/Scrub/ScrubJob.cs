@@ -135,7 +135,8 @@ internal sealed class ScrubJob
             if (IsUnfinished)
             {
                 throw new NodeException(
-                    $"The scrub of {_plan.MountPoint} has not finished. Resume it, or cancel it to start over.");
+                    $"The scrub of {_plan.MountPoint} has not finished. Wait for it, resume it if it is paused, or "
+                    + "cancel it to start over.");
             }
 
             _position = default;
