@@ -60,6 +60,8 @@ internal static class UpCommand
             },
             Notes =
             {
+                "With --nodes, a node that is killed or fails is started again after 5 seconds; one that you unmount "
+                + "is not. Without --nodes, \"up\" exits with status 1 when its node does.",
                 "A new volume is stored in two sparse image files next to DIR. To remove it, stop \"up\" and delete "
                 + "the images and DIR. Ctrl-C unmounts cleanly and waits while the volume is busy; a second Ctrl-C "
                 + "forces the unmount. After a crash, the next \"up\" recovers the volume automatically.",
