@@ -9,8 +9,11 @@ namespace ScoutFs.AdminApi;
 /// <param name="Failure">The error message if it did not respond; otherwise empty.</param>
 public sealed record FoundNode(string SocketPath, NodeStatus? Status, string Failure)
 {
-    /// <summary>The node is running, but the request for its status timed out.</summary>
+    /// <summary>The node has a process, which does not answer the request for its status.</summary>
     public bool IsUnresponsive { get; init; }
+
+    /// <summary>It is unresponsive because a signal has stopped its process.</summary>
+    public bool IsStopped { get; init; }
 
     /// <summary>Finds the node whose mount contains a path. With nested mounts, the innermost one wins.</summary>
     /// <param name="nodes">The candidates.</param>

@@ -81,7 +81,8 @@ public static class MountPointPath
         return isBelow ? rest.Replace(Path.DirectorySeparatorChar, '/').Trim('/') : null;
     }
 
-    private static string? LinkTarget(string path)
+    /// <summary>The target of a symbolic link or junction; null for anything else.</summary>
+    internal static string? LinkTarget(string path)
     {
         try
         {

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using Grpc.Core;
 using ScoutFs.Cluster.Grpc.Admin;
 
 namespace ScoutFs.AdminApi;
@@ -42,8 +41,8 @@ public sealed class NodeAdminClient : IDisposable
     /// <summary>Requests the status of all nodes on this host that this user can access.</summary>
     /// <returns>The nodes, ordered by socket. A node that does not respond has a null status and an error
     /// message.</returns>
-    public static async Task<IReadOnlyList<FoundNode>> FindAllAsync(CancellationToken cancellationToken) =>
-        await Task.WhenAll(NodeSockets.List().Select(path => AskAsync(path, cancellationToken)));
+    public static Task<IReadOnlyList<FoundNode>> FindAllAsync(CancellationToken cancellationToken) =>
+        NodeSearch.SearchAsync(_ => false, _ => true, cancellationToken);
 
     /// <summary>Finds the node that serves a mount point.</summary>
     /// <param name="mountPoint">As typed: relative paths and symbolic links are resolved.</param>
@@ -52,7 +51,7 @@ public sealed class NodeAdminClient : IDisposable
     public static async Task<NodeAdminClient?> FindAsync(string mountPoint, CancellationToken cancellationToken)
     {
         string resolved = MountPointPath.Resolve(mountPoint);
-        var found = await FindAllAsync(cancellationToken);
+        var found = await NodeSearch.OfMountAsync(resolved, cancellationToken);
         var node = found.FirstOrDefault(node => node.Status?.MountPoint == resolved);
         return node is null ? null : new NodeAdminClient(node.SocketPath);
     }
@@ -66,7 +65,8 @@ public sealed class NodeAdminClient : IDisposable
         string path, CancellationToken cancellationToken)
     {
         string resolved = MountPointPath.Resolve(path);
-        return FoundNode.FindNearest(await FindAllAsync(cancellationToken), resolved) is var (node, inside)
+        var found = await NodeSearch.OfFileAsync(resolved, cancellationToken);
+        return FoundNode.FindNearest(found, resolved) is var (node, inside)
             ? (new NodeAdminClient(node.SocketPath), inside)
             : null;
     }
@@ -176,24 +176,4 @@ public sealed class NodeAdminClient : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _channel.Dispose();
-
-    private static async Task<FoundNode> AskAsync(string path, CancellationToken cancellationToken)
-    {
-        using var client = new NodeAdminClient(path);
-        try
-        {
-            var status = await client.GetStatusAsync(cancellationToken);
-            return NodeSockets.MayServe(path, status.MountPoint)
-                ? new FoundNode(path, status, "")
-                : new FoundNode(
-                    path, null, $"Ignoring the node at {path}: its user has no mount at the reported mount point.");
-        }
-        catch (NodeAdminException exception)
-        {
-            return new FoundNode(path, null, exception.Message)
-            {
-                IsUnresponsive = exception.Code == StatusCode.DeadlineExceeded,
-            };
-        }
-    }
 }

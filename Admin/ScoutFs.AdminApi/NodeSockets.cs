@@ -53,6 +53,16 @@ public static class NodeSockets
         return letters.Length == 0 ? hash : $"{letters}-{hash}";
     }
 
+    /// <summary>Whether the name of a socket allows that its node serves a resolved mount point.</summary>
+    public static bool MayBeOf(string socketPath, string mountPoint)
+    {
+        // A socket is named after its mount point and ends in a hash of it, unless the configuration names the node.
+        string name = Path.GetFileNameWithoutExtension(socketPath);
+        string hash = name[(name.LastIndexOf('-') + 1)..];
+        return name.EndsWith(NameOf(mountPoint), StringComparison.Ordinal)
+            || hash.Length != 8 || !hash.All(char.IsAsciiHexDigitLower);
+    }
+
     /// <summary>Socket of a node that this user starts.</summary>
     /// <param name="name">From the configuration or <see cref="NameOf"/>.</param>
     public static string PathOf(string name) =>
@@ -194,6 +204,43 @@ public static class NodeSockets
         return top is not null && top[3].Split(',').Contains(owner);
     }
 
+    /// <summary>The PID of the process that listens on a socket, if a signal has stopped it; otherwise null.</summary>
+    internal static int? FindStoppedProcess(string path)
+    {
+        if (!OperatingSystem.IsLinux())
+            return null;
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        socket.Blocking = false;
+        Span<int> credentials = stackalloc int[3];
+        try
+        {
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+            _ = socket.GetRawSocketOption(SocketLevel, PeerCredentials, MemoryMarshal.AsBytes(credentials));
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+
+        string status = string.Create(CultureInfo.InvariantCulture, $"/proc/{credentials[0]}/status");
+        return ReadLines(status).Any(line => line.StartsWith("State:\tT", StringComparison.Ordinal))
+            ? credentials[0]
+            : null;
+    }
+
+    /// <summary>The lines of a file of /proc; none if it cannot be read.</summary>
+    internal static string[] ReadLines(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path).Split('\n');
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
     private static bool IsOfAnotherUser(string path) => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess
         && UserOf(Path.GetDirectoryName(path)) is not null;
 
@@ -207,18 +254,6 @@ public static class NodeSockets
         return uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out uint uid) && uid != 0
             ? uid
             : null;
-    }
-
-    private static string[] ReadLines(string path)
-    {
-        try
-        {
-            return File.ReadAllText(path).Split('\n');
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
     }
 
     private static void RemoveStale(string path)

@@ -42,8 +42,9 @@ public sealed partial class ScoutFsVolume : IDisposable
     public static async Task<ScoutFsVolume> OpenAsync(string path, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
-        var nodes = await NodeAdminClient.FindAllAsync(cancellationToken);
-        if (FoundNode.FindNearest(nodes, MountPointPath.Resolve(path)) is var (node, _))
+        string resolved = MountPointPath.Resolve(path);
+        var nodes = await NodeSearch.OfFileAsync(resolved, cancellationToken);
+        if (FoundNode.FindNearest(nodes, resolved) is var (node, _))
         {
             var status = node.Status!;
             return new ScoutFsVolume(

@@ -20,13 +20,12 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
     private IReadOnlyList<FoundNode> _found = [];
     private long? _foundAt;
 
+    // The last search asked for all nodes, not for one.
+    private bool _hasAll;
+
     /// <summary>Queries all nodes on this host, bypassing the cache.</summary>
-    public async Task<IReadOnlyList<FoundNode>> FindAllAsync(CancellationToken cancellationToken)
-    {
-        _found = await NodeAdminClient.FindAllAsync(cancellationToken);
-        _foundAt = time.GetTimestamp();
-        return _found;
-    }
+    public Task<IReadOnlyList<FoundNode>> FindAllAsync(CancellationToken cancellationToken) =>
+        SearchAsync(() => NodeAdminClient.FindAllAsync(cancellationToken), isOfAll: true);
 
     /// <summary>Finds the node that serves a mount point.</summary>
     /// <param name="mountPoint">As typed. Null selects the only mount, or the one containing the location.</param>
@@ -40,7 +39,10 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
         string? resolved = mountPoint is null ? null : MountPointPath.Resolve(mountPoint);
         bool IsWanted(FoundNode node) =>
             node.Status is { } status && (resolved is null || status.MountPoint == resolved);
-        var nodes = (await FindRecentAsync(IsWanted, cancellationToken)).Where(IsWanted).ToList();
+        var found = HasRecent(IsWanted) && (_hasAll || resolved is not null) ? _found
+            : resolved is null ? await FindAllAsync(cancellationToken)
+            : await SearchAsync(() => NodeSearch.OfMountAsync(resolved, cancellationToken));
+        var nodes = found.Where(IsWanted).ToList();
         if (resolved is not null && nodes.Count == 0)
             throw StatusCommand.NotMounted(resolved);
         if (resolved is null && nodes.Count > 1 && location is not null
@@ -69,8 +71,9 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
         string path, CancellationToken cancellationToken)
     {
         string resolved = MountPointPath.Resolve(path);
-        var nodes = await FindRecentAsync(
-            node => FoundNode.FindNearest([node], resolved) is not null, cancellationToken);
+        var nodes = HasRecent(node => NodeSearch.IsInnermost(node, resolved))
+            ? _found
+            : await SearchAsync(() => NodeSearch.OfFileAsync(resolved, cancellationToken));
         var (node, inside) = FoundNode.FindNearest(nodes, resolved) ?? throw new VolumeException(
             FsError.NotFound, $"{path} is not on a volume that is mounted on this host.");
         return (ClientOf(node), node.Status!.MountPoint, inside);
@@ -89,11 +92,16 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
     public void Dispose() => Forget();
 
     // A cache miss queries again, because the volume may have been mounted since.
-    private async Task<IReadOnlyList<FoundNode>> FindRecentAsync(
-        Func<FoundNode, bool> isWanted, CancellationToken cancellationToken) =>
-        _foundAt is { } at && time.GetElapsedTime(at) < Fresh && _found.Any(isWanted)
-            ? _found
-            : await FindAllAsync(cancellationToken);
+    private bool HasRecent(Func<FoundNode, bool> isWanted) =>
+        _foundAt is { } at && time.GetElapsedTime(at) < Fresh && _found.Any(isWanted);
+
+    private async Task<IReadOnlyList<FoundNode>> SearchAsync(
+        Func<Task<IReadOnlyList<FoundNode>>> search, bool isOfAll = false)
+    {
+        _found = await search();
+        (_foundAt, _hasAll) = (time.GetTimestamp(), isOfAll);
+        return _found;
+    }
 
     private NodeAdminClient ClientOf(FoundNode node)
     {

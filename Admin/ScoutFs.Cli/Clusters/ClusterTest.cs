@@ -71,7 +71,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
                 meta, data, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
             Good("devices", metaPath, $"The devices hold volume {super.Header.Fsid.Value:x16}.");
             var slots = QuorumSlot.Of(super.QuorumConfig);
-            _isMounted = (await NodeAdminClient.FindAllAsync(cancellationToken))
+            _isMounted = (await NodeSearch.OfRunningAsync(cancellationToken))
                 .Any(node => node.Status is { } status
                     && (status.Fsid == super.Header.Fsid || status.MountPoint == MountPoint));
             await CheckDisksAsync(

@@ -72,7 +72,7 @@ internal static class NodeStart
         if (FuseSupport.FindFault() is { } fault)
             throw new VolumeException(FsError.Unsupported, fault);
         string device = BlockDevices.FullNameOf(meta);
-        foreach (var node in await NodeAdminClient.FindAllAsync(cancellationToken))
+        foreach (var node in await NodeSearch.OfRunningAsync(cancellationToken))
         {
             if (node.Status is { } status && status.MetaDevice == device && status.MountPoint != mountPoint
                 && !(status.Cluster is not null && request.IsCluster))

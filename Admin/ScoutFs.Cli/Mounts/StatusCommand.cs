@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -66,11 +65,14 @@ internal static class StatusCommand
     private static async Task<int> ShowAsync(
         CliConsole console, string? mountPoint, bool isJson, CancellationToken cancellationToken)
     {
-        var found = await NodeAdminClient.FindAllAsync(cancellationToken);
-        var nodes = Select(console, found, mountPoint);
+        var found = await SearchAsync(mountPoint, cancellationToken);
+        var failure = mountPoint is null ? FindUnresponsive(found, mountPoint: null) : null;
+
+        // The failure names the first node that does not respond.
+        var named = failure is null ? null : found.First(node => node.IsUnresponsive);
+        var nodes = Select(console, [.. found.Where(node => node != named)], mountPoint);
         for (int i = 0; i < nodes.Count; i++)
             nodes[i] = await AddFileLocksAsync(nodes[i], found, isJson, cancellationToken);
-        var failure = mountPoint is null ? FindUnresponsive(found, mountPoint: null) : null;
         string? hint = mountPoint is null ? NodeSockets.FindPrivilegeHint() : null;
         if (isJson)
             CliJson.WriteDocument(console, writer => Write(writer, nodes));
@@ -171,12 +173,17 @@ internal static class StatusCommand
 
     private static async Task<IReadOnlyList<NodeStatus>> FindAsync(
         CliConsole console, string? mountPoint, CancellationToken cancellationToken) =>
-        Select(console, await NodeAdminClient.FindAllAsync(cancellationToken), mountPoint);
+        Select(console, await SearchAsync(mountPoint, cancellationToken), mountPoint);
+
+    private static Task<IReadOnlyList<FoundNode>> SearchAsync(string? mountPoint, CancellationToken cancellation) =>
+        mountPoint is null
+            ? NodeAdminClient.FindAllAsync(cancellation)
+            : NodeSearch.OfMountAsync(mountPoint, cancellation);
 
     // Nodes that do not respond are reported and skipped.
     private static List<NodeStatus> Select(CliConsole console, IReadOnlyList<FoundNode> found, string? mountPoint)
     {
-        foreach (var silent in found.Where(node => node.Status is null))
+        foreach (var silent in found.Where(node => node.Status is null && (mountPoint is null || !node.IsUnresponsive)))
             console.Note(silent.Failure);
         var nodes = found.Select(node => node.Status)
             .OfType<NodeStatus>()
@@ -192,7 +199,7 @@ internal static class StatusCommand
     /// <exception cref="VolumeException">No node serves it, or the node does not respond.</exception>
     public static async Task<NodeAdminClient> ConnectAsync(string mountPoint, CancellationToken cancellationToken)
     {
-        var found = await NodeAdminClient.FindAllAsync(cancellationToken);
+        var found = await NodeSearch.OfMountAsync(mountPoint, cancellationToken);
         return found.FirstOrDefault(node => node.Status?.MountPoint == mountPoint) is { } serving
             ? NodeAdminClient.Connect(serving.SocketPath)
             : throw FindUnresponsive(found, mountPoint) ?? NotMounted(mountPoint);
@@ -202,23 +209,15 @@ internal static class StatusCommand
     /// <param name="found">The nodes of this host.</param>
     /// <param name="mountPoint">Null: any.</param>
     public static VolumeException? FindUnresponsive(IEnumerable<FoundNode> found, string? mountPoint) =>
-        found.FirstOrDefault(node => node.IsUnresponsive && (mountPoint is null || MayServe(node, mountPoint)))
-            is { } silent
+        found.FirstOrDefault(node => node.IsUnresponsive
+            && (mountPoint is null || NodeSockets.MayBeOf(node.SocketPath, mountPoint))) is { } silent
             ? new VolumeException(
                 FsError.Io,
-                $"The node at {silent.SocketPath} is running but does not respond, so the state of "
-                + $"{mountPoint ?? "its volume"} is unknown. Check whether its process is stopped or the host is "
-                + "overloaded.")
+                silent.IsStopped
+                    ? silent.Failure
+                    : $"The node at {silent.SocketPath} is running but does not respond, so the state of "
+                    + $"{mountPoint ?? "its volume"} is unknown. Check its log, and whether the host is overloaded.")
             : null;
-
-    // A socket is named after its mount point and ends in a hash of it, unless the configuration names the node.
-    private static bool MayServe(FoundNode node, string mountPoint)
-    {
-        string name = Path.GetFileNameWithoutExtension(node.SocketPath);
-        string hash = name[(name.LastIndexOf('-') + 1)..];
-        return name.EndsWith(NodeSockets.NameOf(mountPoint), StringComparison.Ordinal)
-            || hash.Length != 8 || !hash.All(char.IsAsciiHexDigitLower);
-    }
 
     /// <summary>The error for a directory with no mount that this user may administer.</summary>
     public static VolumeException NotMounted(string mountPoint)

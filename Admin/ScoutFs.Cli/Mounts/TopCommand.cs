@@ -167,7 +167,7 @@ internal static class TopCommand
                     : "No volume is mounted. Run \"scoutfs up\" to create and mount one."),
             _ => throw new VolumeException(
                 FsError.Invalid,
-                $"Several volumes are mounted. Name one of them: {string.Join(", ", mountPoints)}."),
+                $"This host has several mounts. Name one of them: {string.Join(", ", mountPoints)}."),
         };
     }
 }

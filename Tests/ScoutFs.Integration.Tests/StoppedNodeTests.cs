@@ -1,0 +1,71 @@
+using System;
+using System.Diagnostics;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.AdminApi;
+using ScoutFs.Cli.Mounts;
+using ScoutFs.Integration.Tests.Devices;
+
+namespace ScoutFs.Integration.Tests;
+
+/// <summary>A stopped daemon holds up only the commands for its own mount.</summary>
+[NonParallelizable]
+internal sealed class StoppedNodeTests
+{
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    [Test]
+    public async Task Search_BesideAStoppedNode_DoesNotWaitForItsTimeout()
+    {
+        TestDisk.RequireRoot();
+        if (FuseSupport.FindFault() is { } fault)
+            Assert.Ignore(fault);
+        using var images = await CliImages.FormattedAsync();
+        using var otherImages = await CliImages.FormattedAsync();
+        string healthy = Directory.CreateDirectory(images.InDirectory("mnt")).FullName;
+        string paused = Directory.CreateDirectory(otherImages.InDirectory("mnt")).FullName;
+        _ = (await CliRun.RunAsync("mount", otherImages.Meta, otherImages.Data, paused)).Expect(0);
+        var node = (await NodeSearch.OfMountAsync(paused, None)).Single();
+        string process = node.Status!.ProcessId.ToString(CultureInfo.InvariantCulture);
+        try
+        {
+            await SignalAsync("-STOP", process);
+            while (!(await File.ReadAllTextAsync($"/proc/{process}/stat")).Contains(") T ", StringComparison.Ordinal))
+                await Task.Delay(10);
+
+            // With a timeout, the search for its own mount is the first to end.
+            using var ending = new CancellationTokenSource();
+            var own = NodeSearch.OfMountAsync(paused, ending.Token);
+            var unknown = await NodeSearch.OfMountAsync(healthy, None);
+            var running = await NodeSearch.OfRunningAsync(None);
+            Assert.That(own.IsCompleted, Is.False);
+            Assert.That(unknown.Intersect(running).Select(one => one.Failure), Has.Some.Contain($"-CONT {process}"));
+            await ending.CancelAsync();
+            await ((Task)own).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            _ = (await CliRun.RunAsync("mount", images.Meta, images.Data, healthy)).Expect(0);
+            var status = await CliRun.RunAsync("status", healthy);
+            var ofFile = await NodeSearch.OfFileAsync(Path.Combine(healthy, "file"), None);
+            _ = (await CliRun.RunAsync("umount", healthy)).Expect(0);
+            Assert.That((status.ExitCode, status.Error), Is.EqualTo((0, "")));
+            Assert.That(ofFile.Select(one => one.Status?.MountPoint), Is.EqualTo([healthy]));
+        }
+        finally
+        {
+            await SignalAsync("-CONT", process);
+            _ = (await CliRun.RunAsync("umount", paused)).Expect(0);
+            CliSession.DeleteLog(paused);
+            CliSession.DeleteLog(healthy);
+        }
+    }
+
+    private static async Task SignalAsync(string signal, string process)
+    {
+        using var kill = Process.Start("sh", ["-c", $"kill {signal} {process}"]);
+        await kill.WaitForExitAsync();
+    }
+}
