@@ -42,6 +42,71 @@ public sealed class SrchQueryTests
     }
 
     [Test]
+    public async Task Search_SortedFileOfManyLeaves_AgreesWithCounting()
+    {
+        using var world = new MetaWorld(5);
+
+        // Random IDs make the entries long, and the cube makes the inodes uneven.
+        List<SrchEntry> all = [.. Enumerable.Range(0, 80_000).Select(i => new SrchEntry(
+            Hash - 1 + (ulong)((i + 20_000) / 45_000), Cube((ulong)i / 3), world.Prng.NextUInt64()))];
+        all.Sort((left, right) => SrchEntry.Compare(left, right));
+        var file = await SrchFiles.WriteAsync(world, all);
+        Assert.That(file.Blocks.Value, Is.GreaterThan(12));
+        var items = new SortedDictionary<ItemKey, byte[]>
+        {
+            [new(KeyZone.Srch, 0, KeyType.SrchSorted, file.Blocks, file.Ref.Blkno)] = Bytes(file),
+        };
+        var roots = new WireRoots { SrchRoot = await BuildTreeAsync(world, items) };
+        var query = new SrchQuery(world.Cache, _ => new((FsError.None, roots)));
+        var found = new List<ulong>();
+        for (int leaf = 0; (ulong)leaf < file.Blocks; leaf++)
+        {
+            var reference = await SrchFiles.LeafAsync(world, file, leaf);
+            var header = Disk.Ref<SrchLeafHeader>(await world.ReadAsync(reference, BlockMagic.SrchLeaf));
+            foreach (ulong first in (ulong[])[header.First.Ino, header.First.Ino + 1, header.Last.Ino])
+            {
+                ulong last = first + (first / 100);
+                var result = await query.SearchAsync(Hash, first, last, found, CancellationToken.None);
+                Assert.That(result, Is.EqualTo((FsError.None, true)));
+                Assert.That(found, Is.EqualTo(Expected(all, first, last)));
+            }
+        }
+
+        static ulong Cube(ulong value) => value * value * value;
+    }
+
+    [Test]
+    public async Task Search_FewInodesWanted_ReturnsThemAllDespiteCanceledEntries([Values(1, 7, 200)] int wanted)
+    {
+        using var world = new MetaWorld(4);
+
+        // The log cancels all entries of the sorted file below inode 3000 but every 500th.
+        List<SrchEntry> all = [.. Enumerable.Range(1, 4000).Select(ino => new SrchEntry(Hash, (ulong)ino, 0))];
+        var sorted = await SrchFiles.WriteAsync(world, all);
+        List<SrchEntry> removed = [.. all.Where(entry => entry.Ino.Value < 3000 && entry.Ino.Value % 500 != 0)];
+        var log = await SrchFiles.WriteAsync(world, removed);
+        all.AddRange(removed);
+        var items = new SortedDictionary<ItemKey, byte[]>
+        {
+            [new(KeyZone.Srch, 0, KeyType.SrchSorted, sorted.Blocks, sorted.Ref.Blkno)] = Bytes(sorted),
+            [new(KeyZone.Srch, 0, KeyType.SrchLog, log.Ref.Blkno)] = Bytes(log),
+        };
+        var roots = new WireRoots { SrchRoot = await BuildTreeAsync(world, items) };
+        var query = new SrchQuery(world.Cache, _ => new((FsError.None, roots)), wantedInodes: wanted);
+        var found = new List<ulong>();
+        foreach (ulong first in (ulong[])[0, 499, 2990, 3000, 3999, 4001])
+        {
+            var expected = Expected(all, first, ulong.MaxValue);
+            var result = await query.SearchAsync(Hash, first, ulong.MaxValue, found, CancellationToken.None);
+            Assert.That(result, Is.EqualTo((FsError.None, found.Count == expected.Count)));
+            Assert.That(found, Is.EqualTo(expected.Take(found.Count)));
+            Assert.That(result.IsComplete || found.Count > wanted, Is.True);
+            if (first == 3000)
+                Assert.That(found, Has.Count.LessThan(4 * wanted));
+        }
+    }
+
+    [Test]
     public async Task Search_StaleRoots_StartsOverAndGivesUpWhenTheyStay()
     {
         using var world = new MetaWorld(9);

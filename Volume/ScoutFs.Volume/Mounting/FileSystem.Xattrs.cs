@@ -72,7 +72,7 @@ public sealed partial class FileSystem
             return (FsError.None, false);
         _mount.Counters.Add(Counter.SrchSearchXattrs);
         int candidates = Math.Clamp(limit, MinCandidates, SrchQuery.DefaultCandidates);
-        var query = new SrchQuery(_mount.Cache, _mount.Leader.GetRootsAsync, candidates);
+        var query = new SrchQuery(_mount.Cache, _mount.Leader.GetRootsAsync, candidates, limit);
         var (error, isEnd) = await query.SearchAsync(
             XattrName.SrchHash(name), first, last, inos, cancellationToken);
         if (error != FsError.None)

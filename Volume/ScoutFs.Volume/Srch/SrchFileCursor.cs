@@ -30,8 +30,7 @@ public sealed class SrchFileCursor : IDisposable
     private SrchEntry _entry;
     private BlockRef _needed;
     private BlockMagic _neededMagic;
-    private ulong _low;
-    private ulong _high;
+    private SrchLeafSearch _search;
 
     /// <summary>Creates a cursor without a file.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
@@ -76,13 +75,12 @@ public sealed class SrchFileCursor : IDisposable
         _isSorted = false;
         _rangeStart = default;
         _rangeEnd = new SrchEntry(ulong.MaxValue, ulong.MaxValue, ulong.MaxValue);
-        _low = 0;
-        _high = 0;
+        _search = default;
     }
 
     /// <summary>Selects a file and a range of entries. Leaves outside the range are not decoded.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="isSorted">True if the entries ascend. The cursor then finds the first leaf by binary search and
+    /// <param name="isSorted">True if the entries ascend. The cursor then searches for the first leaf and
     /// stops at the end of the range.</param>
     /// <param name="start">The first entry of the range.</param>
     /// <param name="end">The last entry of the range, inclusive.</param>
@@ -92,7 +90,7 @@ public sealed class SrchFileCursor : IDisposable
         _isSorted = isSorted;
         _rangeStart = start;
         _rangeEnd = end;
-        _high = isSorted ? file.Blocks : 0;
+        _search = new SrchLeafSearch(isSorted ? file.Blocks : 0, start);
     }
 
     /// <summary>Moves to the next entry that is in the range.</summary>
@@ -201,40 +199,24 @@ public sealed class SrchFileCursor : IDisposable
         return BtreeStatus.End;
     }
 
-    // Binary search. A leaf's bounds can be wider than its entries after pairs were canceled, but they still ascend.
+    // A leaf's bounds can be wider than its entries after pairs were canceled, so its first entry is decoded.
     private BtreeStatus SearchFirstLeaf()
     {
-        while (_low < _high)
+        while (!_search.IsDone)
         {
-            ulong middle = _low + ((_high - _low) / 2);
-            ulong probe = middle;
-            while (true)
-            {
-                var status = LeaseLeaf(probe);
-                if (status != BtreeStatus.Found)
-                    return status;
-                ref readonly var leaf = ref Disk.Ref<SrchLeafHeader>(_leaf.Bytes);
-                bool isEmpty = leaf.EntryNr == 0;
-                bool isBefore = SrchEntry.Compare(leaf.Last, _rangeStart) < 0;
-                _leaf.Dispose();
-                if (!isEmpty)
-                {
-                    if (isBefore)
-                        _low = probe + 1;
-                    else
-                        _high = middle;
-                    break;
-                }
-
-                // Empty leaves have no bounds, so probe the next leaf.
-                if (++probe == _high)
-                {
-                    _high = middle;
-                    break;
-                }
-            }
-
-            _block = _low;
+            var status = LeaseLeaf(_search.Probe);
+            if (status != BtreeStatus.Found)
+                return status;
+            ref readonly var leaf = ref Disk.Ref<SrchLeafHeader>(_leaf.Bytes);
+            var encoded = SrchRadix.Encoded(_leaf.Bytes)[..(int)leaf.EntryBytes.Value];
+            if (leaf.EntryNr == 0)
+                _search.SkipEmpty();
+            else if (SrchEntryCodec.Decode(encoded, default, out var first) > 0)
+                _search.Narrow(first, leaf.Last, leaf.EntryNr);
+            else
+                return Fail(CorruptionSite.SrchLeafEntry, leaf.Header.Blkno);
+            _leaf.Dispose();
+            _block = _search.Low;
         }
 
         return BtreeStatus.Found;
@@ -247,8 +229,8 @@ public sealed class SrchFileCursor : IDisposable
         if (status == BtreeStatus.Corrupt)
             return Fail(CorruptionSite.SrchCursorNoBlock, _file.Ref.Blkno);
 
-        // The binary search has no use for the leaves that follow a probe.
-        if (status == BtreeStatus.NeedBlock && _neededMagic == BlockMagic.SrchLeaf && _low >= _high)
+        // The search has no use for the leaves that follow a probe.
+        if (status == BtreeStatus.NeedBlock && _neededMagic == BlockMagic.SrchLeaf && _search.IsDone)
             ReadAhead(block);
         if (status == BtreeStatus.Found)
         {

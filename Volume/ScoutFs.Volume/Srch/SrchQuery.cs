@@ -18,6 +18,8 @@ public delegate ValueTask<(FsError Error, WireRoots Roots)> SrchRootsSource(Canc
 /// candidate. Entries are collected and canceled in batches. If more candidates than the limit remain, the greatest are
 /// dropped and the end of the range is lowered. This bounds memory and keeps the result complete up to the new
 /// end.</para>
+/// <para>A caller that wants only a few inodes gets a first pass with a low limit, which reads less of the sorted
+/// files. If too many of its candidates are canceled, the search is repeated with the full limit.</para>
 /// <para>An instance runs one search at a time and is cheap to create.</para>
 /// </remarks>
 public sealed class SrchQuery
@@ -30,19 +32,27 @@ public sealed class SrchQuery
     private readonly BlockCache _cache;
     private readonly SrchRootsSource _rootsSource;
     private readonly int _maxCandidates;
+    private readonly int _wantedInodes;
     private readonly List<Candidate> _candidates = [];
     private SrchEntry _start;
     private SrchEntry _end;
     private bool _isEndLowered;
+    private int _limit;
 
     /// <summary>Creates a query.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
     /// <param name="rootsSource">Where committed roots come from.</param>
     /// <param name="maxCandidates">The candidate limit. Up to twice as many entries, 16 bytes each, are
     /// buffered.</param>
-    public SrchQuery(BlockCache cache, SrchRootsSource rootsSource, int maxCandidates = DefaultCandidates)
+    /// <param name="wantedInodes">How many inodes of a result the caller uses, at least 1.</param>
+    public SrchQuery(
+        BlockCache cache,
+        SrchRootsSource rootsSource,
+        int maxCandidates = DefaultCandidates,
+        int wantedInodes = int.MaxValue)
     {
-        Invariant.Require(maxCandidates > 0);
+        Invariant.Require(maxCandidates > 0 && wantedInodes > 0);
+        _wantedInodes = wantedInodes;
         _cache = cache;
         _rootsSource = rootsSource;
         _maxCandidates = maxCandidates;
@@ -70,6 +80,7 @@ public sealed class SrchQuery
         var start = new SrchEntry(hash, firstIno, 0);
         var last = new SrchEntry(hash, lastIno, ulong.MaxValue);
         var stale = default(StaleCheck);
+        _limit = (int)Math.Min(_maxCandidates, 2L * _wantedInodes);
         while (true)
         {
             var (error, roots) = await _rootsSource(cancellationToken);
@@ -88,18 +99,25 @@ public sealed class SrchQuery
             if (error != FsError.None)
                 return (error, false);
             Cancel();
-            if (_candidates.Count == 0 && _isEndLowered)
+            foreach (var candidate in _candidates)
+            {
+                if (inos.Count == 0 || inos[^1] != candidate.Ino)
+                    inos.Add(candidate.Ino);
+            }
+
+            if (_isEndLowered && inos.Count <= _wantedInodes && _limit < _maxCandidates)
+            {
+                inos.Clear();
+                _limit = _maxCandidates;
+                continue;
+            }
+
+            if (_isEndLowered && inos.Count == 0)
             {
                 // Later entries canceled every candidate up to the lowered end. Search the dropped range after it.
                 _cache.Counters.Add(Counter.SrchSearchRetryEmpty);
                 start = Next(_end);
                 continue;
-            }
-
-            foreach (var candidate in _candidates)
-            {
-                if (inos.Count == 0 || inos[^1] != candidate.Ino)
-                    inos.Add(candidate.Ino);
             }
 
             return (FsError.None, !_isEndLowered);
@@ -206,13 +224,13 @@ public sealed class SrchQuery
     private void Add(Candidate candidate)
     {
         _candidates.Add(candidate);
-        if (_candidates.Count < 2 * _maxCandidates)
+        if (_candidates.Count < 2 * _limit)
             return;
         Cancel();
-        if (_candidates.Count <= _maxCandidates)
+        if (_candidates.Count <= _limit)
             return;
-        var dropped = _candidates[_maxCandidates];
-        _candidates.RemoveRange(_maxCandidates, _candidates.Count - _maxCandidates);
+        var dropped = _candidates[_limit];
+        _candidates.RemoveRange(_limit, _candidates.Count - _limit);
         _end = Previous(new SrchEntry(_start.Hash, dropped.Ino, dropped.Id));
         _isEndLowered = true;
     }
