@@ -200,8 +200,10 @@ internal static class Program
         soak scale [PART]
 
           Measures the engine on synthetic volumes, and fails if a cost grows faster than its bound.
+          Known misses of a design target are listed, and do not fail the run.
 
-          PART         files: 10^6, 10^9 and 10^12 files; mounts: 1 to 500 mounts, with 4 GB of memory;
+          PART         cached: CPU time with 10^6, 10^9 and 10^12 files; files: blocks and memory with the same;
+                       mounts: 1 to 500 mounts, with 4 GB of memory;
                        space: metadata per file; check: the speed and memory of a check; default: all
 
         soak faults [H-1 ...]
@@ -252,7 +254,8 @@ internal static class Program
                     rest is [.., "--dir", _] ? rest[^1] : Path.GetTempPath(), measures: rest is ["--measure", ..]);
             case [RepairSoak.Verb, .. var rest] when RepairSoak.Parse(rest) is { } soak:
                 return soak.Run();
-            case [ScaleSoak.Verb, .. var rest] when rest is [] or ["files" or "mounts" or "space" or "check"]:
+            case [ScaleSoak.Verb, .. var rest]
+                when rest is [] or ["cached" or "files" or "mounts" or "space" or "check"]:
                 return ScaleSoak.Run(rest.FirstOrDefault());
             case [FaultSoak.Verb, .. var rest]:
                 return FaultSoak.Run(rest);

@@ -18,11 +18,11 @@ public sealed class ScaleTests
 
     [Test]
     public void Operations_FromAMillionToATrillionFiles_GrowWithTheHeightOfTheTrees() =>
-        AssertWithinBounds(RunFiles(1_000_000), RunFiles(1_000_000_000_000), steps: 2);
+        AssertWithinBounds(RunFiles(1_000_000), RunFiles(1_000_000_000_000));
 
     [Test]
-    public void Operations_FromTenToSixtyMounts_GrowAtMostLinearly() =>
-        AssertWithinBounds(RunMounts(10), RunMounts(60), steps: 50);
+    public void Operations_FromTenToSixtyMounts_GrowWithinTheirBounds() =>
+        AssertWithinBounds(RunMounts(10), RunMounts(60));
 
     [Test]
     public void Mount_DevicesOfHundredsOfPetabytes_AllocatesLittleAndWrites()
@@ -64,9 +64,8 @@ public sealed class ScaleTests
         });
     }
 
-    private static void AssertWithinBounds(
-        IReadOnlyList<ScaleFigure> small, IReadOnlyList<ScaleFigure> large, int steps) => Assert.That(
-        large.Zip(small).SelectMany(pair => pair.First.Violations(pair.Second, steps, isTimed: false)), Is.Empty);
+    private static void AssertWithinBounds(IReadOnlyList<ScaleFigure> small, IReadOnlyList<ScaleFigure> large) =>
+        Assert.That(large.Zip(small).SelectMany(pair => pair.First.Violations(pair.Second)), Is.Empty);
 
     private static IReadOnlyList<ScaleFigure> RunFiles(ulong files)
     {

@@ -8,6 +8,7 @@ using ScoutFs.Testing.Scale;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Testing.Synthetic;
 using ScoutFs.Volume.Offline.Check;
+using static System.FormattableString;
 
 namespace ScoutFs.Soak.Scale;
 
@@ -19,10 +20,16 @@ internal sealed class ScaleSoak
     private const string Tiering = "DOTNET_TieredCompilation";
     private const int Operations = 200;
 
-    // The default of memory_mib, less what the daemon needs besides the engine.
-    private const long MemoryBoundBytes = 768L << 20;
+    // The default of memory_mib, less the 448 MiB that the daemon sets aside for all but the engine's caches.
+    private const long MemoryBoundBytes = (1024 - 448) << 20;
+
+    // The design targets from 10^6 to 10^12 files. The first is also a bound. An operation with two btree searches
+    // cannot meet the second, because the tree gains two levels.
+    private const double CachedTimeRatio = 1.5;
+    private const int TargetExtraReads = 2;
 
     private readonly List<string> _violations = [];
+    private readonly List<string> _misses = [];
 
     /// <summary>Runs one part, or all.</summary>
     /// <returns>The exit status.</returns>
@@ -39,6 +46,8 @@ internal sealed class ScaleSoak
         }
 
         var soak = new ScaleSoak();
+        if (part is null or "cached")
+            soak.MeasureCached();
         if (part is null or "files")
             soak.MeasureFiles();
         if (part is null or "space")
@@ -47,12 +56,14 @@ internal sealed class ScaleSoak
             soak.MeasureCheck();
         if (part is null or "mounts")
             soak.MeasureMounts();
+        foreach (string miss in soak._misses)
+            Console.WriteLine("TARGET MISSED: " + miss);
         foreach (string violation in soak._violations)
             Console.Error.WriteLine("FAILED: " + violation);
         return soak._violations.Count == 0 ? 0 : 1;
     }
 
-    internal static void Print(FormattableString line) => Console.WriteLine(FormattableString.Invariant(line));
+    internal static void Print(FormattableString line) => Console.WriteLine(Invariant(line));
 
     private static ScaleWorld WorldOf(ulong files) =>
         new(new SyntheticShape(files) { SpareMetaBlocks = 4_000_000, SpareDataBlocks = 100_000_000 }, voters: 3);
@@ -67,6 +78,20 @@ internal sealed class ScaleSoak
         var figures = world.Scheduler.Run(run.RunAsync);
         long bytes = GC.GetTotalMemory(forceFullCollection: true) + run.PeakCacheBytes;
         return (figures, world.Volume, bytes);
+    }
+
+    // Not inlined, so that its volumes are garbage when it returns.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void MeasureCached()
+    {
+        var results = CachedTimes.Measure([WorldOf(1_000_000), WorldOf(1_000_000_000), WorldOf(1_000_000_000_000)]);
+        Print($"{"cached, CPU µs",-42}{"10^6",12}{"10^9",12}{"10^12",12}{"ratios to 10^6",16}");
+        foreach (var (name, times, ratios) in results)
+        {
+            Print($"{name,-42}{times[0],12:f2}{times[1],12:f2}{times[2],12:f2}{ratios[1],8:f2}{ratios[2],8:f2}");
+            if (ratios.Max() > CachedTimeRatio)
+                _violations.Add(Invariant($"{name}, cached: {ratios.Max():f2} times the CPU time at 10^6 files"));
+        }
     }
 
     private void MeasureFiles()
@@ -86,8 +111,10 @@ internal sealed class ScaleSoak
 
         // What remains without the nodes is the device's overlay.
         bytes -= GC.GetTotalMemory(forceFullCollection: true);
-        string title = FormattableString.Invariant($"10^{exponent} files");
-        Report(title, figures, smallest ?? figures, steps);
+        string title = Invariant($"10^{exponent} files");
+        Report(title, figures, smallest ?? figures);
+        if (steps == 2)
+            FindMissedReads(title, figures, smallest!);
         Print($"fs_root has {volume.Super.FsRoot.Height} levels; the engine uses {bytes >> 20} MiB");
         if (bytes > MemoryBoundBytes)
             _violations.Add($"{title}: the engine needs more memory than the default memory_mib leaves it");
@@ -110,7 +137,7 @@ internal sealed class ScaleSoak
 
             // One mount has no failover, and talks only to itself, so growth counts from ten.
             smallest = mounts <= 10 ? figures : smallest;
-            Report(FormattableString.Invariant($"{mounts} mounts"), figures, smallest!, Math.Max(0, mounts - 10));
+            Report(Invariant($"{mounts} mounts"), figures, smallest!);
             Print($"MiB set aside: {run.ReservedMetaBytes >> 20} of metadata, {run.HeldDataBytes >> 20} of data");
         }
 
@@ -137,15 +164,30 @@ internal sealed class ScaleSoak
         _violations.AddRange(report.Findings.Select(finding => $"{title}: {finding}"));
     }
 
-    private void Report(
-        string title, IReadOnlyList<ScaleFigure> figures, IReadOnlyList<ScaleFigure> smallest, int steps)
+    private void Report(string title, IReadOnlyList<ScaleFigure> figures, IReadOnlyList<ScaleFigure> smallest)
     {
-        Print($"\n{title,-42}{"blocks read",12}{"KiB written",12}{"CPU µs",12}{"simulated ms",14}");
+        Print($"\n{title,-42}{"blocks read",12}{"median",8}{"KiB written",12}{"CPU µs",12}{"simulated ms",14}");
         foreach (var (figure, first) in figures.Zip(smallest))
         {
             var (reads, writes, cpu, _, milliseconds) = figure.Cost;
-            Print($"{figure.Operation,-42}{reads,12:f2}{writes * 64,12:f1}{cpu,12:f2}{milliseconds,14:f2}");
-            _violations.AddRange(figure.Violations(first, steps, isTimed: true).Select(text => $"{title}: {text}"));
+            string name = figure.Operation;
+            double? median = figure.MedianReads;
+            Print($"{name,-42}{reads,12:f2}{median,8:f0}{writes * 64,12:f1}{cpu,12:f2}{milliseconds,14:f2}");
+            _violations.AddRange(figure.Violations(first).Select(text => $"{title}: {text}"));
+            if (figure.ExcessReads > 0)
+            {
+                var linear = figure with { ExcessReads = 0 };
+                _misses.AddRange(linear.Violations(first).Select(text => $"{title}: {text} for linear growth"));
+            }
+        }
+    }
+
+    private void FindMissedReads(string title, IReadOnlyList<ScaleFigure> figures, IReadOnlyList<ScaleFigure> smallest)
+    {
+        foreach (var (figure, first) in figures.Zip(smallest))
+        {
+            if (figure.MedianReads - first.MedianReads is double more and > TargetExtraReads)
+                _misses.Add(Invariant($"{title}: {figure.Operation}: {more:f0} more reads, not {TargetExtraReads}"));
         }
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Synthetic;
 using ScoutFs.Volume.Format;
@@ -14,12 +15,19 @@ using static ScoutFs.Testing.Scale.ScaleWorld;
 namespace ScoutFs.Testing.Scale;
 
 /// <summary>Measures operations on one node while a number of mounts each have an unmerged log tree.</summary>
-/// <remarks>The voters and the measured node have the default caches. The others have the smallest, so that hundreds
-/// fit in one process.</remarks>
+/// <remarks>
+/// <para>The voters and the measured node have the default caches. The others have the smallest, so that hundreds fit
+/// in one process.</para>
+/// <para>What all mounts do may cost in proportion to their number. What one mount does may grow only by reading the
+/// list of log trees once, and by the bloom blocks if its cache is empty.</para>
+/// </remarks>
 /// <param name="mounts">Mounts in all, including the measured one; 1, or at least 4.</param>
 public sealed class MountCountRun(int mounts)
 {
     private const int FilesPerMount = 200;
+
+    // A search of a mount's log tree reads the root, a leaf, and up to two more ahead.
+    private const int LogSearchBlocks = 2 + 2;
 
     private static readonly CancellationToken None = CancellationToken.None;
 
@@ -42,10 +50,17 @@ public sealed class MountCountRun(int mounts)
     /// <summary>Free data space that mounts hold.</summary>
     public ulong HeldDataBytes { get; private set; }
 
+    // The blocks of logs_root, with one item per mount in leaves that are at least half full, and their parent.
+    private int LogsRootBlocks => 1 + (int)SyntheticShape.DivideUp(
+        (ulong)mounts, ItemRun.PerLeaf(Disk.SizeOf<BtreeItem>() + Disk.SizeOf<LogTrees>(), 50));
+
+    // The leader may or may not move free blocks during a commit, which changes both indexes of an allocator tree.
+    private int AllocatorBlocks => 2 * World.Volume.Super.MetaAlloc[0].Root.Height;
+
     /// <summary>Runs all measurements.</summary>
     public async Task<IReadOnlyList<ScaleFigure>> RunAsync()
     {
-        await AddAsync("mount all", 30, 1, _ => MountAllAsync());
+        await AddForAllAsync("mount all", mounts, MountAllAsync);
         ulong directory = await FillLogsAsync();
         var logs = World.Leader.Commit.Stable.Logs.Values.ToArray();
         ReservedMetaBytes = FormatConstants.LargeBlockBytes
@@ -53,14 +68,15 @@ public sealed class MountCountRun(int mounts)
         HeldDataBytes = FormatConstants.SmallBlockBytes
             * logs.Aggregate(0UL, static (sum, log) => sum + log.DataAvail.TotalLen);
         await MeasureReadsAsync();
-        await AddAsync("change feed, all new files", 3, 1, _ => ReadFeedAsync());
+        await AddForAllAsync("change feed, all new files", mounts, ReadFeedAsync);
         await MeasureChangesAsync(directory);
-        await AddAsync("10 s idle", 4, 1, _ => Task.Delay(TimeSpan.FromSeconds(10), World.Time));
 
-        // Each request searches every log tree, so this bound holds only up to about 500 mounts.
-        await AddAsync("log merge", 150, 1, _ => World.MergeAsync(_node));
+        // Only the measured mount has anything to commit.
+        var idle = await World.MeasureAsync(1, _ => Task.Delay(TimeSpan.FromSeconds(10), World.Time));
+        _figures.Add(new ScaleFigure("10 s idle", idle) { Blocks = LogsRootBlocks, ChanceBlocks = AllocatorBlocks });
+        await MeasureMergeAsync();
         if (mounts > 1)
-            await AddAsync("failover", 50, 1, _ => World.FailOverAsync(_node, RandomDirectory()));
+            await AddForAllAsync("failover", mounts - 1, () => World.FailOverAsync(_node, RandomDirectory()));
         return _figures;
     }
 
@@ -80,34 +96,57 @@ public sealed class MountCountRun(int mounts)
             for (int i = 0; i < FilesPerMount; i++)
                 _ = await World.CreateAsync(pair.Key, pair.Value);
         }));
-        await AddAsync("commit on all mounts at once", 9, 1, _ => Task.WhenAll(
+        await AddForAllAsync("commit on all mounts at once", mounts, () => Task.WhenAll(
             World.Nodes.Select(static async node => Require(await node.Mount.Transaction.CommitAsync(None)))));
         return directories[_node];
     }
 
     private async Task MeasureReadsAsync()
     {
-        await AddAsync("lookup, uncached", 1.1, 5, _ =>
+        // Depending on the place, a lookup also reads the next leaf.
+        var cold = await MeasureOneAsync("lookup, cold", 5, _ =>
         {
             _node.Mount.Cache.DropClean();
             return World.LookUpAsync(_node, RandomFile());
         });
-        await AddAsync("lookup, scattered", 0.05, 100, _ => World.LookUpAsync(_node, RandomFile()));
+        _figures.Add(cold with { Blocks = cold.Blocks + mounts, ChanceBlocks = 1 });
+        var uncached = await MeasureOneAsync("lookup, uncached", 100, _ => World.LookUpAsync(_node, RandomFile()));
+        _figures.Add(uncached with { ChanceBlocks = 1 });
         await World.LookUpAsync(_node, 0);
-        await AddAsync("lookup, cached", 0, 10_000, _ => World.LookUpAsync(_node, 0));
-        await AddAsync("orphan scan", 0.1, 5, _ => _node.Mount.Orphans.ScanAsync(None).AsTask());
-        await AddAsync("statfs", 0.01, 20, async _ => Require((await _node.Fs.GetSpaceAsync(None)).Error));
+        await AddAsync("lookup, cached", 10_000, _ => World.LookUpAsync(_node, 0));
+        await AddAsync("orphan scan", 5, _ => _node.Mount.Orphans.ScanAsync(None).AsTask());
+        await AddAsync("statfs", 20, async _ => Require((await _node.Fs.GetSpaceAsync(None)).Error));
+    }
+
+    // Writes are in proportion to the mounts, but reads grow faster for two reasons. The leader takes back and refills
+    // every mount's list of free blocks, and with few mounts it has the leaves for one of the two in its cache. And a
+    // follower that serves a request searches every log tree twice, for its next key and for its items.
+    private async Task MeasureMergeAsync()
+    {
+        long before = Requests();
+        var cost = await World.MeasureAsync(1, _ => World.MergeAsync(_node));
+        long requests = Requests() - before;
+        int listLeaves = World.Volume.LeavesOfList(LogTreesService.MetaTarget);
+        _figures.Add(new ScaleFigure("log merge", cost)
+        {
+            Units = mounts,
+            ExcessReads = mounts * (listLeaves + (requests * 2 * LogSearchBlocks)),
+        });
+
+        long Requests() => World.Nodes
+            .Where(static node => !node.IsLeading).Sum(static node => node.Mount.Counters[Counter.BtreeMerge]);
     }
 
     private async Task MeasureChangesAsync(ulong directory)
     {
         var created = new List<(byte[] Name, ulong Ino)>();
-        await AddAsync("commit of one create", 0.2, 10, async _ =>
+        var commit = await MeasureOneAsync("commit of one create", 10, async _ =>
         {
             created.Add(await World.CreateAsync(_node, directory));
             Require(await _node.Fs.SyncAsync(None));
         });
-        await AddAsync("unlink, with an open inode map", 0.05, created.Count, async i =>
+        _figures.Add(commit with { ChanceBlocks = AllocatorBlocks });
+        await AddAsync("unlink, with an open inode map", created.Count, async i =>
         {
             Require(await _node.Fs.UnlinkAsync(directory, created[i].Name, false, None));
             _node.Mount.Deletion.Start(created[i].Ino);
@@ -116,7 +155,7 @@ public sealed class MountCountRun(int mounts)
 
         // Every mount has read the root directory's inode, and still has its lock.
         await AddAsync(
-            "create that revokes every mount's lock", 0.1, 1, _ => World.CreateAsync(_node, FormatConstants.RootIno));
+            "create that revokes every mount's lock", 1, _ => World.CreateAsync(_node, FormatConstants.RootIno));
     }
 
     private async Task ReadFeedAsync()
@@ -140,6 +179,12 @@ public sealed class MountCountRun(int mounts)
 
     private ulong RandomDirectory() => World.Volume.Shape.Locate(RandomFile()).Directory;
 
-    private async Task AddAsync(string name, double blocksPerMount, int count, Func<int, Task> operation) =>
-        _figures.Add(new ScaleFigure(name, await World.MeasureAsync(count, operation), blocksPerMount));
+    private async Task<ScaleFigure> MeasureOneAsync(string name, int count, Func<int, Task> operation) =>
+        new(name, await World.MeasureAsync(count, operation)) { Blocks = (double)LogsRootBlocks / count };
+
+    private async Task AddAsync(string name, int count, Func<int, Task> operation) =>
+        _figures.Add(await MeasureOneAsync(name, count, operation));
+
+    private async Task AddForAllAsync(string name, int participants, Func<Task> operation) =>
+        _figures.Add(new ScaleFigure(name, await World.MeasureAsync(1, _ => operation())) { Units = participants });
 }

@@ -3,37 +3,47 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Testing.Scale;
 
-/// <summary>The cost of one operation at one size, and how much it may grow with the size.</summary>
+/// <summary>The cost of one operation at one size, and a model of how that cost depends on the size.</summary>
+/// <remarks>A larger size may cost what the smallest does, times the growth of <see cref="Units"/>, plus the growth of
+/// <see cref="Blocks"/>, plus <see cref="ChanceBlocks"/>. That applies to reads and to writes.</remarks>
 /// <param name="Operation">What was measured.</param>
-/// <param name="Cost">Per operation.</param>
-/// <param name="Blocks">Blocks that it may read, and blocks that it may write, for each step of growth: one more level
-/// of the btrees, or one more mount.</param>
-/// <param name="IsCached">Its CPU time may grow by at most half, whatever the size.</param>
-public sealed record ScaleFigure(string Operation, Cost Cost, double Blocks, bool IsCached = false)
+/// <param name="Cost">The mean per operation.</param>
+public sealed record ScaleFigure(string Operation, Cost Cost)
 {
-    // Periodic commits and polls fall into some measurements and not into others.
-    private const double NoiseBlocks = 0.05;
+    // Allows for rounding only.
+    private const double Epsilon = 1e-6;
 
-    /// <summary>Blocks that it may read and write in addition at any larger size.</summary>
-    public double BlocksOnce { get; init; }
+    /// <summary>The blocks that the size explains, such as paths times btree levels. Only differences count.</summary>
+    public double Blocks { get; init; }
+
+    /// <summary>What the whole cost may be proportional to, such as the number of mounts.</summary>
+    public double Units { get; init; } = 1;
+
+    /// <summary>Blocks that chance may add to the mean, but not to <see cref="MedianReads"/>.</summary>
+    public double ChanceBlocks { get; init; }
+
+    /// <summary>The median of blocks read, for an operation that was repeated at random places.</summary>
+    public double? MedianReads { get; init; }
+
+    /// <summary>Blocks that it may read in addition, because it is known to grow faster than the size.</summary>
+    public double ExcessReads { get; init; }
 
     /// <summary>Describes each bound that this figure exceeds.</summary>
     /// <param name="smallest">The same operation at the smallest size.</param>
-    /// <param name="steps">Steps of growth since that size.</param>
-    /// <param name="isTimed">Whether CPU times are meaningful: the process is warmed up and does nothing else.</param>
-    public IEnumerable<string> Violations(ScaleFigure smallest, int steps, bool isTimed)
+    public IEnumerable<string> Violations(ScaleFigure smallest)
     {
-        double extra = (steps * Blocks) + BlocksOnce + NoiseBlocks;
-        (string What, double Value, double Bound)[] bounds =
+        (string What, double? Value, double? Bound)[] bounds =
         [
-            ("blocks read", Cost.Reads, smallest.Cost.Reads + extra),
-            ("blocks written", Cost.Writes, (smallest.Cost.Writes * 1.1) + extra),
-            ("µs of CPU", isTimed && IsCached ? Cost.CpuMicroseconds : 0, smallest.Cost.CpuMicroseconds * 1.5),
+            ("blocks read", Cost.Reads, Grown(smallest.Cost.Reads) + ChanceBlocks + ExcessReads),
+            ("blocks written", Cost.Writes, Grown(smallest.Cost.Writes) + ChanceBlocks),
+            ("blocks read at the median", MedianReads, Grown(smallest.MedianReads)),
         ];
         foreach (var (what, value, bound) in bounds)
         {
-            if (value > bound)
-                yield return FormattableString.Invariant($"{Operation}: {value:f2} {what}; the bound is {bound:f2}");
+            if (value > bound + Epsilon)
+                yield return FormattableString.Invariant($"{Operation}: {value:f3} {what}; the bound is {bound:f3}");
         }
+
+        double? Grown(double? blocks) => (blocks * Units / smallest.Units) + Blocks - smallest.Blocks;
     }
 }

@@ -76,6 +76,13 @@ public sealed class ScaleWorld : IFencing
             throw new VolumeException(error, $"An operation on the synthetic volume failed: {error}.");
     }
 
+    /// <summary>The middle value, or the upper of the two.</summary>
+    public static double Median(IEnumerable<double> values)
+    {
+        double[] sorted = [.. values.Order()];
+        return sorted[sorted.Length / 2];
+    }
+
     /// <summary>Mounts a node in every quorum slot.</summary>
     public Task MountVotersAsync(MountOptions options) =>
         Task.WhenAll(Volume.Shape.Slots.Select(slot => MountAsync(options, slot)));

@@ -10,6 +10,9 @@ namespace ScoutFs.Testing.Synthetic;
 /// <param name="Holes">Number of holes. At least one used block follows the last.</param>
 internal sealed record FragmentedLayout(ulong FirstBlkno, ulong GroupBlocks, ulong HoleBlocks, ulong Holes)
 {
+    /// <summary>The space that a free extent takes in a leaf.</summary>
+    public const int ItemBytes = 56;
+
     public ulong BlknoOf(ulong used) => FirstBlkno + used + (Math.Min(Holes, used / GroupBlocks) * HoleBlocks);
 
     /// <summary>The inverse of <see cref="BlknoOf"/>; false for a block in a hole or before the first.</summary>
@@ -23,7 +26,8 @@ internal sealed record FragmentedLayout(ulong FirstBlkno, ulong GroupBlocks, ulo
     /// <summary>The allocator tree of all holes and of one extent of 64 blocks or more that follows them.</summary>
     public ComputedTree FreeTree(int fillPercent, Func<(ulong Start, ulong Count)> tail)
     {
-        return new ComputedTree(fillPercent, new ItemRun(2 * (Holes + 1), ItemRun.PerLeaf(56, fillPercent), Item));
+        ulong perLeaf = ItemRun.PerLeaf(ItemBytes, fillPercent);
+        return new ComputedTree(fillPercent, new ItemRun(2 * (Holes + 1), perLeaf, Item));
 
         // By location the tail is last, and by size it is first.
         int Item(ulong slot, out ItemKey key, Span<byte> value)

@@ -47,7 +47,8 @@ public sealed class SyntheticVolume
         ulong rest = shape.SpareMetaBlocks - half;
         var srch = new ComputedSrchFile(shape);
         _super.FsRoot = Place(fsTree);
-        _super.SrchRoot = Place(SrchTree(srch.FileAt(Add(srch))));
+        Srch = srch.FileAt(Add(srch));
+        _super.SrchRoot = Place(SrchTree(Srch));
         _super.DataAlloc = PlaceFree(_dataLayout, shape.SpareDataBlocks, () => dataEnd);
         _super.MetaAlloc[0] = PlaceFree(_metaLayout, half, () => metaEnd);
         _super.MetaAlloc[1] = PlaceFree(_metaLayout with { Holes = 0 }, rest, () => metaEnd + half);
@@ -92,6 +93,20 @@ public sealed class SyntheticVolume
 
     /// <summary>The 64 KiB blocks of all trees and the srch file before any write.</summary>
     public ulong UsedMetaBlocks { get; private set; }
+
+    /// <summary>The sorted srch file.</summary>
+    internal SrchFile Srch { get; }
+
+    /// <summary>The most leaves of an allocator tree that filling or returning a list of free blocks touches.</summary>
+    /// <remarks>The list's fragments are a run of items in each of the two indexes. Leaves that were split are half
+    /// full, and a run may start in the middle of one. 0 if there are too few fragments for the list, which then comes
+    /// from the spare blocks.</remarks>
+    internal int LeavesOfList(int blocks)
+    {
+        ulong fragments = SyntheticShape.DivideUp((ulong)blocks, _metaLayout.HoleBlocks);
+        ulong leaves = SyntheticShape.DivideUp(fragments, ItemRun.PerLeaf(FragmentedLayout.ItemBytes, 50)) + 1;
+        return _metaLayout.Holes < fragments ? 0 : 2 * (int)leaves;
+    }
 
     internal static void Seal(Span<byte> block, BlockMagic magic, ulong blkno)
     {
