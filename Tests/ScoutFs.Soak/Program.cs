@@ -153,12 +153,12 @@ internal static class Program
           Three hosts are set up by the commands of the manual, lose power together under load, and boot again. They
           must mount unattended, lose nothing, and not run the fence program. Linux with FUSE, as root.
 
-        soak repair-speed [--files N] [--lose nothing|root] [--dir DIR]
+        soak repair-speed [--files N] [--lose nothing|root|super] [--dir DIR]
 
           Measures the throughput and peak memory of repairing a synthetic volume, including the time to compute it.
 
           --files      default 1000000
-          --lose       root destroys the root block of the fs root first, so that the device is scanned
+          --lose       destroys the root block of the fs root, or the super block, so that the device is scanned
           --dir        where the new device is stored; needs 2 KB per file; default: the temporary directory
 
         soak windows-directory [--names N]

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
@@ -36,14 +37,83 @@ public sealed class RepairHistoryTests : MountedFixture
         await SyncAsync();
         var volume = await SnapshotAsync();
 
-        // Only the version of the log in which the old file exists is left, in a free block.
+        // Only the version of the log in which the old file exists is left, in a free block. Earlier commits would show
+        // that its blocks were freed.
         KeepOnly(volume, early, early.Logs.Single().ItemRoot.Ref.Blkno);
+        DestroyLeaves(
+            volume, (blkno, item) => item.Key.Zone == KeyZone.LogTrees && blkno != volume.Super.LogsRoot.Ref.Blkno);
         var run = await new RepairRun().RunAsync(
             volume.Meta, volume.Data, RepairRun.Options with { KeepUnproven = keepsUnproven });
 
         Assert.That(run.DamageOf(old).HasFlag(FileDamage.Unverified), Is.True, string.Join('\n', run.Lines));
         byte[] contents = await ContentsAsync(run, volume, old);
         Assert.That(contents.AsSpan().ContainsAnyExcept((byte)0), Is.EqualTo(keepsUnproven));
+    }
+
+    [Test]
+    public async Task Run_WholeLogLostAfterBlocksWereReused_LearnsItFromEarlierAllocators()
+    {
+        ulong kept = await MakeFileAsync("kept", Random(40_000, 3));
+        ulong old = await MakeFileAsync("old", Random(10 << 20, 1));
+        await MergeAsync();
+        await UnlinkAsync("old");
+        await DrainAsync();
+        await SyncAsync();
+        _ = await MakeFileAsync("reuser", Random(10 << 20, 2));
+        await SyncAsync();
+        var volume = await SnapshotAsync();
+        DestroyLeaves(volume, (blkno, item) => IsFsItem(item) && blkno != volume.Super.FsRoot.Ref.Blkno);
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(run.DamageOf(old), Is.EqualTo(FileDamage.Unverified | FileDamage.DataLost));
+        Assert.That((await ContentsAsync(run, volume, old)).AsSpan().ContainsAnyExcept((byte)0), Is.False);
+        Assert.That(await ContentsAsync(run, volume, kept), Is.EqualTo(Random(40_000, 3)));
+    }
+
+    [Test]
+    public async Task Run_LeafOfAMergedLogAndAllRootsLost_DoesNotTrustItsExtents()
+    {
+        ulong old = await MakeFileAsync("old", Random(10 << 20, 1));
+        await SyncAsync();
+        var early = await SnapshotAsync();
+        await UnlinkAsync("old");
+        await DrainAsync();
+        await MergeAsync();
+        _ = await MakeFileAsync("reuser", Random(10 << 20, 2));
+        await SyncAsync();
+        var volume = await SnapshotAsync();
+        ulong logsRoot = volume.Super.LogsRoot.Ref.Blkno;
+        KeepOnly(volume, early, early.Logs.Single().ItemRoot.Ref.Blkno);
+        DestroyLeaves(volume, (blkno, item) => blkno == logsRoot || blkno == volume.Super.FsRoot.Ref.Blkno
+            || item.Key.Zone == KeyZone.FreeByLocation);
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(run.DamageOf(old), Is.EqualTo(FileDamage.Unverified | FileDamage.DataLost));
+        Assert.That((await ContentsAsync(run, volume, old)).AsSpan().ContainsAnyExcept((byte)0), Is.False);
+    }
+
+    [Test]
+    public async Task Run_LogsRootAndLastBloomLost_DoesNotTrustOlderBlooms()
+    {
+        _ = await MakeFileAsync("first", Random(100));
+        await SyncAsync();
+        var early = await SnapshotAsync();
+        ulong ino = await CreateAsync("file", directory: await MakeDirectoryAsync("later"));
+        await SyncAsync();
+        _ = await MakeFileAsync("last", Random(100));
+        await SyncAsync();
+        var volume = await SnapshotAsync();
+        byte[] bloom = early.ReadLarge(early.Logs.Single().BloomRef.Blkno);
+        Disk.Ref<BlockHeader>(bloom.AsSpan()).Blkno = volume.Logs.Single().BloomRef.Blkno;
+        volume.WriteLarge(volume.Logs.Single().BloomRef.Blkno, bloom);
+        volume.WriteLarge(volume.Super.LogsRoot.Ref.Blkno, new byte[65536], isChecksumRenewed: false);
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(
+            run.Files.Where(file => file.Ino == ino).Select(RepairRun.PathOf), Is.EqualTo(new[] { "/later/file" }));
     }
 
     [Test]
@@ -204,17 +274,24 @@ public sealed class RepairHistoryTests : MountedFixture
     private static bool IsExtent(VolumeEditorItem item) =>
         item.Key.Zone == KeyZone.Fs && item.Key.Type == KeyType.DataExtent;
 
-    // Destroys every leaf with items but that of the fs root, and copies one from an earlier state to a free block.
-    private static void KeepOnly(VolumeEditor volume, VolumeEditor early, ulong leaf)
+    private static bool IsFsItem(VolumeEditorItem item) => item.Key.Zone <= KeyZone.Fs;
+
+    // Destroys every btree block, in use or free, that has a matching item.
+    private static void DestroyLeaves(VolumeEditor volume, Func<ulong, VolumeEditorItem, bool> isLost)
     {
         foreach (ulong blkno in volume.Meta.AllocatedOffsets().Select(static offset => (ulong)offset / 65536).Where(
-            blkno => blkno > 1 && blkno != volume.Super.FsRoot.Ref.Blkno
+            blkno => blkno > 1
                 && Disk.Ref<BlockHeader>(volume.ReadLarge(blkno).AsSpan()).Magic == (uint)BlockMagic.Btree
-                && volume.ItemsOf(blkno).Exists(static item => item.Key.Zone <= KeyZone.Fs)).ToList())
+                && volume.ItemsOf(blkno).Exists(item => isLost(blkno, item))).ToList())
         {
             volume.WriteLarge(blkno, new byte[65536], isChecksumRenewed: false);
         }
+    }
 
+    // Destroys every leaf with items but that of the fs root, and copies one from an earlier state to a free block.
+    private static void KeepOnly(VolumeEditor volume, VolumeEditor early, ulong leaf)
+    {
+        DestroyLeaves(volume, (blkno, item) => IsFsItem(item) && blkno != volume.Super.FsRoot.Ref.Blkno);
         byte[] block = early.ReadLarge(leaf);
         Disk.Ref<BlockHeader>(block.AsSpan()).Blkno = 150_000;
         volume.WriteLarge(150_000, block);
@@ -248,13 +325,8 @@ public sealed class RepairHistoryTests : MountedFixture
         });
         var log = volume.Logs.Single();
         volume.EditLog(log.Rid, log.Nr, static (ref LogTrees trees) => trees.ItemRoot.Height = 2);
-        foreach (ulong blkno in volume.Meta.AllocatedOffsets().Select(static offset => (ulong)offset / 65536).Where(
-            blkno => blkno is > 1 and < Below && blkno != root && blkno != volume.Super.FsRoot.Ref.Blkno
-                && Disk.Ref<BlockHeader>(volume.ReadLarge(blkno).AsSpan()).Magic == (uint)BlockMagic.Btree
-                && volume.ItemsOf(blkno).Exists(static item => item.Key.Zone <= KeyZone.Fs)).ToList())
-        {
-            volume.WriteLarge(blkno, new byte[65536], isChecksumRenewed: false);
-        }
+        DestroyLeaves(volume, (blkno, item) =>
+            IsFsItem(item) && blkno < Below && blkno != root && blkno != volume.Super.FsRoot.Ref.Blkno);
 
         void Leaf(ulong blkno, List<VolumeEditorItem> contents)
         {
@@ -282,6 +354,26 @@ public sealed class RepairHistoryTests : MountedFixture
         var bytes = AlignedBuffer.Create(((int)inode.Size.Value + 4096) & ~4095);
         _ = await new FileContents(reader, ino, inode).ReadAsync(0, bytes, None);
         return bytes[..(int)inode.Size.Value].ToArray();
+    }
+
+    // Returns when all items are in the fs root, and the blocks of their log trees are free.
+    private async Task MergeAsync()
+    {
+        await SyncAsync();
+        await Node.UnmountAsync();
+        var scheduler = new SimScheduler();
+        scheduler.Run(async () =>
+        {
+            var time = new SimTime(scheduler);
+            var node = await TestNode.StartAsync(Meta, Data, 77, null, time);
+            node.ForceMerge();
+            Assert.That(await node.Fs.SetXattrAsync(Root, Name("user.a"), Name("b"), default, None), Is.Default);
+            Assert.That(await node.Fs.SyncAsync(None), Is.Default);
+            await Task.Delay(TimeSpan.FromSeconds(25), time);
+            await node.UnmountAsync();
+        });
+        Assert.That((await SnapshotAsync()).Logs.Where(static log => !log.ItemRoot.IsEmpty), Is.Empty);
+        await StartAsync();
     }
 
     // The devices as a crash would leave them now.

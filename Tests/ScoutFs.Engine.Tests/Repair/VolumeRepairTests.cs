@@ -68,6 +68,88 @@ public sealed class VolumeRepairTests
     }
 
     [Test]
+    public async Task Run_SuperBlockAndRootOfAHalfMergedLogLost_KeepsItsChanges()
+    {
+        var volume = SampleVolume.Busy.Edit();
+        ulong moved = volume.LiveItems().Single(static item => item.Key.Zone == KeyZone.Fs
+            && item.Key.Type == KeyType.LinkBackref && item.Value.AsSpan().EndsWith("moved-here.txt"u8)).Key.First;
+        Destroy(volume, volume.TreeOf(Keys.Inode(moved)).Ref.Blkno);
+        volume.Meta.Write(SuperOffset, new byte[4096]);
+
+        var (run, _) = await RepairAsync(volume);
+
+        Assert.That(await PathsAsync(run, volume), Does.Contain("/moved-here.txt"));
+    }
+
+    [Test]
+    public async Task Run_SuperBlockAndEveryTraceOfTheLogLost_DoubtsTheFileThatItDeleted()
+    {
+        var volume = SampleVolume.Plain.Edit();
+        var log = volume.Logs.Single();
+        ulong deleted = volume.Items(log.ItemRoot)
+            .Single(static item => item.IsDeletion && item.Key == Keys.Inode(item.Key.First)).Key.First;
+        foreach (var block in new[] { log.ItemRoot.Ref, log.BloomRef, volume.Super.LogsRoot.Ref })
+            Destroy(volume, block.Blkno);
+        volume.Meta.Write(SuperOffset, new byte[4096]);
+
+        var (run, _) = await RepairAsync(volume);
+
+        Assert.That(run.DamageOf(deleted), Is.EqualTo(FileDamage.Unverified));
+    }
+
+    [Test]
+    public async Task Run_LastCommitAndAllocatorsLost_IgnoresTheLeavesThatItFreed()
+    {
+        // The last commit of this volume moves blocks from one file to another.
+        const ulong From = 11355;
+        var golden = await GoldenVolume.LoadAsync("g4-archive");
+        var volume = new VolumeEditor(
+            await VolumeEditorDevice.CopyAsync(golden.Meta, None),
+            await VolumeEditorDevice.CopyAsync(golden.DataDevice, None));
+        var (super, log) = (volume.Super, volume.Logs.Single().ItemRoot);
+        List<ulong> lost = [log.Ref.Blkno, .. volume.BlocksAt(log, 0)];
+        for (int i = 0; i < 2; i++)
+            lost.AddRange([super.ServerMetaFreed[i].Ref.Blkno, super.MetaAlloc[i].Root.Ref.Blkno]);
+        lost.FindAll(static blkno => blkno != 0).ForEach(blkno => Destroy(volume, blkno));
+
+        var (run, repaired) = await RepairAsync(volume);
+
+        Assert.That(run.DamageOf(From), Is.EqualTo(FileDamage.Unverified | FileDamage.DataLost));
+        Assert.That(repaired.Inode(From).OnlineBlocks.Value, Is.Zero);
+    }
+
+    [Test]
+    public async Task Run_StaleLeavesBelowALostParent_AreNotTakenForCurrent()
+    {
+        var volume = SampleVolume.Plain.Edit();
+        var root = volume.Super.FsRoot;
+        ulong seq = volume.Inode(1030).MetaSeq;
+
+        // The index has a later change, although the leaves with the inode and its earlier index item do not show it.
+        volume.Remove(root, Keys.DataSeqIndex(volume.Inode(1030).DataSeq, 1030));
+        volume.Insert(root, VolumeEditorItem.Of(Keys.MetaSeqIndex(seq + 1, 1030), seq + 1));
+        Destroy(volume, root.Ref.Blkno);
+
+        var (run, _) = await RepairAsync(volume);
+
+        Assert.That(run.DamageOf(1030) & FileDamage.Outdated, Is.EqualTo(FileDamage.Outdated));
+    }
+
+    [Test]
+    public async Task Run_SuperBlockLostAndLittleMemory_SortsTheBlocksOnTheScratchDevice()
+    {
+        var golden = await GoldenVolume.LoadAsync("g8-srch");
+        _ = await golden.Meta.WriteAsync(SuperOffset, AlignedBuffer.Create(4096), None);
+        var scratch = RepairRun.NewTarget();
+        var options = RepairRun.Options with { MemoryBytes = 1 << 20, OpenScratch = () => scratch };
+
+        var run = await new RepairRun().RunAsync(golden.Meta, golden.DataDevice, options);
+
+        Assert.That(run.Lines, Is.Empty);
+        Assert.That(scratch.AllocatedChunks, Is.Positive);
+    }
+
+    [Test]
     public async Task Run_MergeInProgress_KeepsItemsAndSettings()
     {
         var volume = SampleVolume.Busy.Edit();
@@ -303,6 +385,13 @@ public sealed class VolumeRepairTests
         await RefusedAsync("different volumes", volume.Meta, otherData, target);
         await RefusedAsync("own devices", volume.Meta, volume.Data, volume.Meta);
         await RefusedAsync("--force", volume.Meta, RepairRun.NewTarget(), target, plain);
+        await RefusedAsync("truncated", volume.Meta, new MemoryBlockDevice("short", 1 << 20), target);
+        var corrupt = SampleVolume.Busy.Edit().Data;
+        byte[] otherSuper = VolumeEditor.ReadSmall(
+            await VolumeEditorDevice.CopyAsync(otherData, None), FormatConstants.SuperBlkno);
+        otherSuper[4000] ^= 0xff;
+        corrupt.Write(SuperOffset, otherSuper);
+        await RefusedAsync("another volume", volume.Meta, corrupt, target);
         await RefusedAsync("own devices", volume.Meta, volume.Data, volume.Data);
         await RefusedAsync("another scoutfs volume", volume.Meta, volume.Data, otherMeta, plain);
         await RefusedAsync("no current metadata", RepairRun.NewTarget(), volume.Data, target);

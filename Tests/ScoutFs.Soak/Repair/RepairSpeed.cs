@@ -24,7 +24,7 @@ internal sealed record RepairSpeed
 
     private string Directory { get; init; } = Path.GetTempPath();
 
-    private bool LosesRoot { get; init; }
+    private string Loss { get; init; } = "nothing";
 
     /// <summary>Reads the arguments; null if they are invalid.</summary>
     public static RepairSpeed? Parse(string[] args) => OptionPairs.Parse<RepairSpeed>(
@@ -34,7 +34,7 @@ internal sealed record RepairSpeed
             ("--files", _) when ulong.TryParse(value, CultureInfo.InvariantCulture, out ulong files)
                 && files > 0 => parsed with { Files = files },
             ("--dir", _) => parsed with { Directory = value },
-            ("--lose", "nothing" or "root") => parsed with { LosesRoot = value == "root" },
+            ("--lose", "nothing" or "root" or "super") => parsed with { Loss = value },
             _ => null,
         });
 
@@ -59,10 +59,12 @@ internal sealed record RepairSpeed
     {
         const int BlockBytes = FormatConstants.LargeBlockBytes;
         var volume = new SyntheticVolume(new SyntheticShape(Files));
-        if (LosesRoot)
+        if (Loss != "nothing")
         {
-            long offsetBytes = (long)volume.Super.FsRoot.Ref.Blkno.Value * BlockBytes;
-            _ = await volume.Meta.WriteAsync(offsetBytes, AlignedBuffer.Create(BlockBytes), CancellationToken.None);
+            (long offsetBytes, int bytes) = Loss == "root"
+                ? ((long)volume.Super.FsRoot.Ref.Blkno.Value * BlockBytes, BlockBytes)
+                : ((long)FormatConstants.SuperBlkno * FormatConstants.SmallBlockBytes, FormatConstants.SmallBlockBytes);
+            _ = await volume.Meta.WriteAsync(offsetBytes, AlignedBuffer.Create(bytes), CancellationToken.None);
         }
 
         long sizeBytes = (((long)volume.UsedMetaBlocks * 4) + 200_000) * BlockBytes;

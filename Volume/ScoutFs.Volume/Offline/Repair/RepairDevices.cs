@@ -1,4 +1,5 @@
 using System;
+using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
@@ -17,6 +18,9 @@ internal sealed class RepairDevices
 {
     private const int SmallBytes = FormatConstants.SmallBlockBytes;
     private const int HeadBytes = (1 + FormatConstants.QuorumSlots) * SmallBytes;
+
+    // Two random fsids differ in about 32 bits.
+    private const int MaxFlippedBits = 12;
 
     // In place of the magic of the target's super block while it is written. The header's seq is the first seq.
     private const uint UnfinishedMagic = 0x72706572;
@@ -228,6 +232,16 @@ internal sealed class RepairDevices
 
         if (data is null && !RepairUuid.AreEqual(dataUuid, _super.Uuid) && !RepairUuid.Succeeds(dataUuid, _super.Uuid))
         {
+            // Corruption leaves the fsid nearly as it was, or destroys the rest of the header too.
+            var header = Disk.Ref<BlockHeader>(_dataHead.AsSpan());
+            if (header.Magic == (uint)BlockMagic.Super && header.Blkno == FormatConstants.SuperBlkno
+                && BitOperations.PopCount(header.Fsid.Value ^ _super.Header.Fsid.Value) > MaxFlippedBits)
+            {
+                throw Refusal(
+                    $"{Data.Name} has the corrupt super block of another volume than {Meta.Name}. Name the two "
+                    + "devices of one volume.");
+            }
+
             string doubt = $"{Data.Name} has no super block that shows it to belong to {Meta.Name}.";
             if (!_context.Options.Force)
             {

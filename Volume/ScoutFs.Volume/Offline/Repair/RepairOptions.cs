@@ -37,8 +37,9 @@ public sealed record RepairOptions
     /// <summary>Holds what does not fit in memory; null: the end of the target, if that is written.</summary>
     public IBlockDevice? Scratch { get; init; }
 
-    /// <summary>Provides the scratch device if there is none and the target is not written: in a dry run, or if the
-    /// repair has already finished. It is called at most once, and the caller disposes of the device.</summary>
+    /// <summary>Provides the scratch device if there is none and the target is not written: in a dry run, if the
+    /// repair has already finished, or if the scan of a corrupt device needs one. It is called at most once, and the
+    /// caller disposes of the device.</summary>
     public Func<IBlockDevice>? OpenScratch { get; init; }
 
     /// <summary>Receives progress and affected files.</summary>

@@ -56,6 +56,10 @@ public sealed record RepairReport
     /// <summary>The super block was lost or stale, so commits that left no other trace cannot be noticed.</summary>
     public required bool AreRootsGuessed { get; init; }
 
+    /// <summary>The latest ctime of any inode, in whole seconds. It lets the administrator recognize an outdated copy
+    /// of the metadata. Null if no inode has one that is plausible.</summary>
+    public required DateTimeOffset? NewestChange { get; init; }
+
     /// <summary>The number of affected files for each single kind of damage that occurred.</summary>
     public required IReadOnlyDictionary<FileDamage, long> FilesByDamage { get; init; }
 

@@ -45,7 +45,10 @@ public static class VolumeRepair
         bool isWritten = !options.IsDryRun && devices.Finished is null;
         var blocks = new TargetBlocks(context, target, isWritten, devices.Super.Header.Fsid);
         blocks.RequireSpace(0);
-        var source = await SourceVolume.OpenAsync(context, devices, adoptsLeaves: true);
+
+        // The target is not written before the source has passed all tests.
+        var scratch = new ScratchSpace(context, () => options.Scratch ?? options.OpenScratch?.Invoke());
+        var source = await SourceVolume.OpenAsync(context, devices, scratch, adoptsLeaves: true);
         devices.RequireOlderThanFinished(source.Survey.MaxItemSeq);
         blocks.RequireSpace(TreeWriter.BlocksFor(source.Survey.MinItemBytes));
         ulong seq = Math.Min(Math.Max(source.MaxSeq, devices.TargetSeq), MaxSeq) + SkippedSeqs;
@@ -54,9 +57,10 @@ public static class VolumeRepair
             await devices.ClaimTargetAsync(super.Seq);
 
         // A finished target is the volume's device, which another host may mount at any time.
-        var scratch = options.Scratch is null && isWritten
-            ? new ScratchSpace(context, target, blocks.ScratchOffsetOf)
-            : new ScratchSpace(context, options.Scratch ?? options.OpenScratch?.Invoke(), null);
+        if (options.Scratch is null && isWritten)
+            scratch.MoveTo(target!, blocks.ScratchOffsetOf);
+        else
+            scratch.OpenDevice();
         var records = new RebuildRecords(scratch);
         var salvage = new InodeSalvage(context, source, records, super.FormatVersion, DataBlocksOf(devices, source));
         await salvage.RunAsync();
@@ -66,7 +70,7 @@ public static class VolumeRepair
         {
             records.Dispose();
             records = new RebuildRecords(scratch);
-            source = await SourceVolume.OpenAsync(context, devices, adoptsLeaves: false);
+            source = await SourceVolume.OpenAsync(context, devices, scratch, adoptsLeaves: false);
             await new InodeSalvage(context, source, records, super.FormatVersion, DataBlocksOf(devices, source))
                 .RunAsync();
         }
@@ -78,6 +82,11 @@ public static class VolumeRepair
         if (blocks.TotalBlocks - blocks.NextBlkno < KernelFreeBlocks)
             context.Note("The new device has less than 6 GiB free, which kernel-module nodes need to create files.");
 
+        // No node writes anything but file data to the data device, so nothing there dates the metadata.
+        context.Note(
+            "A repair cannot detect an outdated copy of the metadata device. If this is a copy and the volume was "
+            + "written after it was taken, later changes are lost, and files that are not listed may hold the data of "
+            + "other files. In that case, repair the original before you mount.");
         await devices.RequireUnchangedAsync();
         var uuid = (devices.Finished ?? (isWritten ? super : devices.Super)).Uuid;
         var report = new RepairReport
@@ -96,6 +105,7 @@ public static class VolumeRepair
             KernelMetaBlocksNeeded = blocks.NextBlkno + KernelFreeBlocks,
             WasScanned = source.Search is not null || source.Survey.IsGuessed,
             AreRootsGuessed = source.Survey.IsGuessed,
+            NewestChange = records.NewestChange,
             FilesByDamage = context.FilesByDamage,
             Notes = context.Notes,
         };

@@ -15,7 +15,7 @@ internal enum ClaimKind : byte
     /// <summary>An allocator lists the blocks as free.</summary>
     Free,
 
-    /// <summary>A file had them once. It does not get them back, but any earlier owner has lost them.</summary>
+    /// <summary>A file had them once, or they were free once (inode 0). Any earlier owner has lost them.</summary>
     Former,
 
     /// <summary>Like <see cref="Doubtful"/>, of a file that may have changed. If one of its extents is contested, it
@@ -114,7 +114,9 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
             for (; claims.IsAt(start); await claims.AdvanceAsync())
             {
                 var claim = claims.Head<DataClaim>();
-                if (claim.Kind != ClaimKind.Former || !_active.Contains(claim))
+                if (claim is { Kind: ClaimKind.Former, Ino: 0 })
+                    AddFormerlyFree(claim);
+                else if (claim.Kind != ClaimKind.Former || !_active.Contains(claim))
                     _active.Add(claim);
             }
 
@@ -123,6 +125,25 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
             await records.Facts.SpillAsync();
             await FreeItems.SpillAsync();
         }
+    }
+
+    // Each commit leaves another version of a large free extent. Only one that is later or longer says more.
+    private void AddFormerlyFree(in DataClaim claim)
+    {
+        for (int i = _active.Count - 1; i >= 0; i--)
+        {
+            if (_active[i] is not { Kind: ClaimKind.Former, Ino: 0 } other)
+                continue;
+            if (Covers(other, claim))
+                return;
+            if (Covers(claim, other))
+                _active.RemoveAt(i);
+        }
+
+        _active.Add(claim);
+
+        static bool Covers(in DataClaim one, in DataClaim other) =>
+            one.Seq >= other.Seq && one.Blkno + one.Count >= other.Blkno + other.Count;
     }
 
     // Decides about the blocks up to the next one at which a claim starts or ends, and returns that block.

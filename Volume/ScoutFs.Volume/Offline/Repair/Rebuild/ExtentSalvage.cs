@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair.Sorting;
 using ScoutFs.Volume.Offline.Repair.Source;
 using ScoutFs.Volume.Primitives;
 
@@ -18,7 +19,7 @@ internal readonly record struct ExtentEvidence(
 /// <summary>Decides which extents of a file are kept; docs/internals/repair.md has the rules.</summary>
 /// <remarks>An extent that was freed may hold another file's data, and that file may be lost too. So it is not enough
 /// that nothing else claims the blocks, which <see cref="DataSweep"/> checks later.</remarks>
-internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bool keepsUnproven)
+internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bool keepsUnproven) : IExtentHistory
 {
     private const ulong MaxLastBlock = (1UL << 52) - 1;
     private const byte Offline = DataExtentItem.FlagOffline;
@@ -27,6 +28,9 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     private readonly List<Extent> _extents = [];
     private ulong _ino;
     private ClaimKind _doubt;
+
+    /// <inheritdoc/>
+    public RecordSorter Sorter => records.Claims;
 
     /// <summary>The number of extents that wait for a decision.</summary>
     public int Count => _extents.Count;
@@ -76,12 +80,18 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
         _extents.Add(extent);
     }
 
-    /// <summary>Takes an extent item of any age and any file, which proves that earlier owners have lost the blocks.
-    /// </summary>
+    /// <inheritdoc/>
     public void AddFormerOwner(in ItemKey key, ulong seq, ReadOnlySpan<byte> value)
     {
         if (Parse(key, new ItemVersion { Seq = seq }, value) is { } extent)
             Claim(key.First, extent, ClaimKind.Former);
+    }
+
+    /// <inheritdoc/>
+    public void AddFormerlyFree(ulong first, ulong count, ulong seq)
+    {
+        if (first < dataBlocks && count <= dataBlocks - first)
+            records.Claims.AddStruct(DataClaim.KeyOf(first), new DataClaim(first, count, ClaimKind.Former, Seq: seq));
     }
 
     /// <summary>Keeps all but the last extent so far, to bound the memory. All must be certain.</summary>

@@ -39,6 +39,10 @@ internal sealed class IndexEvidence(ScratchSpace scratch, ForestGaps gaps) : IDi
     /// <summary>Whether the index has any sign that the loaded inode exists.</summary>
     public bool SuggestsExistence => Has(certainOnly: false);
 
+    /// <summary>Whether an index has the loaded inode twice, although no deletion of either item seems to be lost.
+    /// </summary>
+    public bool IsAmbiguous { get; private set; }
+
     /// <summary>The least inode above the loaded one that has an index item.</summary>
     public ulong NextIno => _reader is { HasRecord: true } ? _reader.Key.First.Value : ulong.MaxValue;
 
@@ -56,10 +60,17 @@ internal sealed class IndexEvidence(ScratchSpace scratch, ForestGaps gaps) : IDi
     /// <summary>Loads the items of an inode, which is at most <see cref="NextIno"/>.</summary>
     public async ValueTask LoadAsync(ulong ino)
     {
-        _ino = ino;
+        (_ino, IsAmbiguous) = (ino, false);
         _items.Clear();
-        for (; _reader!.IsAt(ino); await _reader.AdvanceAsync())
-            _items.Add((_reader.Key.Type, _reader.Key.Second, _reader.Head<ItemVersion>()));
+        for (byte? liveType = null; _reader!.IsAt(ino); await _reader.AdvanceAsync())
+        {
+            var version = _reader.Head<ItemVersion>();
+            _items.Add((_reader.Key.Type, _reader.Key.Second, version));
+            if (!version.IsCertain || version.IsDeleted)
+                continue;
+            IsAmbiguous |= liveType == _reader.Key.Type;
+            liveType = _reader.Key.Type;
+        }
     }
 
     /// <summary>Judges a seq of the loaded inode.</summary>
@@ -70,18 +81,22 @@ internal sealed class IndexEvidence(ScratchSpace scratch, ForestGaps gaps) : IDi
     {
         bool isListed = false;
         bool isReplaced = false;
+        ulong? liveSeq = null;
         foreach (var (itemType, itemSeq, version) in _items)
         {
             if (itemType != type)
                 continue;
             bool isLive = version.IsCertain && !version.IsDeleted;
-            if (itemSeq == seq && isLive)
-                return Currency.Current;
+            if (isLive)
+                liveSeq = itemSeq;
             isListed |= itemSeq == seq && !version.IsDeleted;
             if (version.IsCertain || !needsProof)
                 isReplaced |= itemSeq == seq ? version.IsDeleted : itemSeq > seq || isLive;
         }
 
+        // The items ascend, so of two the later one decides.
+        if (liveSeq == seq)
+            return Currency.Current;
         var key = new ItemKey(KeyZone.InodeIndex, 0, type, seq, _ino);
         isReplaced |= !isListed && !gaps.MayHide(new KeyRange(key, key));
         return isReplaced ? Currency.Outdated : Currency.Unknown;

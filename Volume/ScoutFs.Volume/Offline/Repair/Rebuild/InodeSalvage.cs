@@ -10,12 +10,13 @@ namespace ScoutFs.Volume.Offline.Repair.Rebuild;
 
 /// <summary>Reads the salvaged items once, decides about each inode from its own items, and distributes them to the
 /// sorters. Derived items are dropped.</summary>
-#pragma warning disable CA1001 // RunAsync disposes the index; a repair that fails drops all scratch space.
+#pragma warning disable CA1001 // RunAsync disposes of the fields; a repair that fails drops all scratch space.
 internal sealed class InodeSalvage
 #pragma warning restore CA1001
 {
     private const int MaxWaitingExtents = 1024;
     private const int MetaSeqOffset = 8;
+    private const int DaySec = 86_400;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
     private readonly RepairContext _context;
@@ -25,11 +26,13 @@ internal sealed class InodeSalvage
     private readonly bool _isDamaged;
     private readonly ulong _formatVersion;
     private readonly IndexEvidence _index;
+    private readonly LeafWitnesses _witnesses;
     private readonly XattrSalvage _xattrs;
     private readonly ExtentSalvage _extents;
     private readonly byte[] _target = new byte[FormatConstants.MaxSymlinkBytes];
     private byte[] _lastRule = [];
     private bool _hasRoot;
+    private long _newestSec;
 
     // The inode whose items are being read; 0 before the first.
     private ulong _ino;
@@ -48,6 +51,7 @@ internal sealed class InodeSalvage
         (_context, _source, _records, _formatVersion) = (context, source, records, formatVersion);
         (_gaps, _isDamaged) = (source.Survey.Gaps, source.IsDamaged);
         _index = new IndexEvidence(records.Scratch, _gaps);
+        _witnesses = new LeafWitnesses(records.Scratch);
         _xattrs = new XattrSalvage(records.Attached);
         _extents = new ExtentSalvage(records, dataBlocks, context.Options.KeepUnproven);
     }
@@ -63,9 +67,10 @@ internal sealed class InodeSalvage
     public async ValueTask RunAsync()
     {
         using var index = _index;
+        using var witnesses = _witnesses;
         using var found = new RecordSorter(_records.Scratch);
         if (_source.Search is { } search)
-            await search.LoadAsync(_context, found, _extents.AddFormerOwner, _records.Claims);
+            await search.LoadAsync(_context, _records.Scratch, found, witnesses, _extents);
         using var foundItems = await RecordReader.OpenAsync(_records.Scratch, found);
         var items = await SalvagedItems.OpenAsync(_source.Blocks, _source.Survey, foundItems);
         for (int step = 0; await items.MoveNextAsync(); step++)
@@ -92,6 +97,7 @@ internal sealed class InodeSalvage
         }
 
         await MoveToAsync(ulong.MaxValue);
+        _records.NewestChange = _newestSec > 0 ? DateTimeOffset.FromUnixTimeSeconds(_newestSec) : null;
         if (!_hasRoot)
             Emit(FormatConstants.RootIno, InodeRecord.Invent(FileMode.Directory, _context.Options.Now));
         var rules = new KeyRange(new ItemKey(KeyZone.Quota, 0, 0), new ItemKey(KeyZone.XattrTotal, 0, 0).Previous());
@@ -117,6 +123,7 @@ internal sealed class InodeSalvage
         _extents.Begin(ino);
         if (!_isDamaged)
             return;
+        await _witnesses.MoveToAsync(Keys.Inode(ino));
         await _index.FinishAsync();
         while (_index.NextIno < ino)
         {
@@ -124,11 +131,12 @@ internal sealed class InodeSalvage
             await _index.LoadAsync(indexed);
             if (_index.ProvesExistence)
                 Emit(indexed, default);
-            HasContradiction |= IsMissingForNoReason(indexed);
+            HasContradiction |= IsMissingForNoReason(indexed) || _index.IsAmbiguous;
             await _records.Inodes.SpillAsync();
         }
 
         await _index.LoadAsync(ino);
+        HasContradiction |= _index.IsAmbiguous;
     }
 
     private void AddQuotaRule(in ItemKey key, ReadOnlySpan<byte> value)
@@ -209,6 +217,10 @@ internal sealed class InodeSalvage
         inode.Flags &= InodeItem.FlagTruncate | (_formatVersion >= 2 ? InodeItem.FlagRetention : 0);
         if (_ino == FormatConstants.RootIno && !_file.IsDirectory)
             _file = default;
+
+        // An archive agent can set any ctime.
+        if (inode.Ctime.Sec > _newestSec && inode.Ctime.Sec <= _context.Options.Now.ToUnixTimeSeconds() + DaySec)
+            _newestSec = inode.Ctime.Sec;
         _seen.InodeSeq = version.Seq;
         _seen.IsRecovered = !version.IsCertain;
         _seen.Currency = version.IsCertain && version.Origin == ItemOrigin.Reachable
@@ -216,11 +228,8 @@ internal sealed class InodeSalvage
             : _index.Judge(KeyType.MetaSeq, inode.MetaSeq, needsProof: version.IsCertain);
         if (_seen.Currency == Currency.Unknown && version.IsCertain)
             _seen.Currency = Currency.Current;
-        if (_seen.Currency == Currency.Unknown && !version.IsCommitted
-            && _source.Search!.Witnesses.ShowsDeletion(Keys.Inode(_ino), version))
-        {
+        if (_seen.Currency == Currency.Unknown && !version.IsCommitted && _witnesses.ShowsDeletion(version))
             (_seen.Currency, _seen.IsShownDeleted) = (Currency.Outdated, true);
-        }
 
         // Either its leaf or the index is not what it seemed to be, so the inode is neither trusted nor deleted.
         _seen.IsContradicted = version.IsCertain && _seen.Currency == Currency.Outdated;

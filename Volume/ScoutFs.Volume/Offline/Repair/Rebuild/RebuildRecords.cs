@@ -54,6 +54,9 @@ internal sealed class RebuildRecords(ScratchSpace scratch) : IDisposable
     /// <summary>The greatest inode number that was seen.</summary>
     public ulong MaxIno { get; private set; }
 
+    /// <summary>The latest ctime that was seen.</summary>
+    public DateTimeOffset? NewestChange { get; set; }
+
     /// <summary>Whether an inode can have a number. Greater ones would leave no numbers for new inodes.</summary>
     public static bool IsValidIno(ulong ino) => ino is > 0 and < 1UL << 62;
 

@@ -21,22 +21,22 @@ internal sealed class ScratchSpace
     private const int SorterShares = 24;
 
     private readonly RepairContext _context;
-    private readonly IBlockDevice? _device;
-    private readonly Func<long, long>? _offsetOf;
+    private readonly Func<IBlockDevice?> _openDevice;
     private readonly int _memorySlots;
     private readonly List<Memory<byte>> _inMemory = [];
     private readonly Stack<int> _freeInMemory = new();
     private readonly Stack<int> _freeOnDevice = new();
     private readonly Stack<Memory<byte>> _buffers = new();
+    private IBlockDevice? _device;
+    private Func<long, long>? _offsetOf;
 
     /// <summary>Creates the space.</summary>
     /// <param name="context">The repair.</param>
-    /// <param name="device">Where to spill; null: nowhere.</param>
-    /// <param name="offsetOf">Gives the byte offset of the n-th chunk, or throws if there is no space for it; null:
-    /// chunks fill the device from its start.</param>
-    public ScratchSpace(RepairContext context, IBlockDevice? device, Func<long, long>? offsetOf)
+    /// <param name="openDevice">Provides a device when the memory is used up; null: there is none. Chunks fill it from
+    /// its start.</param>
+    public ScratchSpace(RepairContext context, Func<IBlockDevice?> openDevice)
     {
-        (_context, _device, _offsetOf) = (context, device?.Blocking, offsetOf);
+        (_context, _openDevice) = (context, openDevice);
         long budget = Math.Max(context.Options.MemoryBytes, 1L << 20);
         _memorySlots = (int)Math.Min(budget / 4 / ChunkBytes, 1 << 24);
         SorterBytes = (int)Math.Min(budget / SorterShares, 1 << 29);
@@ -47,6 +47,19 @@ internal sealed class ScratchSpace
 
     /// <summary>The greatest number of chunks that were on the device at once.</summary>
     public int DeviceChunks { get; private set; }
+
+    /// <summary>Opens the device now, so that a failure comes before the long work.</summary>
+    public void OpenDevice() => _device ??= _openDevice()?.Blocking;
+
+    /// <summary>Spills to another device from now on. No chunk may be on the present one.</summary>
+    /// <param name="device">The device.</param>
+    /// <param name="offsetOf">Gives the byte offset of the n-th chunk, or throws if there is no space for it.</param>
+    public void MoveTo(IBlockDevice device, Func<long, long> offsetOf)
+    {
+        Invariant.Require(_freeOnDevice.Count == DeviceChunks);
+        _freeOnDevice.Clear();
+        (_device, _offsetOf, DeviceChunks) = (device.Blocking, offsetOf, 0);
+    }
 
     /// <summary>Lends an aligned buffer for one chunk.</summary>
     public Memory<byte> Rent() => _buffers.TryPop(out var buffer) ? buffer : AlignedBuffer.Create(ChunkBytes);
@@ -71,6 +84,7 @@ internal sealed class ScratchSpace
             return slot;
         }
 
+        OpenDevice();
         if (_device is null)
         {
             throw new VolumeException(

@@ -37,16 +37,20 @@ internal sealed class ForestGaps
         return Fs.Overlaps(range);
     }
 
-    /// <summary>Whether a range is inside that of a lost parent of any tree.</summary>
-    public bool IsBelowLostParent(in KeyRange range)
+    /// <summary>Whether a leaf can be below a lost parent of the fs root.</summary>
+    public bool FitsLostFsParent(in KeyRange range, in LeafSummary leaf) =>
+        leaf.Deletions == 0 && Fs.IsBelowLostParent(range);
+
+    /// <summary>Whether a leaf can be below a lost parent of a log tree.</summary>
+    public bool FitsLostLogParent(in KeyRange range, in LeafSummary leaf)
     {
         foreach (var log in Logs)
         {
-            if (log.IsBelowLostParent(range))
+            if (leaf.MinSeq > log.FloorSeq && leaf.MaxSeq <= log.MaxSeq && log.IsBelowLostParent(range))
                 return true;
         }
 
-        return Fs.IsBelowLostParent(range);
+        return false;
     }
 
     /// <summary>Whether a range overlaps a corrected leaf.</summary>

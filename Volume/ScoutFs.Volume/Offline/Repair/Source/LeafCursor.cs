@@ -27,6 +27,9 @@ internal sealed class LeafCursor
             _pending.Push((root.Ref, root.Height > 0 ? root.Height - 1 : byte.MaxValue, KeyRange.All));
     }
 
+    /// <summary>The tree is an old version, so a lost block does not count as damage.</summary>
+    public bool IsOld { get; init; }
+
     /// <summary>The number of the current block.</summary>
     public ulong Blkno { get; private set; }
 
@@ -57,7 +60,9 @@ internal sealed class LeafCursor
         if (_buffer.IsEmpty)
             _buffer = AlignedBuffer.Create(FormatConstants.LargeBlockBytes);
         (Blkno, Level, Range) = (next.Ref.Blkno, next.Level, next.Range);
-        State = await _blocks.ReadAsync(next.Ref, BlockMagic.Btree, _buffer);
+        State = IsOld
+            ? await _blocks.ProbeAsync(next.Ref, BlockMagic.Btree, _buffer)
+            : await _blocks.ReadAsync(next.Ref, BlockMagic.Btree, _buffer);
         if (State != BlockState.Lost && !TryEnter())
             State = BlockState.Lost;
         IsInPlace = State != BlockState.Lost && !_blocks.IsMisplaced(next.Ref);

@@ -2,8 +2,10 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair.Sorting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Repair.Source;
@@ -15,103 +17,62 @@ namespace ScoutFs.Volume.Offline.Repair.Source;
 /// <param name="MaxSeq">The greatest seq that was seen; 0 if the device has no items of the volume.</param>
 internal sealed record FoundRoots(BtreeRoot? FsRoot, IReadOnlyList<LogTrees> Logs, bool MayHaveNewerLogs, ulong MaxSeq);
 
-/// <summary>Finds the roots of a volume whose super block is lost. It keeps a summary of every btree block.</summary>
+/// <summary>Finds the roots of a volume whose super block is lost.</summary>
 /// <remarks>Block headers have no order, so the items decide. A log tree that changes the root directory also deletes
 /// its previous index item. A tree with that directory's index item and without deletions is therefore a version of
 /// the fs root.</remarks>
-internal sealed class RootSearch
+internal sealed class RootSearch : IDisposable
 {
-    private readonly ulong _firstSeq;
-    private readonly Dictionary<(ulong Blkno, ulong Seq), Node> _nodes = [];
-    private readonly Dictionary<(ulong Rid, ulong Nr), LogTrees> _logs = [];
+    // The seq of the items that mkfs writes.
+    private const ulong InitialSeq = 1;
 
-    private RootSearch(ulong firstSeq) => _firstSeq = firstSeq;
+    private readonly SourceBlocks _blocks;
+    private readonly ScratchSpace _scratch;
+    private readonly ulong _firstSeq;
+    private readonly TreeSums _sums;
+    private readonly RecordSorter _logVersions;
+    private readonly RecordSorter _freedRoots;
+    private readonly Memory<byte> _buffer = AlignedBuffer.Create(FormatConstants.LargeBlockBytes);
+    private ulong _maxItemSeq;
+    private Tree? _fs;
+    private Tree? _logsRoot;
+    private bool _hasLogsParent;
+
+    private RootSearch(SourceBlocks blocks, ScratchSpace scratch, ulong firstSeq)
+    {
+        (_blocks, _scratch, _firstSeq) = (blocks, scratch, firstSeq);
+        (_sums, _logVersions, _freedRoots) = (new(scratch), new(scratch), new(scratch));
+    }
 
     /// <summary>Scans the device.</summary>
+    /// <param name="context">The repair.</param>
     /// <param name="blocks">The device.</param>
+    /// <param name="scratch">Where to sort. Nothing is left in it.</param>
     /// <param name="firstSeq">Blocks with lower seqs are from before the last repair.</param>
     /// <param name="isInUse">Whether the volume may have crashed during a commit.</param>
-    public static async ValueTask<FoundRoots> RunAsync(SourceBlocks blocks, ulong firstSeq, bool isInUse)
+    public static async ValueTask<FoundRoots> RunAsync(
+        RepairContext context, SourceBlocks blocks, ScratchSpace scratch, ulong firstSeq, bool isInUse)
     {
-        var search = new RootSearch(firstSeq);
-        await blocks.ScanAsync(null, search.Visit);
-        return search.Choose(isInUse);
+        using var search = new RootSearch(blocks, scratch, firstSeq);
+        await blocks.ScanAsync(
+            null, search.Visit, [search._sums.Leaves, search._sums.Edges, search._logVersions, search._freedRoots]);
+        await search._sums.VisitAsync(context, search.ConsiderAsync);
+        return await search.ChooseAsync(isInUse);
     }
 
-    /// <summary>The log trees items in a valid block of any kind.</summary>
-    public static IReadOnlyList<LogTrees> LogsIn(ReadOnlySpan<byte> bytes)
+    /// <inheritdoc/>
+    public void Dispose()
     {
-        if (!LeafSummary.IsLeafOf(bytes, KeyZone.LogTrees, KeyZone.LogTrees))
-            return [];
-        var logs = new List<LogTrees>();
-        var leaf = new BtreeBlock(bytes);
-        for (int at = leaf.First(); at != 0; at = leaf.Next(at))
-        {
-            if (leaf.Item(at).ValLen == Disk.SizeOf<LogTrees>())
-                logs.Add(Disk.Ref<LogTrees>(leaf.Value(leaf.Item(at))));
-        }
-
-        return logs;
+        _sums.Dispose();
+        _logVersions.Dispose();
+        _freedRoots.Dispose();
     }
 
-    private static ulong SeqOf(LogTrees log) => Math.Max(log.GetTransSeq, log.FinalizeSeq);
+    private static (ulong, ulong) IdentityOf(BlockRef block) => (block.Blkno, block.Seq);
 
-    private static ulong SeqOf(IReadOnlyList<LogTrees> logs) => logs.Select(SeqOf).DefaultIfEmpty().Max();
-
-    private static (ulong, ulong, ulong) AgeOf(LogTrees log) => (log.GetTransSeq, log.CommitTransSeq, log.FinalizeSeq);
-
-    private static bool IsIn(List<LogTrees> logs, LogTrees log) =>
-        logs.Exists(other => other.Rid == log.Rid && other.Nr == log.Nr);
-
-    private static LeafSummary Sum(IEnumerable<Node> leaves)
+    private static TreeSum SumOfItems(BtreeBlock leaf)
     {
-        var sum = new LeafSummary();
-        foreach (var leaf in leaves)
-            sum.Add(leaf.Summary);
-        return sum;
-    }
-
-    // Two versions of a tree differ in the leaves that a merge rewrote, which gained later items or lost some.
-    private static bool IsNewer(Tree tree, Tree other)
-    {
-        var own = Sum(tree.Leaves.Except(other.Leaves));
-        var others = Sum(other.Leaves.Except(tree.Leaves));
-        if (tree.Missing != other.Missing && own.MaxSeq == others.MaxSeq)
-            return tree.Missing < other.Missing;
-        var age = (own.MaxSeq, tree.Root.Level, -own.Items);
-        return age.CompareTo((others.MaxSeq, other.Root.Level, -others.Items)) > 0;
-    }
-
-    private void Visit(ulong location, ReadOnlySpan<byte> bytes, BlockState state)
-    {
-        var header = Disk.Ref<BlockHeader>(bytes);
-        if (header.Magic != (uint)BlockMagic.Btree)
-            return;
-        var block = new BtreeBlock(bytes);
-        var node = new Node(new BlockRef(header.Blkno, header.Seq), block.Level);
-        if (block.Level > 0)
-            TakeParent(block, node);
-        else if (LeafSummary.IsItemLeaf(bytes))
-            TakeLeaf(block, node);
-        else if (block.NrItems > 0)
-            TakeLogs(LogsIn(bytes), node);
-        if (node.Level > 0 || block.NrItems == 0 || node.Logs.Count > 0
-            || (node.Summary.Items > 0 && node.Summary.MinSeq >= _firstSeq))
-            _nodes[(header.Blkno, header.Seq)] = node;
-    }
-
-    private static void TakeParent(BtreeBlock block, Node node)
-    {
-        var range = LeafSummary.RangeOf(block);
-        node.IsOfLogs = range.First.Zone == KeyZone.LogTrees;
-        node.MayBeRoot = range.Last == ItemKey.Max;
-        node.Children = new BlockRef[block.NrItems];
-        for (int i = 0; i < block.NrItems; i++)
-            node.Children[i] = Disk.Ref<BlockRef>(block.Value(block.Item(BtreeBlock.OffsetOf(i))));
-    }
-
-    private static void TakeLeaf(BtreeBlock leaf, Node node)
-    {
+        var sum = new TreeSum { Items = LeafSummary.Of(leaf) };
         int indexed = 0;
         int inodes = 0;
         for (int i = 0; i < leaf.NrItems; i++)
@@ -120,132 +81,213 @@ internal sealed class RootSearch
             bool isIndex = key.Zone == KeyZone.InodeIndex && key.Type == KeyType.MetaSeq;
             indexed += isIndex ? 1 : 0;
             inodes += key.Zone == KeyZone.Fs && key.Type == KeyType.Inode ? 1 : 0;
-            node.HasRootIndex |= isIndex && key.Third == FormatConstants.RootIno;
+            sum.HasRootIndex |= isIndex && key.Third == FormatConstants.RootIno;
         }
 
-        node.Summary = LeafSummary.Of(leaf);
-        node.MayBeRoot = node.HasRootIndex && indexed == inodes;
+        sum.MayBeRoot = sum.HasRootIndex && indexed == inodes;
+        return sum;
     }
 
-    private void TakeLogs(IReadOnlyList<LogTrees> logs, Node node)
+    private void Visit(ulong location, ReadOnlySpan<byte> bytes, BlockState state)
     {
-        if (logs.Count == 0 || SeqOf(logs) < _firstSeq)
+        if (Disk.Ref<BlockHeader>(bytes).Magic != (uint)BlockMagic.Btree)
             return;
-        (node.Logs, node.IsOfLogs) = (logs, true);
+        var block = new BtreeBlock(bytes);
+        if (block.NrItems == 0)
+        {
+            if (block.Level == 0)
+                _sums.AddLeaf(block, new TreeSum());
+        }
+        else if (block.Level > 0)
+        {
+            _sums.AddParent(block);
+        }
+        else if (LeafSummary.IsItemLeaf(bytes))
+        {
+            TakeItems(block);
+        }
+        else
+        {
+            TakeLogs(block, LogVersions.In(bytes));
+            foreach (var freeing in LogVersions.FreeingsIn(bytes))
+                _freedRoots.Add(new ItemKey(0, freeing.Root.Ref.Blkno, 0, freeing.Root.Ref.Seq));
+        }
+    }
+
+    private void TakeItems(BtreeBlock leaf)
+    {
+        var sum = SumOfItems(leaf);
+        if (sum.Items.MinSeq < _firstSeq)
+            return;
+        _maxItemSeq = Math.Max(_maxItemSeq, sum.Items.MaxSeq);
+        _sums.AddLeaf(leaf, sum);
+    }
+
+    private void TakeLogs(BtreeBlock leaf, IReadOnlyList<LogTrees> logs)
+    {
+        if (logs.Count == 0 || LogVersions.SeqOf(logs) < _firstSeq)
+            return;
+        _sums.AddLeaf(leaf, new TreeSum { IsOfLogs = true, Logs = logs.Count, LogSeq = LogVersions.SeqOf(logs) });
+        foreach (var log in logs)
+            _logVersions.AddStruct(LogVersions.KeyOf(log), log);
+    }
+
+    private async ValueTask ConsiderAsync(BtreeRoot root, TreeSum sum, bool isChild)
+    {
+        var tree = new Tree(root, sum);
+        if (sum.IsOfLogs && !isChild)
+        {
+            _hasLogsParent |= root.Height > 1;
+            if (_logsRoot is null || AgeOf(sum).CompareTo(AgeOf(_logsRoot.Sum)) > 0)
+                _logsRoot = tree;
+        }
+
+        // A leaf stays a candidate, because a tree that shrinks makes a child its root.
+        if (!sum.MayBeRoot || (isChild && root.Height > 1) || sum.Items.Deletions > 0 || !sum.HasRootIndex)
+            return;
+        if (_fs is null || sum.Items.MaxSeq > _fs.Sum.Items.MaxSeq
+            || (sum.Items.MaxSeq == _fs.Sum.Items.MaxSeq && await IsNewerAsync(tree, _fs)))
+        {
+            _fs = tree;
+        }
+
+        // A merge removes items without using a seq.
+        static (ulong, long, long) AgeOf(in TreeSum logs) => (logs.LogSeq, -logs.Missing, -logs.Logs);
+    }
+
+    // Two versions of a tree differ in the leaves that a merge rewrote, which gained later items or lost some.
+    private async ValueTask<bool> IsNewerAsync(Tree tree, Tree other)
+    {
+        HashSet<(ulong, ulong)> ownBlocks = [IdentityOf(tree.Root.Ref)];
+        HashSet<(ulong, ulong)> otherBlocks = [IdentityOf(other.Root.Ref)];
+        var (own, others) = (new LeafSummary(), new LeafSummary());
+        for (int height = Math.Max(tree.Root.Height, other.Root.Height); height > 0; height--)
+        {
+            var shared = ownBlocks.Intersect(otherBlocks).ToList();
+            ownBlocks.ExceptWith(shared);
+            otherBlocks.ExceptWith(shared);
+            if (height <= tree.Root.Height)
+                (ownBlocks, own) = await DescendAsync(ownBlocks);
+            if (height <= other.Root.Height)
+                (otherBlocks, others) = await DescendAsync(otherBlocks);
+        }
+
+        if (tree.Sum.Missing != other.Sum.Missing && own.MaxSeq == others.MaxSeq)
+            return tree.Sum.Missing < other.Sum.Missing;
+        var age = (own.MaxSeq, tree.Root.Height, -own.Items);
+        return age.CompareTo((others.MaxSeq, other.Root.Height, -others.Items)) > 0;
+    }
+
+    // The children of parents, or the items of leaves.
+    private async ValueTask<(HashSet<(ulong, ulong)> Children, LeafSummary Items)> DescendAsync(
+        HashSet<(ulong, ulong)> blocks)
+    {
+        var (children, items) = (new HashSet<(ulong, ulong)>(), new LeafSummary());
+        foreach (var (blkno, seq) in blocks)
+        {
+            if (await _blocks.ProbeAsync(new BlockRef(blkno, seq), BlockMagic.Btree, _buffer) == BlockState.Lost)
+                continue;
+            var block = new BtreeBlock(_buffer.Span);
+            if (block.Level == 0)
+                items.Add(LeafSummary.Of(block));
+            for (int i = 0; block.Level > 0 && i < block.NrItems; i++)
+                _ = children.Add(IdentityOf(Disk.Ref<BlockRef>(block.Value(block.Item(BtreeBlock.OffsetOf(i))))));
+        }
+
+        return (children, items);
+    }
+
+    private async ValueTask<FoundRoots> ChooseAsync(bool isInUse)
+    {
+        ulong mergedSeq = _fs?.Sum.Items.MaxSeq ?? 0;
+
+        // A leaf without a parent may be only a part, if the tree has had more than one leaf. And only a log tree can
+        // have added items, so if no version of logs_root is left, it is lost.
+        bool isListWhole = _logsRoot is null
+            ? _maxItemSeq <= Math.Max(_firstSeq, InitialSeq)
+            : _logsRoot.Sum.Missing == 0 && (_logsRoot.Root.Height > 1 || !_hasLogsParent);
+        var (logs, hasUnlisted) = await ListLogsAsync(mergedSeq, isListWhole);
+        await RemoveMergedAsync(logs, mergedSeq);
+        var logged = new LeafSummary();
+        bool areLogsWhole = true;
         foreach (var log in logs)
         {
-            if (!_logs.TryGetValue((log.Rid, log.Nr), out var known) || AgeOf(log).CompareTo(AgeOf(known)) > 0)
-                _logs[(log.Rid, log.Nr)] = log;
-        }
-    }
-
-    private FoundRoots Choose(bool isInUse)
-    {
-        var fs = ChooseFsRoot();
-        ulong mergedSeq = fs?.Summary.MaxSeq ?? 0;
-
-        var (listed, isListWhole) = ChooseLogs();
-        var logs = _logs.Values
-            .Where(log => IsIn(listed, log) || (!isListWhole && log.MaxItemSeq > mergedSeq))
-            .Where(log => !log.IsFinalized || log.MaxItemSeq > mergedSeq || Resolve(log.ItemRoot.Ref).Missing == 0)
-            .ToList();
-        var logged = Sum(logs.SelectMany(log => Resolve(log.ItemRoot.Ref).Leaves));
-        ulong knownSeq = logs.Select(static log => log.MaxItemSeq.Value).Append(mergedSeq).Max();
-        bool areLogsWhole = logs.TrueForAll(log => log.ItemRoot.IsEmpty || Resolve(log.ItemRoot.Ref).Missing == 0);
-
-        // Items between the fs root and the log trees belong to a later fs root, which is lost.
-        bool isSuperseded = areLogsWhole
-            ? _nodes.Values.Any(node => node.Summary.MaxLiveSeq > mergedSeq && node.Summary.MaxSeq < logged.MinSeq
-                && (logged.Items > 0 || node.Summary.Deletions == 0))
-            : _logs.Values.Any(log => log.MaxItemSeq > mergedSeq && !IsIn(logs, log));
-        ulong maxItemSeq = Sum(_nodes.Values).MaxSeq;
-        return new FoundRoots(
-            fs is null || isSuperseded ? null : new BtreeRoot { Ref = fs.Root.Ref, Height = (byte)(fs.Root.Level + 1) },
-            logs,
-            isInUse || !isListWhole || maxItemSeq > knownSeq,
-            maxItemSeq == 0 ? 0 : Math.Max(maxItemSeq, SeqOf(listed)));
-    }
-
-    // The items of the newest version of logs_root, and whether all its blocks were found.
-    private (List<LogTrees> Logs, bool IsWhole) ChooseLogs()
-    {
-        // A merge removes items without using a seq.
-        var children = ListChildren();
-        var versions = _nodes.Where(node => node.Value.IsOfLogs && !children.Contains(node.Key))
-            .Select(node => Resolve(node.Value.Ref))
-            .Select(tree => (Logs: tree.Leaves.SelectMany(static leaf => leaf.Logs).ToList(), Tree: tree))
-            .OrderByDescending(version => (SeqOf(version.Logs), -version.Tree.Missing, -version.Logs.Count))
-            .ToList();
-        if (versions is not [var (logs, newest), ..])
-            return ([], true);
-
-        // A leaf without a parent may be only a part, if the tree has had more than one leaf.
-        return (logs, newest.Missing == 0 && (newest.Root.Level > 0 || versions.TrueForAll(
-            static version => version.Tree.Root.Level == 0)));
-    }
-
-    private HashSet<(ulong Blkno, ulong Seq)> ListChildren() => [.. _nodes.Values
-        .SelectMany(static node => node.Children).Select(static child => (child.Blkno.Value, child.Seq.Value))];
-
-    private Tree? ChooseFsRoot()
-    {
-        var children = ListChildren();
-        Tree? best = null;
-        foreach (var (identity, node) in _nodes)
-        {
-            // A leaf stays a candidate, because a tree that shrinks makes a child its root.
-            if (!node.MayBeRoot || (node.Level > 0 && children.Contains(identity)))
-                continue;
-            var tree = Resolve(node.Ref);
-            if (tree.Summary.Deletions > 0 || !tree.Leaves.Exists(static leaf => leaf.HasRootIndex))
-                continue;
-            if (best is null || tree.Summary.MaxSeq > best.Summary.MaxSeq
-                || (tree.Summary.MaxSeq == best.Summary.MaxSeq && IsNewer(tree, best)))
+            for (var cursor = new LeafCursor(_blocks, log.ItemRoot); await cursor.MoveNextAsync();)
             {
-                best = tree;
+                areLogsWhole &= cursor.State != BlockState.Lost;
+                if (cursor.IsAtLeaf)
+                    logged.Add(LeafSummary.Of(cursor.Block));
             }
         }
 
-        return best;
+        bool isSuperseded = areLogsWhole ? await HasItemsBetweenAsync(mergedSeq, logged) : hasUnlisted;
+        ulong knownSeq = logs.Select(static log => log.MaxItemSeq.Value).Append(mergedSeq).Max();
+        return new FoundRoots(
+            isSuperseded ? null : _fs?.Root,
+            logs,
+            isInUse || !isListWhole || _maxItemSeq > knownSeq,
+            _maxItemSeq == 0 ? 0 : Math.Max(_maxItemSeq, _logsRoot?.Sum.LogSeq ?? 0));
     }
 
-    private Tree Resolve(BlockRef root)
+    // The last version of each log tree that may be current, and whether another one has items that the fs root lacks.
+    private async ValueTask<(List<LogTrees> Logs, bool HasUnlisted)> ListLogsAsync(ulong mergedSeq, bool isListWhole)
     {
-        var leaves = new List<Node>();
-        var seen = new HashSet<Node>();
-        int missing = 0;
-        var pending = new Stack<BlockRef>([root]);
-        while (pending.TryPop(out var next))
+        var listed = new HashSet<(ulong, ulong)>();
+        for (var cursor = new LeafCursor(_blocks, _logsRoot?.Root ?? default); await cursor.MoveNextAsync();)
         {
-            if (!_nodes.TryGetValue((next.Blkno, next.Seq), out var node) || (node.Level > 0 && !seen.Add(node)))
-                missing++;
-            else if (node.Level == 0)
-                leaves.Add(node);
-            else
-                Array.ForEach(node.Children, pending.Push);
+            if (cursor.IsAtLeaf)
+                listed.UnionWith(LogVersions.In(cursor.Block).Select(LogVersions.IdentityOf));
         }
 
-        return new Tree(_nodes.GetValueOrDefault((root.Blkno, root.Seq))!, leaves, Sum(leaves), missing);
+        var logs = new List<LogTrees>();
+        bool hasUnlisted = false;
+        using var versions = await RecordReader.OpenAsync(_scratch, _logVersions);
+        while (versions.HasRecord)
+        {
+            var log = versions.Head<LogTrees>();
+            await versions.AdvanceAsync();
+            if (versions.IsAt(log.Rid) && versions.Key.Second == log.Nr)
+                continue;
+            if (listed.Contains(LogVersions.IdentityOf(log)) || (!isListWhole && log.MaxItemSeq > mergedSeq))
+                logs.Add(log);
+            else
+                hasUnlisted |= log.MaxItemSeq > mergedSeq;
+        }
+
+        return (logs, hasUnlisted);
     }
 
-    private sealed record Tree(Node Root, List<Node> Leaves, LeafSummary Summary, int Missing);
-
-    private sealed class Node(BlockRef reference, int level)
+    // The merge that empties logs_root leaves no block of it. Seqs do not show that a merge has finished, because it
+    // takes one range of keys at a time, but a freeing item does, and for all inputs.
+    private async ValueTask RemoveMergedAsync(List<LogTrees> logs, ulong mergedSeq)
     {
-        public BlockRef Ref => reference;
+        var inputs = logs.Where(MayBeMerged).ToLookup(static log => IdentityOf(log.ItemRoot.Ref));
+        ulong finalizeSeq = 0;
+        using var roots = await RecordReader.OpenAsync(_scratch, _freedRoots);
+        for (; roots.HasRecord; await roots.AdvanceAsync())
+        {
+            foreach (var log in inputs[(roots.Key.First, roots.Key.Second)])
+                finalizeSeq = Math.Max(finalizeSeq, log.FinalizeSeq);
+        }
 
-        public int Level => level;
+        _ = logs.RemoveAll(log => MayBeMerged(log) && log.FinalizeSeq <= finalizeSeq);
 
-        public BlockRef[] Children { get; set; } = [];
-
-        public LeafSummary Summary { get; set; } = new();
-
-        public IReadOnlyList<LogTrees> Logs { get; set; } = [];
-
-        public bool IsOfLogs { get; set; }
-
-        public bool HasRootIndex { get; set; }
-
-        public bool MayBeRoot { get; set; }
+        bool MayBeMerged(LogTrees log) => log.IsFinalized && !log.ItemRoot.IsEmpty && log.MaxItemSeq <= mergedSeq;
     }
+
+    // Items between the fs root and the log trees belong to a later fs root, which is lost.
+    private async ValueTask<bool> HasItemsBetweenAsync(ulong mergedSeq, LeafSummary logged)
+    {
+        using var leaves = await RecordReader.OpenAsync(_scratch, _sums.Leaves);
+        for (; leaves.HasRecord; await leaves.AdvanceAsync())
+        {
+            var leaf = leaves.Head<TreeSum>().Items;
+            if (leaf.MaxLiveSeq > mergedSeq && leaf.MaxSeq < logged.MinSeq && (logged.Items > 0 || leaf.Deletions == 0))
+                return true;
+        }
+
+        return false;
+    }
+
+    private sealed record Tree(BtreeRoot Root, TreeSum Sum);
 }

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair.Sorting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Repair.Source;
@@ -68,21 +69,25 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
     /// <summary>Reads a referenced block, from wherever it is known to be.</summary>
     public async ValueTask<BlockState> ReadAsync(BlockRef reference, BlockMagic magic, Memory<byte> block)
     {
-        (ulong Blkno, ulong Seq) wanted = (reference.Blkno, reference.Seq);
-        ulong location = _misplaced.GetValueOrDefault(wanted, wanted.Blkno);
+        bool isMisplaced = IsMisplaced(reference);
+        var state = await ProbeAsync(reference, magic, block);
+        if (state == BlockState.Lost && !isMisplaced)
+            _ = _missing.Add((reference.Blkno, reference.Seq));
+        if (state != BlockState.Valid || isMisplaced)
+            _ = _damaged.Add(reference.Blkno);
+        return state;
+    }
+
+    /// <summary>Like <see cref="ReadAsync"/>, for an old reference, whose block may be gone without any damage.
+    /// </summary>
+    public async ValueTask<BlockState> ProbeAsync(BlockRef reference, BlockMagic magic, Memory<byte> block)
+    {
+        ulong location = _misplaced.GetValueOrDefault((reference.Blkno, reference.Seq), reference.Blkno);
         var state = await ReadAtAsync(location, block);
         var header = Disk.Ref<BlockHeader>(block.Span);
-        if (state == BlockState.Lost || header.Magic != (uint)magic
-            || !reference.SameAs(new BlockRef(header.Blkno, header.Seq)))
-        {
-            state = BlockState.Lost;
-            if (location == wanted.Blkno)
-                _ = _missing.Add(wanted);
-        }
-
-        if (state != BlockState.Valid || location != wanted.Blkno)
-            _ = _damaged.Add(wanted.Blkno);
-        return state;
+        return header.Magic == (uint)magic && reference.SameAs(new BlockRef(header.Blkno, header.Seq))
+            ? state
+            : BlockState.Lost;
     }
 
     /// <summary>Reads whatever block of the volume is at a location.</summary>
@@ -107,7 +112,8 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
     /// <summary>Visits the valid blocks of the volume in the order of their locations.</summary>
     /// <param name="skipped">Locations that are not of interest; null: none.</param>
     /// <param name="visit">Receives the blocks.</param>
-    public async ValueTask ScanAsync(BlockSet? skipped, BlockVisitor visit)
+    /// <param name="sorters">The sorters that it fills.</param>
+    public async ValueTask ScanAsync(BlockSet? skipped, BlockVisitor visit, RecordSorter[] sorters)
     {
         var buffer = AlignedBuffer.Create(ScanBlocks * BlockBytes);
         ulong next = FormatConstants.FirstMetaBlkno;
@@ -127,6 +133,8 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
 
                 if (count > 0)
                     await ScanAsync(next, buffer[..(count * BlockBytes)], visit);
+                foreach (var sorter in sorters)
+                    await sorter.SpillAsync();
                 next += (ulong)Math.Max(count, 1);
             }
         }

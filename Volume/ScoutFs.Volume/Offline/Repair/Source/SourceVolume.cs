@@ -1,5 +1,6 @@
 using System;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Offline.Repair.Sorting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Repair.Source;
@@ -18,10 +19,11 @@ internal sealed record SourceVolume(SourceBlocks Blocks, VolumeSurvey Survey, Le
     /// <summary>Reads the trees, and scans the device if any of them is corrupt.</summary>
     /// <param name="context">The repair.</param>
     /// <param name="devices">Its devices.</param>
+    /// <param name="scratch">Where to sort. Nothing is left in it.</param>
     /// <param name="adoptsLeaves">Whether leaves below a lost parent may count as current.</param>
     /// <exception cref="VolumeException">The device has no metadata of the volume.</exception>
     public static async ValueTask<SourceVolume> OpenAsync(
-        RepairContext context, RepairDevices devices, bool adoptsLeaves)
+        RepairContext context, RepairDevices devices, ScratchSpace scratch, bool adoptsLeaves)
     {
         var blocks = new SourceBlocks(context, devices.Meta, devices.Super.Header.Fsid);
         ulong superSeq = devices.Super.Seq;
@@ -36,7 +38,7 @@ internal sealed record SourceVolume(SourceBlocks Blocks, VolumeSurvey Survey, Le
                 return new SourceVolume(blocks, survey, null, maxSeq);
             }
 
-            var search = await LeafSearch.RunAsync(blocks, survey, devices.FirstSeq);
+            var search = await LeafSearch.RunAsync(blocks, survey, scratch, devices.FirstSeq, adoptsLeaves);
 
             // A transaction's seq is committed before a mount learns it, so not even a crash leaves such an item.
             if (search.MaxCommitSeq > superSeq)
@@ -47,17 +49,15 @@ internal sealed record SourceVolume(SourceBlocks Blocks, VolumeSurvey Survey, Le
 
             if (blocks.HasFoundMissing)
                 continue;
-            if (adoptsLeaves && survey.KnowsFreeBlocks)
-                search.AdoptLeaves();
             return new SourceVolume(blocks, survey, search, Math.Max(maxSeq, search.MaxItemSeq));
         }
 
-        var roots = await RootSearch.RunAsync(blocks, devices.FirstSeq, devices.IsInUse);
+        var roots = await RootSearch.RunAsync(context, blocks, scratch, devices.FirstSeq, devices.IsInUse);
         context.Note("The roots were found by a scan. A commit that left no readable block cannot be noticed.");
         var guessed = await VolumeSurvey.RunAsync(context, blocks, roots);
         var found = guessed.Gaps.IsEmpty || roots.MaxSeq == 0
             ? null
-            : await LeafSearch.RunAsync(blocks, guessed, devices.FirstSeq);
+            : await LeafSearch.RunAsync(blocks, guessed, scratch, devices.FirstSeq, adoptsLeaves: false);
         return Require(devices, new SourceVolume(blocks, guessed, found, Math.Max(maxSeq, roots.MaxSeq)));
     }
 

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Linq;
 using ScoutFs.Volume.Forest;
 using ScoutFs.Volume.Format;
 
@@ -44,9 +43,8 @@ internal sealed class TreeGaps
     public void CloseParents() => _gaps.RemoveAll(static gap => gap.IsParent);
 
     /// <summary>Removes the ranges of found leaves, which are ascending, disjoint and each inside a gap.</summary>
-    public void Narrow(IEnumerable<KeyRange> leaves)
+    public void Narrow(Queue<KeyRange> queue)
     {
-        var queue = new Queue<KeyRange>(leaves);
         var narrowed = new List<(KeyRange Range, bool IsParent)>();
         foreach (var (range, isParent) in _gaps)
         {
@@ -64,7 +62,8 @@ internal sealed class TreeGaps
                 narrowed.Add((new KeyRange(first, range.Last), isParent));
         }
 
-        _gaps = [.. narrowed.Where(static gap => gap.Range.First <= gap.Range.Last)];
+        _ = narrowed.RemoveAll(static gap => gap.Range.First > gap.Range.Last);
+        _gaps = narrowed;
     }
 
     private int Find(in KeyRange range)

@@ -48,6 +48,15 @@ internal sealed class VolumeSurvey
     /// <summary>The gap that stands for log trees whose roots are unknown; null if all are known.</summary>
     public TreeGaps? UnknownLogs { get; private set; }
 
+    /// <summary>The log trees items that the super block leads to.</summary>
+    public IReadOnlyList<LogTrees> Logs => _logs;
+
+    /// <summary>The height of logs_root; 0 if the roots are guessed.</summary>
+    public int LogsHeight { get; private set; }
+
+    /// <summary>Whether <see cref="Logs"/> has all log trees.</summary>
+    public bool KnowsLogs => !IsGuessed && UnknownLogs is null;
+
     /// <summary>Valid blocks that are in use.</summary>
     public BlockSet Reachable { get; }
 
@@ -108,6 +117,17 @@ internal sealed class VolumeSurvey
     /// <summary>Whether a block is known to be reachable or free.</summary>
     public bool IsAccounted(ulong blkno) => Reachable.Contains(blkno) || Free.Contains(blkno);
 
+    /// <summary>Finds the entries of a valid list block.</summary>
+    /// <returns>False if they do not fit in the block.</returns>
+    public static bool TryReadList(ReadOnlySpan<byte> block, out ReadOnlySpan<Le64> entries)
+    {
+        var list = Disk.Ref<AllocListBlock>(block);
+        bool isValid = (ulong)list.Start.Value + list.Nr.Value <= FormatConstants.ListBlockEntries;
+        var all = Disk.Slice<Le64>(block, Disk.SizeOf<AllocListBlock>(), FormatConstants.ListBlockEntries);
+        entries = isValid ? all.Slice((int)list.Start.Value, (int)list.Nr.Value) : [];
+        return isValid;
+    }
+
     private static bool TryRead<T>(ReadOnlySpan<byte> value, out T item)
         where T : unmanaged
     {
@@ -126,6 +146,7 @@ internal sealed class VolumeSurvey
     {
         await ReadFsRootAsync(super.FsRoot);
         await ReadLogMergeAsync(super.LogMerge);
+        LogsHeight = super.LogsRoot.Height;
         bool areLogsWhole = true;
         bool areLogsKnown = await WalkAsync(super.LogsRoot, (in _, value) =>
         {
@@ -322,11 +343,8 @@ internal sealed class VolumeSurvey
 
     private bool TryTakeList(List<ulong>? firstEntries)
     {
-        var list = Disk.Ref<AllocListBlock>(_buffer.Span);
-        if ((ulong)list.Start.Value + list.Nr.Value > FormatConstants.ListBlockEntries)
+        if (!TryReadList(_buffer.Span, out var entries))
             return false;
-        var entries = Disk.Slice<Le64>(_buffer.Span, Disk.SizeOf<AllocListBlock>(), FormatConstants.ListBlockEntries)
-            .Slice((int)list.Start.Value, (int)list.Nr.Value);
         for (int i = 0; i < entries.Length; i++)
         {
             Free.Add(entries[i]);

@@ -1,0 +1,65 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using ScoutFs.Volume.Btrees;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Volume.Offline.Repair.Source;
+
+/// <summary>Reads and orders the versions of log trees items, of which each commit leaves one in a free block.
+/// </summary>
+internal static class LogVersions
+{
+    /// <summary>The log trees items in a valid block of any kind.</summary>
+    public static IReadOnlyList<LogTrees> In(ReadOnlySpan<byte> bytes) =>
+        LeafSummary.IsLeafOf(bytes, KeyZone.LogTrees, KeyZone.LogTrees) ? In(new BtreeBlock(bytes)) : [];
+
+    /// <summary>The items in a leaf of logs_root.</summary>
+    public static IReadOnlyList<LogTrees> In(BtreeBlock leaf)
+    {
+        var logs = new List<LogTrees>();
+        for (int at = leaf.First(); at != 0; at = leaf.Next(at))
+        {
+            if (leaf.Item(at).ValLen == Disk.SizeOf<LogTrees>())
+                logs.Add(Disk.Ref<LogTrees>(leaf.Value(leaf.Item(at))));
+        }
+
+        return logs;
+    }
+
+    /// <summary>The freeing items in a valid block of any kind. Each stands for a log tree that is merged.</summary>
+    public static IReadOnlyList<LogMergeFreeing> FreeingsIn(ReadOnlySpan<byte> bytes)
+    {
+        if (!LeafSummary.IsLeafOf(bytes, KeyZone.MergeStatus, KeyZone.MergeFreeing))
+            return [];
+        var freeings = new List<LogMergeFreeing>();
+        var leaf = new BtreeBlock(bytes);
+        for (int at = leaf.First(); at != 0; at = leaf.Next(at))
+        {
+            ref readonly var item = ref leaf.Item(at);
+            if (item.Key.Zone == KeyZone.MergeFreeing && item.ValLen == Disk.SizeOf<LogMergeFreeing>())
+                freeings.Add(Disk.Ref<LogMergeFreeing>(leaf.Value(item)));
+        }
+
+        return freeings;
+    }
+
+    /// <summary>What all versions of one item have in common.</summary>
+    public static (ulong Rid, ulong Nr) IdentityOf(LogTrees log) => (log.Rid, log.Nr);
+
+    /// <summary>The key that sorts the versions of each item from the oldest to the newest.</summary>
+    public static ItemKey KeyOf(in LogTrees log) => new(
+        0,
+        log.Rid,
+        0,
+        log.Nr,
+        log.GetTransSeq,
+        (byte)((log.CommitTransSeq >= log.GetTransSeq ? 2 : 0) + (log.IsFinalized ? 1 : 0)));
+
+    /// <summary>The greatest seq that the leader had issued to the item.</summary>
+    public static ulong SeqOf(LogTrees log) => Math.Max(log.GetTransSeq, log.FinalizeSeq);
+
+    /// <summary>The greatest of any of the items; 0 if there are none.</summary>
+    public static ulong SeqOf(IReadOnlyList<LogTrees> logs) => logs.Select(SeqOf).DefaultIfEmpty().Max();
+}
