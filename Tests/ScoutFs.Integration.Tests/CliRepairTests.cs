@@ -1,8 +1,12 @@
+using System;
 using System.IO;
 using System.Linq;
 using System.Text.Json.Nodes;
+using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cli;
+using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -21,6 +25,8 @@ internal sealed class CliRepairTests
         var second = (await CliRun.RunAsync([.. repair, "--json"])).Expect(0);
 
         Assert.That(first.OutputLines[^2], Does.Match(@"\(5\.\d+ GB for a kernel-module node\)"));
+        Assert.That(first.Output, Does.Contain("cannot detect an outdated copy").And.Contain("The newest change"));
+        Assert.That((DateTimeOffset?)JsonNode.Parse(second.Output)!["newest_change"], Is.Not.Null);
         Assert.That(first.OutputLines[^1], Does.StartWith("Repaired."));
         Assert.That((string?)JsonNode.Parse(second.Output)!["result"], Is.EqualTo("already_repaired"));
         _ = (await CliRun.RunAsync("check", target, images.Data)).Expect(0);
@@ -44,6 +50,43 @@ internal sealed class CliRepairTests
             JsonNode.Parse(run.Output)!["files"]!.AsArray().Single()!.ToJsonString(),
             Is.EqualTo("""{"ino":1,"type":"dir","path":"/","damage":["attributes_lost"]}"""));
         Assert.That(await CliImages.HeadAsync(images.Data), Is.EqualTo(head));
+    }
+
+    [TestCase(0, 2)]
+    [TestCase(1, 0)]
+    public async Task Repair_OutputFillsUp_ExitCodeTellsWhetherItHappened(int goodWrites, int exitCode)
+    {
+        using var images = await CliImages.FormattedAsync();
+        string target = images.InDirectory("new.img");
+        await using var full = new FillingStream(goodWrites);
+        await using var output = new CliOutput(full);
+        await using var error = new StringWriter();
+
+        int actual = await Program.RunAsync(
+            ["repair", images.Meta, images.Data, "--to", target, "--create", "8G"],
+            new CliConsole(output, error, false, false, TimeProvider.System),
+            CancellationToken.None);
+
+        Assert.That(actual, Is.EqualTo(exitCode), error.ToString());
+        Assert.That(error.ToString(), exitCode == 0 ? Does.Contain("Repaired.") : Does.Contain("No space"));
+        _ = (await CliRun.RunAsync("check", exitCode == 0 ? target : images.Meta, images.Data)).Expect(0);
+    }
+
+    [Test]
+    public async Task Repair_ForcedOntoADataDeviceWithAnotherFilesystem_IsRefused()
+    {
+        using var images = await CliImages.FormattedAsync();
+        string[] repair =
+            ["repair", images.Meta, images.Data, "--to", images.InDirectory("new.img"), "--create", "8G", "--force"];
+        CliImages.Write(images.Data, 65536, new byte[4096]);
+        CliImages.Write(images.Data, 0, "XFSB"u8.ToArray());
+        byte[] head = await CliImages.HeadAsync(images.Data);
+
+        Assert.That((await CliRun.RunAsync(repair)).Expect(2).Error, Does.Contain("XFS filesystem"));
+
+        Assert.That(await CliImages.HeadAsync(images.Data), Is.EqualTo(head));
+        CliImages.Write(images.Data, 0, new byte[4096]);
+        _ = (await CliRun.RunAsync(repair)).Expect(0);
     }
 
     [Test]
@@ -70,5 +113,20 @@ internal sealed class CliRepairTests
 
         async Task RefusedAsync(string reason, params string[] options) =>
             Assert.That((await CliRun.RunAsync([.. start, .. options])).Expect(2).Error, Does.Contain(reason));
+    }
+
+    private sealed class FillingStream(int goodWrites) : MemoryStream
+    {
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            if (goodWrites-- <= 0)
+                throw new IOException("No space left on device", 28);
+        }
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            Write(buffer.Span);
+            return default;
+        }
     }
 }

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Repair;
 using ScoutFs.Volume.Primitives;
 
@@ -18,6 +19,7 @@ internal static class RepairCommand
     private const int ExitFilesAffected = 1;
     private const int ExitFailed = 2;
     private const int MaxMemoryMib = 65536;
+    private const long ReservedDataBytes = (long)FormatConstants.FirstDataBlkno * FormatConstants.SmallBlockBytes;
 
     // The scratch file is sparse. Common filesystems allow this size.
     private const ulong MaxScratchBytes = 15UL << 40;
@@ -30,7 +32,9 @@ internal static class RepairCommand
         var target = PathOption("--to", "NEWMETA", "The new metadata device or image file. Its contents are lost.");
         var dryRun = Flag("--dry-run", "Report what a repair would do and how much space it needs. --to is optional.");
         var takeOver = Flag("--take-over", "Accept a volume that was not cleanly unmounted. Every node must be down.");
-        var force = Flag("--force", "Overwrite other data on NEWMETA, and accept a data device without a super block.");
+        var force = Flag(
+            "--force",
+            "Overwrite other data on NEWMETA, and accept a DATA that has lost its super block and shows no other use.");
         var replaced = Flag(
             "--from-replaced",
             "Accept the META that the last repair replaced. If files were written since, others may show their data.");
@@ -43,7 +47,8 @@ internal static class RepairCommand
         var scratch = PathOption(
             "--scratch",
             "DIR",
-            "Sort in a file in this directory. [default: on NEWMETA; if that is not written, the temporary directory]");
+            "Sort in a file in this directory. [default: on NEWMETA; while that is not written, the temporary "
+            + "directory]");
         var memory = new Option<int>("--memory-mib")
         {
             Description = $"Memory for sorting in MiB, 1 to {MaxMemoryMib}.",
@@ -66,6 +71,8 @@ internal static class RepairCommand
                 + "interrupted repair leaves the volume unchanged: run the same command again.",
                 "Exit codes: 0 no file is damaged; 1 the repair succeeded, and the files listed are damaged; 2 it "
                 + "failed or was refused.",
+                "If META is a copy, it must be newer than the last write to the volume. A repair cannot detect an "
+                + "older one, after which files may hold the data of other files.",
             },
         };
         command.Add(meta);
@@ -135,6 +142,7 @@ internal static class RepairCommand
         var writing = options.IsDryRun ? reading : DeviceOpenOptions.ForWriting;
         await using var meta = Open(request.Meta, reading with { Exclusive = !options.IsDryRun });
         await using var data = Open(request.Data, writing);
+        await RequireNoOtherUseAsync(data, options.Force, cancellationToken);
         using var created = new MkfsImages();
         bool isCreated = request is { CreateBytes: not null, Target: not null } && !Path.Exists(request.Target);
         if (isCreated && !options.IsDryRun)
@@ -189,6 +197,26 @@ internal static class RepairCommand
             opened.Error == FsError.DeviceBusy
                 ? $"{opened.Message} A repair needs an unmounted volume, and three different devices."
                 : opened.Message);
+    }
+
+    // Without its super block, nothing vouches for the data device, and the last step would write to it. The blocks
+    // that follow the reserved ones hold files, which may look like anything.
+    private static async Task RequireNoOtherUseAsync(
+        RawBlockDevice data, bool isForced, CancellationToken cancellationToken)
+    {
+        if (!isForced)
+            return;
+
+        // The super block may be lost because it cannot be read.
+        var found = (await DeviceProbe.FindAsync(data, cancellationToken)).Found;
+        var foreign = found.Where(static signature => signature.OffsetBytes < ReservedDataBytes).ToList();
+        if (foreign.Count == 0 || found.Any(CliSignatures.IsScoutFs))
+            return;
+        throw new VolumeException(
+            FsError.ForeignSignature,
+            $"{data.Name} has no scoutfs super block and holds other data: {CliSignatures.TextOf(foreign)}. Check the "
+            + "path; --force does not override this. If it is the volume's data device and was formatted by mistake, "
+            + $"set its first {ReservedDataBytes >> 10} KiB to zeros. Files may then be damaged without being listed.");
     }
 
     // The repair itself judges scoutfs super blocks, because it accepts its own unfinished result.

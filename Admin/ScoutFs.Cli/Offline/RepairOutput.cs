@@ -19,6 +19,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
 {
     private const string Heading = "Affected files:";
     private const string NoFiles = "No file is affected.";
+    private const string JsonTime = "yyyy-MM-dd'T'HH:mm:ss'Z'";
     private const string JsonStart = "{\"files\":[";
 
     // A terminal shows the progress bar, so its lines wait until the end.
@@ -111,7 +112,15 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
             _held.Add(Format($"  and {_omitted} more. To list all, repeat the command with --report."));
         foreach (string line in _isJson ? [] : SummaryOf(report))
             WriteLine(line, isOptional: false);
-        _file?.Flush(flushToDisk: true);
+        try
+        {
+            _file?.Flush(flushToDisk: true);
+        }
+        catch (IOException failure)
+        {
+            throw Unwritable(failure);
+        }
+
         _console.Output.Flush();
         Committing();
     }
@@ -120,20 +129,34 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     public void Finish(RepairReport report, string metaPath, string dataPath, string? targetPath)
     {
         _isHolding = false;
-        _held.ForEach(_console.Output.WriteLine);
         string last = _isJson
             ? "]," + JsonOf(writer => WriteSummary(writer, report))[1..]
             : OutcomeOf(report, metaPath, dataPath, targetPath);
-        _console.Output.WriteLine(last);
-        try
+        Complete("the report file", () =>
         {
             _file?.Write(Encoding.UTF8.GetBytes(last + "\n"));
             _file?.Flush(flushToDisk: true);
-        }
-        catch (IOException failure) when (report.Outcome != RepairOutcome.DryRun)
+        });
+        Complete("the output", () =>
         {
-            // The exit code must not call a repair failed that has happened.
-            _console.Note($"The volume is repaired, but the report lacks its last line: {failure.Message}");
+            _held.ForEach(_console.Output.WriteLine);
+            _console.Output.WriteLine(last);
+            _console.Output.Flush();
+        });
+
+        // The exit code must not call a repair failed that has happened, nor its files damaged.
+        void Complete(string what, Action write)
+        {
+            try
+            {
+                write();
+            }
+            catch (Exception failure)
+                when (failure is IOException or OutputClosedException && report.Outcome != RepairOutcome.DryRun)
+            {
+                _console.Note(OutcomeOf(report, metaPath, dataPath, targetPath));
+                _console.Note($"The end of {what} is missing; repeat the command to see it. {failure.Message}");
+            }
         }
     }
 
@@ -191,6 +214,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         writer.WriteNumber("damaged_blocks", report.DamagedBlocks);
         writer.WriteBoolean("scanned", report.WasScanned);
         writer.WriteBoolean("roots_guessed", report.AreRootsGuessed);
+        writer.WriteString("newest_change", report.NewestChange?.ToString(JsonTime, CultureInfo.InvariantCulture));
         writer.WriteNumber("meta_bytes_used", BytesOf(report.MetaBlocksUsed));
         writer.WriteNumber("meta_bytes_needed", BytesOf(report.MetaBlocksNeeded));
         writer.WriteNumber("kernel_meta_bytes_needed", BytesOf(report.KernelMetaBlocksNeeded));
@@ -217,6 +241,8 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
             yield return Format($"{report.FilesByDamage[kind],10} {name}: {meaning}");
         foreach (string note in report.Notes)
             yield return $"note: {note}";
+        if (report.NewestChange is { } newest)
+            yield return Format($"The newest change in this metadata is from {newest:yyyy-MM-dd HH:mm:ss} UTC.");
         yield return Format($"{report.Inodes} inodes, {report.Items} items, {report.DamagedBlocks} corrupt blocks. ")
             + $"The metadata takes {SizeText.Of(BytesOf(report.MetaBlocksUsed))}, and needs a device of "
             + $"{SizeText.Of(BytesOf(report.MetaBlocksNeeded))} or more "

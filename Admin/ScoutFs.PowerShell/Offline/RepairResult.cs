@@ -1,3 +1,5 @@
+using System;
+using System.Globalization;
 using System.Linq;
 using ScoutFs.PowerShell.Shared;
 
@@ -13,6 +15,10 @@ public sealed class RepairResult
         InodeCount = report["inodes"].Number;
         DamagedBlockCount = report["damaged_blocks"].Number;
         NeededMetaBytes = report["meta_bytes_needed"].Number;
+        KernelNeededMetaBytes = report["kernel_meta_bytes_needed"].Number;
+        NewestChange = report["newest_change"].IsThere
+            ? DateTime.Parse(report["newest_change"].Text, CultureInfo.InvariantCulture)
+            : null;
         Files = [.. report["files"].Items.Select(file => new RepairedFile(file))];
         Notes = [.. report["notes"].Items.Select(note => note.Text)];
     }
@@ -28,6 +34,13 @@ public sealed class RepairResult
 
     /// <summary>The minimum size of the new metadata device.</summary>
     public ulong NeededMetaBytes { get; }
+
+    /// <summary>The minimum size on which a kernel-module node can create files.</summary>
+    public ulong KernelNeededMetaBytes { get; }
+
+    /// <summary>The time of the newest change in the metadata. If files were written later, it is an outdated copy.
+    /// </summary>
+    public DateTime? NewestChange { get; }
 
     /// <summary>The affected files.</summary>
     public RepairedFile[] Files { get; }

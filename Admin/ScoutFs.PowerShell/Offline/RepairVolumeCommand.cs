@@ -1,3 +1,4 @@
+using System;
 using System.Management.Automation;
 using ScoutFs.PowerShell.Shared;
 
@@ -24,6 +25,10 @@ public sealed class RepairVolumeCommand : ScoutFsCmdlet
     [Parameter(Position = 2, HelpMessage = "The new metadata device or image file. Its contents are lost.")]
     public string? NewMetaDevice { get; set; }
 
+    /// <summary>Size of a new image file.</summary>
+    [Parameter(HelpMessage = "Create the new device as a sparse image file of this many bytes, unless it exists.")]
+    public ulong? CreateSize { get; set; }
+
     /// <summary>Only reports.</summary>
     [Parameter(HelpMessage = "Report what a repair would do and how much space it needs.")]
     public SwitchParameter DryRun { get; set; }
@@ -36,6 +41,11 @@ public sealed class RepairVolumeCommand : ScoutFsCmdlet
     /// <summary>Overwrites existing data.</summary>
     [Parameter(HelpMessage = "Overwrite other data on the new device, and accept a data device without a super block.")]
     public SwitchParameter Force { get; set; }
+
+    /// <summary>Accepts the device that the last repair replaced.</summary>
+    [Parameter(HelpMessage = "Accept the metadata device that the last repair replaced. If files were written since, "
+        + "others may show their data.")]
+    public SwitchParameter FromReplaced { get; set; }
 
     /// <summary>Keeps unproven data.</summary>
     [Parameter]
@@ -61,9 +71,11 @@ public sealed class RepairVolumeCommand : ScoutFsCmdlet
             "repair",
             "--json",
             NewMetaDevice is null ? null : $"--to={ResolveDevice(NewMetaDevice)}",
+            CreateSize is null ? null : FormattableString.Invariant($"--create={CreateSize}"),
             DryRun ? "--dry-run" : null,
             TakeOver ? "--take-over" : null,
             Force ? "--force" : null,
+            FromReplaced ? "--from-replaced" : null,
             KeepUnproven ? "--keep-unproven" : null,
             ReportPath is null ? null : $"--report={GetUnresolvedProviderPathFromPSPath(ReportPath)}",
             ScratchPath is null ? null : $"--scratch={GetUnresolvedProviderPathFromPSPath(ScratchPath)}",

@@ -27,6 +27,7 @@ public static class CommandWords
         Word("--node\\b(?!s)", "-Node"),
         Word("--name\\b", "-Name"),
         Word("--take-over", "-TakeOver"),
+        Word("--from-replaced", "-FromReplaced"),
         Word("--no-service", "-NoService"),
         Word("--force", "-Force"),
         Word("(?<=unless |allowing with )-A\\b", "-AllowSmall"),

@@ -4935,6 +4935,10 @@
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>CreateSize</maml:name>
+          <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>DryRun</maml:name>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
@@ -4942,6 +4946,9 @@
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>Force</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>FromReplaced</maml:name>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>KeepUnproven</maml:name>
@@ -4969,6 +4976,13 @@
           <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
         </maml:description>
       </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>CreateSize</maml:name>
+        <maml:description>
+          <maml:para>Create the new device as a sparse image file of this many bytes, unless it exists.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">UInt64</command:parameterValue>
+      </command:parameter>
       <command:parameter required="true" position="1" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>DataDevice</maml:name>
         <maml:description>
@@ -4986,6 +5000,12 @@
         <maml:name>Force</maml:name>
         <maml:description>
           <maml:para>Overwrite other data on the new device, and accept a data device without a super block.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>FromReplaced</maml:name>
+        <maml:description>
+          <maml:para>Accept the metadata device that the last repair replaced. If files were written since, others may show their data.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
