@@ -130,7 +130,7 @@ internal sealed class FalseSharingTests
     });
 
     [Test]
-    public void Deletion_OfABatchWhoseLockAnotherNodeWants_LetsThatNodeInAndThenContinues() => Run(0, async (_, nodes) =>
+    public void Deletion_OfABatchWhoseLockAnotherNodeWants_LetsItInAndContinues() => Run(0, async (_, nodes) =>
     {
         const int count = 200;
         var (remover, mount) = (nodes[1], nodes[1].Node.Mount);
