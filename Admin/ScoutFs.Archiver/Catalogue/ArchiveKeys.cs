@@ -13,6 +13,7 @@ namespace ScoutFs.Archiver.Catalogue;
 /// volumes/FSID/catalogue/LEVEL-TIME-ID.jsonl.gz          inode records
 /// volumes/FSID/movers/NAME.json                          heartbeat and progress of a mover
 /// volumes/FSID/heirs/FSID                                another volume that was rebuilt from these copies
+/// volumes/FSID/restores/ID                               a restore that may borrow these copies
 /// volumes/FSID/reached/SEQ                               a seq that the volume has committed
 /// </code>
 /// File data is keyed by FSID, inode number and data_version, which never identify other data. A copy that two movers
@@ -80,6 +81,9 @@ internal static class ArchiveKeys
 
     /// <summary>Folder of volumes that were rebuilt from one.</summary>
     public static string Heirs(ulong fsid) => OfVolume(fsid) + "heirs/";
+
+    /// <summary>Folder of the leases of restores: see <see cref="RestoreLease"/>.</summary>
+    public static string Restores(ulong fsid) => OfVolume(fsid) + "restores/";
 
     /// <summary>The FSID of the volume that a key belongs to, or null.</summary>
     public static ulong? FsidOf(string key)

@@ -22,8 +22,8 @@ internal sealed record FileTag
     [JsonPropertyName("copy")]
     public CopyRecord? Copy { get; init; }
 
-    /// <summary>The file was restored from another inode's copy, which <c>clean</c> may delete. It needs its
-    /// own.</summary>
+    /// <summary>The file was restored from another inode's copy, which only a <see cref="RestoreLease"/> keeps. It
+    /// needs its own.</summary>
     [JsonIgnore]
     public bool IsBorrowed { get; init; }
 

@@ -56,6 +56,8 @@ internal static class CleanCommand
             + (result.RepackedCount == 0 ? "" : string.Create(
                 CultureInfo.InvariantCulture,
                 $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked")));
+        if (result.IsPostponed)
+            await Console.Error.WriteLineAsync(CleanResult.PostponedMessage);
         if (await VolumeRecord.HasHeirsAsync(session.Store, number, cancellationToken))
         {
             await Console.Error.WriteLineAsync(

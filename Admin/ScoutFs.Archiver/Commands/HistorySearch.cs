@@ -25,6 +25,9 @@ internal sealed class HistorySearch
     /// <summary>It is that of the mounted volume, so its inode numbers are valid there.</summary>
     public bool IsOwn { get; }
 
+    /// <summary>The mounted volume's number in the archive.</summary>
+    public ulong OwnNumber { get; private init; }
+
     /// <summary>The option that selects another volume's catalogue.</summary>
     public static Option<ulong?> FromOption() => new("--from")
     {
@@ -49,7 +52,10 @@ internal sealed class HistorySearch
         if (epoch.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
         ulong own = epoch.Number;
-        return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? own), (from ?? own) == own);
+        return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? own), (from ?? own) == own)
+        {
+            OwnNumber = own,
+        };
     }
 
     /// <summary>A time as the commands print and accept it.</summary>

@@ -14,7 +14,8 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Commands;
 
 /// <summary><c>restore</c>: makes a new file or tree from a deleted or earlier one.</summary>
-internal sealed class RestoreCommand(ArchiverSession session, HistorySearch search, FileOutput output)
+internal sealed class RestoreCommand(
+    ArchiverSession session, HistorySearch search, RestoreGuard guard, FileOutput output)
 {
     private bool _hasArchived;
 
@@ -70,18 +71,17 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
             using var session = await ArchiverSession.OpenAsync(parse.GetValue(config), cancellationToken);
             var search = await HistorySearch.OpenAsync(session, parse.GetValue(from), cancellationToken);
             var output = new FileOutput("restored", parse.GetValue(json));
-            var restore = new RestoreCommand(session, search, output)
+            var guard = new RestoreGuard(
+                session.Volume, session.Store, search.OwnNumber, search.Catalogue.Number, TimeProvider.System);
+            var restore = new RestoreCommand(session, search, guard, output)
             {
                 At = parse.GetValue(at)?.ToUnixTimeSeconds(),
                 Version = parse.GetValue(version),
             };
             return await output.RunAsync(async () =>
             {
-                foreach (string path in parse.GetRequiredValue(paths))
-                {
-                    if (await restore.RestoreAsync(path, parse.GetValue(to) ?? path, cancellationToken) is { } failure)
-                        restore.Fail(path, failure);
-                }
+                await session.RequireAccessAsync(cancellationToken);
+                await guard.RunAsync(RestoreAllAsync, cancellationToken);
 
                 // A skipped record may have been a newer version, or a file of the tree.
                 foreach (string damage in search.Catalogue.Damage)
@@ -89,6 +89,15 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
                 if (restore._hasArchived)
                     await FileCommands.ReplicateAsync(session, output, cancellationToken);
             });
+
+            async Task RestoreAllAsync()
+            {
+                foreach (string path in parse.GetRequiredValue(paths))
+                {
+                    if (await restore.RestoreAsync(path, parse.GetValue(to) ?? path, cancellationToken) is { } failure)
+                        restore.Fail(path, failure);
+                }
+            }
         });
         return command;
     }
@@ -163,6 +172,7 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
         };
         var type = new InodeState { Ino = record.Ino, Mode = record.Mode };
         output.Phase = "creating files";
+        guard.HasBorrowed = true;
         if (type.IsDirectory)
         {
             // The files that were deleted with the directory come back with it.

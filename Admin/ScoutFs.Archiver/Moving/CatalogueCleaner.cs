@@ -19,7 +19,8 @@ namespace ScoutFs.Archiver.Moving;
 /// <para>The merged part is read back before its sources are deleted, because it becomes the only copy of these
 /// records.</para>
 /// <para>Only the volume that made a copy deletes it, and not even that one once another volume has been rebuilt from
-/// its copies. A copy that backs offline blocks is kept, whatever the catalogue says.</para>
+/// its copies. A copy that backs offline blocks is kept, whatever the catalogue says. So are the
+/// <see cref="BorrowedCopies"/>, with their records.</para>
 /// </remarks>
 internal sealed class CatalogueCleaner
 {
@@ -73,7 +74,8 @@ internal sealed class CatalogueCleaner
             await catalogue.RefreshAsync(cancellationToken);
         }
 
-        throw new StoreException($"Other archivers keep cleaning {_store.Name}. Try again when they have finished.");
+        throw new StoreException(
+            $"Other archivers keep cleaning {_store.Name}, or restoring from it. Try again when they have finished.");
     }
 
     private async Task<int> MergeAsync(ulong fsid, IReadOnlyList<string> parts, CancellationToken cancellationToken)
@@ -97,10 +99,13 @@ internal sealed class CatalogueCleaner
             await writer.CompleteAsync(cancellationToken);
         }
 
-        return await TryReplaceAsync(parts, merged, whole, count, cancellationToken) ? merged.Length : 0;
+        if (!await TryReadBackAsync(parts, whole, count, cancellationToken))
+            return 0;
+        await DeletePartsAsync(merged, cancellationToken);
+        return merged.Length;
     }
 
-    // Null: another cleaning has replaced the result, and nothing was deleted.
+    // Null: another cleaning has replaced the result or a restore has begun, and nothing was deleted.
     private async Task<CleanResult?> TryCleanAsync(
         ulong fsid,
         CatalogueSnapshot catalogue,
@@ -119,7 +124,10 @@ internal sealed class CatalogueCleaner
         long since = now - (long)_settings.Keep.TotalSeconds;
         bool isShared = await VolumeRecord.HasHeirsAsync(_store, fsid, cancellationToken);
         var dropped = new List<(ulong Ino, CopyRecord Copy)>();
-        var containers = new ContainerCleaner(_volume, fsid, since, _time) { IsDry = isDry };
+        var borrowed = new BorrowedCopies(_volume, _store, fsid);
+        await borrowed.FindAsync(now, isDry, cancellationToken);
+        result.IsPostponed = borrowed.IsRestoring;
+        var containers = new ContainerCleaner(_volume, fsid, since, borrowed, _time) { IsDry = isDry };
         _damagedContainers = containers.Damage;
         var census = new InodeCensus(_volume);
         var replaced = new ReplacedNames(_volume, _store, fsid, catalogue);
@@ -157,7 +165,7 @@ internal sealed class CatalogueCleaner
                 }
 
                 // The tag of an unlinked file cannot be read, and may name any of its copies.
-                var history = InodeHistory.Of(all, presence == InodePresence.Unlinked ? 0 : since);
+                var history = InodeHistory.Of(all, presence == InodePresence.Unlinked || borrowed.Holds(all) ? 0 : since);
                 if (ForgetsCopy(all, history) && await IsUntaggedAsync(last.Ino, cancellationToken))
                     history = InodeHistory.Of(all, 0);
                 containers.See(all, history.Kept);
@@ -190,11 +198,16 @@ internal sealed class CatalogueCleaner
                 await writer.DisposeAsync();
         }
 
-        if (!await TryReplaceAsync(parts, parts, whole, count, cancellationToken))
+        // A restore needs the records, too. And no later cleaning would find a copy that is kept without them.
+        if (!await TryReadBackAsync(parts, whole, count, cancellationToken)
+            || await borrowed.IsOutdatedAsync(cancellationToken))
             return null;
+        await DeletePartsAsync(parts, cancellationToken);
 
-        // A rebuild that registers after this check reads the catalogue without the dropped records.
-        if (dropped.Count > 0 && await VolumeRecord.HasHeirsAsync(_store, fsid, cancellationToken))
+        // A rebuild or restore that registers after these checks reads the catalogue without the dropped records.
+        result.IsPostponed |= await borrowed.IsOutdatedAsync(cancellationToken);
+        if (dropped.Count > 0
+            && (result.IsPostponed || await VolumeRecord.HasHeirsAsync(_store, fsid, cancellationToken)))
         {
             dropped.Clear();
             (result.ForgottenCount, result.BytesForgotten) = (0, 0);
@@ -248,12 +261,8 @@ internal sealed class CatalogueCleaner
     private void Skip(CatalogueError damage) => _damaged[damage.Part] = damage.Message;
 
     // False: another cleaner has replaced the new part before it was read back.
-    private async Task<bool> TryReplaceAsync(
-        IReadOnlyList<string> listed,
-        IEnumerable<string> parts,
-        string whole,
-        long recordCount,
-        CancellationToken cancellationToken)
+    private async Task<bool> TryReadBackAsync(
+        IReadOnlyList<string> listed, string whole, long recordCount, CancellationToken cancellationToken)
     {
         await _store.FlushAsync(cancellationToken);
         long found;
@@ -278,8 +287,12 @@ internal sealed class CatalogueCleaner
                 + "The parts that were merged into it are kept.");
         }
 
+        return true;
+    }
+
+    private async Task DeletePartsAsync(IEnumerable<string> parts, CancellationToken cancellationToken)
+    {
         foreach (string part in parts.Except(_damaged.Keys))
             await _store.DeleteAsync(part, cancellationToken);
-        return true;
     }
 }

@@ -462,11 +462,19 @@ internal sealed class ChangeArchiver
 
     private async Task RecordAsync(ulong fsid, List<InodeRecord> records, CancellationToken cancellationToken)
     {
-        string segment = ArchiveKeys.NewSegment(fsid, 0, _time.GetUtcNow());
-        await CatalogueWriter.WriteAsync(_store, segment, records, cancellationToken);
-        if (_settings.ReadsBack && records.Count > 0
-            && await _store.FindLengthAsync(segment, cancellationToken) is null or 0)
-            throw new StoreException($"{_store.Name} acknowledged the write of {segment}, but does not have it.");
+        // Another process may have merged a missing part already. Readers ignore duplicate records.
+        for (bool wasMissing = false; ; wasMissing = true)
+        {
+            string segment = ArchiveKeys.NewSegment(fsid, 0, _time.GetUtcNow());
+            await CatalogueWriter.WriteAsync(_store, segment, records, cancellationToken);
+            if (!_settings.ReadsBack || records.Count == 0
+                || await _store.FindLengthAsync(segment, cancellationToken) > 0)
+                break;
+            var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
+            if (wasMissing || parts.All(part => ArchiveKeys.LevelOf(part) == 0))
+                throw new StoreException($"{_store.Name} acknowledged the write of {segment}, but does not have it.");
+        }
+
         await _store.FlushAsync(cancellationToken);
     }
 

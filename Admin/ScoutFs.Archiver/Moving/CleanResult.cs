@@ -3,6 +3,14 @@ namespace ScoutFs.Archiver.Moving;
 /// <summary>What cleaning found.</summary>
 internal sealed record CleanResult
 {
+    /// <summary>What to report if <see cref="IsPostponed"/> is set.</summary>
+    public const string PostponedMessage =
+        "Old copies are kept until a later cleaning, because a restore may need them. It is running now, or it was "
+        + "killed or used --from in the last two days.";
+
+    /// <summary>Expired copies were kept because of a restore.</summary>
+    public bool IsPostponed { get; set; }
+
     /// <summary>Inodes in the catalogue.</summary>
     public long InodeCount { get; set; }
 

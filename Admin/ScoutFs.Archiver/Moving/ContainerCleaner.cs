@@ -19,7 +19,8 @@ namespace ScoutFs.Archiver.Moving;
 /// <para>Repacking changes no record and no tag (<see cref="ContainerKey"/>). A generation is deleted only after a
 /// later one was read back and is durable, so neither a crash nor a second cleaner can remove the last one.</para>
 /// </remarks>
-internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long since, TimeProvider time)
+internal sealed class ContainerCleaner(
+    IArchiveVolume volume, ulong fsid, long since, BorrowedCopies borrowed, TimeProvider time)
 {
     // A container that no record names may belong to a batch in progress.
     private static readonly TimeSpan InProgress = TimeSpan.FromDays(2);
@@ -49,6 +50,8 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
     /// <summary>Cleans the containers of a store, after the catalogue has forgotten the dropped records.</summary>
     public async Task CleanAsync(IObjectStore store, CleanResult result, CancellationToken cancellationToken)
     {
+        if (borrowed.IsRestoring)
+            return;
         var containers = new ContainerStore(store);
         var candidates = new List<Candidate>();
         int memberCount = 0;
@@ -66,11 +69,12 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
 
         async Task FinishPassAsync()
         {
-            // A rebuild that registers after this check reads the catalogue without the dropped records.
+            // A rebuild or restore that registers after these checks reads the catalogue without the dropped records.
             if (candidates.Count > 0 && await KeepRecordedAsync(store, candidates, cancellationToken)
                 && !await VolumeRecord.HasHeirsAsync(store, fsid, cancellationToken))
             {
-                foreach (var candidate in candidates)
+                result.IsPostponed |= await borrowed.IsOutdatedAsync(cancellationToken);
+                foreach (var candidate in candidates.Where(_ => !result.IsPostponed))
                     await ReclaimAsync(store, containers, candidate, result, cancellationToken);
             }
 
@@ -144,7 +148,7 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
         await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
         await foreach (var records in catalogue.ReadInodesAsync(_ => isComplete = false, cancellationToken))
         {
-            foreach (var record in InodeHistory.Of(records, since).Kept)
+            foreach (var record in InodeHistory.Of(records, borrowed.Holds(records) ? 0 : since).Kept)
             {
                 if (record.Copy is not { } copy)
                     continue;
@@ -189,6 +193,8 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
         CleanResult result,
         CancellationToken cancellationToken)
     {
+        candidate.Live.UnionWith(
+            candidate.Members.Where(member => borrowed.Contains(candidate.Stored.First, member.Sha256)));
         await KeepNeededAsync(candidate, cancellationToken);
         var (stored, live) = (candidate.Stored, candidate.Members.Where(candidate.Live.Contains).ToList());
         if (live.Count > 0)

@@ -432,7 +432,8 @@ internal sealed class Mover : IDisposable
             if (!await Copies.FillFirstAsync(cancellationToken))
                 continue;
             _cleaned = _time.GetTimestamp();
-            _ = await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken);
+            if ((await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken)).IsPostponed)
+                _report.Say(CleanResult.PostponedMessage);
         }
     }
 

@@ -5,9 +5,11 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 
 namespace ScoutFs.Archiver.Tests.Copies;
@@ -155,6 +157,92 @@ internal sealed class ConcurrentProcessTests
             if (rebuilt is not null)
                 await AssertReadableAsync(rebuilt);
         });
+    }
+
+    [Test]
+    public async Task Repacking_WhileAnotherProcessRepacks_Succeeds()
+    {
+        await BeginAsync("a", hasContainers: true);
+        var copy = await _site.CopyOfAsync(10);
+        _ = await CleanAsync(TimeSpan.Zero);
+        _site.Time.Pass(Month);
+        await AtEachCallAsync(() => CleanAsync(TimeSpan.Zero), async () =>
+        {
+            _ = await CleanAsync(TimeSpan.Zero);
+            Assert.That(await _site.Contents.FindFaultAsync(copy, None), Is.Null);
+        });
+        Assert.That(_site.KeysOf('a'), Has.No.Member(copy.Key));
+    }
+
+    [Test]
+    public async Task Recall_WhileAnotherProcessCleans_ReturnsTheData([Values] bool hasContainers)
+    {
+        await BeginAsync("a", hasContainers);
+        await AtEachCallAsync(_site.CleanAsync, async () =>
+        {
+            _site.Volume.ReleaseByHand(10);
+            Assert.That(await _site.RecallAsync(10), Is.EqualTo(SimulatedSite.DataOf(10)));
+        });
+    }
+
+    [Test]
+    public async Task ContainerTransfer_FailsAfterAnotherProcessWroteTheContainer_KeepsIt()
+    {
+        await BeginAsync("ab", hasContainers: true);
+        var copy = await _site.CopyOfAsync(10);
+        var disk = _site.Disks['b'];
+        var writeAsOtherProcess = disk.TakeBackup();
+        foreach (string key in copy.Keys)
+            await disk.DeleteAsync(key, None);
+        disk.Accepts = _ =>
+        {
+            writeAsOtherProcess();
+            throw new StoreException("The store is busy.");
+        };
+        var transfer = new ContainerTransfer(StoreSet.Of(_site.Contents.Store).All[1], copy.Key, readsBack: true);
+        _ = await Assert.CatchAsync<StoreException>(() => transfer.CopyAsync([copy], None));
+        Assert.That(await _site.ListIntactAsync('b'), Has.Member(10UL));
+    }
+
+    [Test]
+    public async Task PartCopy_WhileAnotherProcessCleansAndReplicates_DoesNotBringThePartBack()
+    {
+        await BeginAsync("ab");
+        string part = (await CatalogueReader.ListAsync(_site.Disks['a'], Fsid, None))[0];
+        byte[] hash = await GzipObjects.VerifyAsync(_site.Disks['a'], part, None);
+
+        // Only calls to the target count. The part is open by then, so it is still read completely.
+        _site.Interleave(1, CleanAndReplicateAsync);
+        var target = StoreSet.Of(_site.Contents.Store).All[1];
+        var failure = await Assert.CatchAsync<StoreException>(
+            () => GzipObjects.CopyAsync(_site.Disks['a'], target, part, hash, None));
+        Assert.That(failure.Message, Does.Contain("while it was copied"));
+        await ReplicateAsync();
+        Assert.That(_site.KeysOf('a').Concat(_site.KeysOf('b')), Has.No.Member(part));
+    }
+
+    [Test]
+    public async Task Replication_AnotherProcessDeliversADeletedPartLate_DeletesItAgain()
+    {
+        await BeginAsync("abc");
+        string part = (await CatalogueReader.ListAsync(_site.Disks['b'], Fsid, None))[0];
+        byte[] bytes = _site.Disks['b'].Objects[part];
+        await _site.CleanAsync();
+
+        // The tombstone stays while a store is unavailable.
+        _site.Disks['c'].CallsLeft = 0;
+        using var replicator =
+            new Replicator(_site.Volume, Fsid, _site.Contents, _site.Archive, _ => { }, _site.Time);
+        _ = await replicator.SyncAsync(None);
+        Assert.That(_site.KeysOf('b'), Has.No.Member(part));
+        await using (var writer = _site.Disks['b'].Create(part, bytes.Length))
+        {
+            await writer.WriteAsync(bytes, None);
+            await writer.CompleteAsync(None);
+        }
+
+        _ = await replicator.SyncAsync(None);
+        Assert.That(_site.KeysOf('b'), Has.No.Member(part));
     }
 
     private string Said() => string.Join('\n', _site.Said);

@@ -1,0 +1,79 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Moving;
+
+/// <summary>The copies that one cleaning must keep for restores.</summary>
+/// <remarks>A restore writes its <see cref="RestoreLease"/> before it reads the catalogue, and a cleaning checks the
+/// leases after it has dropped the records. So a restore either is noticed, or does not find those records.</remarks>
+internal sealed class BorrowedCopies(IArchiveVolume volume, IObjectStore store, ulong fsid)
+{
+    private readonly HashSet<(string Key, string Sha256)> _copies = [];
+    private IReadOnlyList<RestoreLease> _leases = [];
+
+    /// <summary>A restore may still borrow any copy, so none may be deleted.</summary>
+    public bool IsRestoring { get; private set; }
+
+    /// <summary>Finds the copies that ended restores still borrow, and deletes the leases that are no longer
+    /// needed.</summary>
+    /// <param name="now">The time, in seconds since 1970.</param>
+    /// <param name="isDry">Nothing is deleted.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task FindAsync(long now, bool isDry, CancellationToken cancellationToken)
+    {
+        _leases = await RestoreLease.ListAsync(store, fsid, cancellationToken);
+        IsRestoring = _leases.Any(lease => lease.Until > now);
+        if (IsRestoring)
+            return;
+
+        // The oldest lease covers the files of all later ones.
+        var oldest = _leases.Where(lease => (lease.Volume ?? fsid) == fsid).MinBy(lease => lease.Seq);
+        if (oldest is not null)
+            await ScanAsync(oldest.Seq, cancellationToken);
+        if (isDry || _leases.Count == 0)
+            return;
+
+        // A crash must not bring back a borrowed tag that the scan saw replaced.
+        await volume.SyncAsync(cancellationToken);
+        foreach (var lease in _leases.Where(lease => _copies.Count == 0 || lease.Seq != oldest!.Seq))
+            await store.DeleteAsync(lease.Key, cancellationToken);
+    }
+
+    /// <summary>Whether a restore has begun since <see cref="FindAsync"/>, which may need any copy.</summary>
+    public async Task<bool> IsOutdatedAsync(CancellationToken cancellationToken) =>
+        !IsRestoring && (await RestoreLease.ListAsync(store, fsid, cancellationToken)).Except(_leases).Any();
+
+    /// <summary>Whether all records of an inode must stay.</summary>
+    public bool Holds(IEnumerable<InodeRecord> records) => IsRestoring
+        || (_copies.Count > 0 && records.Any(record => record.Copy is { } copy && Contains(copy.Key, copy.Sha256)));
+
+    /// <summary>Whether an offline file borrows an object, or a member of a container.</summary>
+    public bool Contains(string key, string sha256) => _copies.Contains((key, sha256));
+
+    private async Task ScanAsync(ulong seq, CancellationToken cancellationToken)
+    {
+        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        var changes = volume.ListChangesAsync(seq + 1, committed, cancellationToken)
+            .Concat(volume.ListUncommittedAsync(committed, cancellationToken));
+        await foreach (ulong[] inos in changes.Select(change => change.Ino).Chunk(ChangeArchiver.BatchInodes))
+        {
+            var files = await volume.PeekEachAsync(
+                [.. inos.Distinct()],
+                async (ino, _) => Note(await volume.FindTagAsync(ino, cancellationToken)),
+                cancellationToken);
+            foreach (var file in files.Where(file => file.Inode.OfflineBlocks > 0))
+                Note(InodeRecords.TagOf(file));
+        }
+    }
+
+    private void Note(FileTag? tag)
+    {
+        if (tag is { IsBorrowed: true, Copy: { } copy })
+            _ = _copies.Add((copy.Key, copy.Sha256));
+    }
+}
