@@ -165,7 +165,8 @@ internal sealed class CatalogueCleaner
                 }
 
                 // The tag of an unlinked file cannot be read, and may name any of its copies.
-                var history = InodeHistory.Of(all, presence == InodePresence.Unlinked || borrowed.Holds(all) ? 0 : since);
+                bool keepsAll = presence == InodePresence.Unlinked || borrowed.Holds(all);
+                var history = InodeHistory.Of(all, keepsAll ? 0 : since);
                 if (ForgetsCopy(all, history) && await IsUntaggedAsync(last.Ino, cancellationToken))
                     history = InodeHistory.Of(all, 0);
                 containers.See(all, history.Kept);
