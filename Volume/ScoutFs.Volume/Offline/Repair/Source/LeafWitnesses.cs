@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Repair.Sorting;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Repair.Source;
 
@@ -51,8 +52,10 @@ internal sealed class LeafWitnesses(ScratchSpace scratch) : IDisposable
 
         for (; _reader.HasRecord && _reader.Key <= key; await _reader.AdvanceAsync())
         {
-            if (_reader.Head<Leaf>().Last >= key)
-                _active.Add((_reader.Head<Leaf>(), MemoryMarshal.Cast<byte, ulong>(_reader.Tail<Leaf>()).ToArray()));
+            if (_reader.Head<Leaf>().Last < key)
+                continue;
+            var seqs = _reader.Tail<Leaf>();
+            _active.Add((_reader.Head<Leaf>(), Disk.Slice<ulong>(seqs, 0, seqs.Length / sizeof(ulong)).ToArray()));
         }
     }
 
