@@ -31,7 +31,7 @@ internal sealed record MountedVolume(FileSystem Fs, IFrontEnd FrontEnd, Cancella
         }
         finally
         {
-            Fs.Close(ino, hasNoLinks: item.Nlink == 0U);
+            Fs.CloseForAgent(ino, hasNoLinks: item.Nlink == 0U);
         }
     }
 }

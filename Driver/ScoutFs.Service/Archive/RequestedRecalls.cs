@@ -63,7 +63,7 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
     private static async Task<FsError> RecallAsync(
         FileSystem fs, ulong ino, ulong offset, ulong end, CancellationToken cancellationToken)
     {
-        var (error, _) = await fs.OpenByHandleAsync(ino, cancellationToken);
+        var (error, _) = await fs.OpenForAgentAsync(ino, cancellationToken);
         if (error != FsError.None)
             return error;
         try
@@ -84,7 +84,7 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
         }
         finally
         {
-            fs.Close(ino, hasNoLinks: false);
+            fs.CloseForAgent(ino, hasNoLinks: false);
         }
     }
 

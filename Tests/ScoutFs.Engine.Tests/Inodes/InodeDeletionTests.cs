@@ -33,6 +33,25 @@ internal sealed class InodeDeletionTests : MountedFixture
         Assert.That(mount.Locks.CountUsers(), Is.Zero);
     }
 
+    // A lock handoff waits until the kernel knows each inode that the front end uses.
+    [Test]
+    public async Task ReferenceOfAnAgent_PreventsDeletion_ButIsNoUseByTheFrontEnd()
+    {
+        ulong ino = await CreateAsync("f");
+        Assert.That((await Fs.OpenForAgentAsync(ino, None)).Error, Is.EqualTo(FsError.None));
+        Assert.That(Fs.IsInUse(ino), Is.False);
+        Fs.Open(ino);
+        Assert.That(Fs.IsInUse(ino), Is.True);
+        await UnlinkAsync("f");
+        Fs.Close(ino, hasNoLinks: true);
+        await DrainAsync();
+        Assert.That(Fs.IsInUse(ino), Is.False);
+        Assert.That((await Fs.GetAttributesAsync(ino, None)).Error, Is.EqualTo(FsError.None));
+        Fs.CloseForAgent(ino, hasNoLinks: false);
+        await DrainAsync();
+        Assert.That((await Fs.GetAttributesAsync(ino, None)).Error, Is.EqualTo(FsError.NotFound));
+    }
+
     private static bool TakeAway(Mount mount, ulong ino)
     {
         lock (mount.Gate)

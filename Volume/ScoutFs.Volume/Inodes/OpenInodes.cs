@@ -14,6 +14,9 @@ public sealed class OpenInodes
 {
     private readonly Lock _gate;
     private readonly Dictionary<ulong, int> _counts = [];
+
+    // How many of those references belong to archive agents.
+    private readonly Dictionary<ulong, int> _agentCounts = [];
     private readonly HashSet<ulong> _unlinked = [];
     private readonly HashSet<ulong> _recalling = [];
 
@@ -35,6 +38,37 @@ public sealed class OpenInodes
     {
         lock (_gate)
             CollectionsMarshal.GetValueRefOrAddDefault(_counts, ino, out _)++;
+    }
+
+    /// <summary>Takes a reference for an archive agent, of which the front end knows nothing.</summary>
+    public void OpenForAgent(ulong ino)
+    {
+        lock (_gate)
+        {
+            Open(ino);
+            CollectionsMarshal.GetValueRefOrAddDefault(_agentCounts, ino, out _)++;
+        }
+    }
+
+    /// <summary>Drops a reference of <see cref="OpenForAgent"/>. The results are those of <see cref="Close"/>.
+    /// </summary>
+    public bool CloseForAgent(ulong ino, out bool isUnlinked)
+    {
+        lock (_gate)
+        {
+            bool isOpen = _agentCounts.Remove(ino, out int count);
+            Invariant.Require(isOpen);
+            if (count > 1)
+                _agentCounts[ino] = count - 1;
+            return Close(ino, 1, out isUnlinked);
+        }
+    }
+
+    /// <summary>Whether the inode has a reference that is not an agent's.</summary>
+    public bool IsOpenInFrontEnd(ulong ino)
+    {
+        lock (_gate)
+            return _counts.GetValueOrDefault(ino) > _agentCounts.GetValueOrDefault(ino);
     }
 
     /// <summary>Whether the inode is in use.</summary>

@@ -170,12 +170,19 @@ public sealed partial class FileSystem
     }
 
     /// <summary>Like <see cref="OpenByHandleAsync"/>, but also accepts an unlinked file that is open on this mount and
-    /// whose offline data a process has waited for.</summary>
+    /// whose offline data a process has waited for. The reference lasts until <see cref="CloseForAgent"/>.</summary>
     public async ValueTask<(FsError Error, InodeItem Item)> OpenForAgentAsync(
         ulong ino, CancellationToken cancellationToken)
     {
         var (error, done) = await _runner.RunAsync(
             new OpenByHandleOperation(ino, _mount.OpenInodes, _mount.Data.Waiters), cancellationToken);
         return (error, done.Item);
+    }
+
+    /// <summary>Drops an agent's reference. An unlinked inode is deleted after the last reference.</summary>
+    public void CloseForAgent(ulong ino, bool hasNoLinks)
+    {
+        if (_mount.OpenInodes.CloseForAgent(ino, out bool isUnlinked) && (hasNoLinks || isUnlinked))
+            _mount.Deletion.Start(ino);
     }
 }

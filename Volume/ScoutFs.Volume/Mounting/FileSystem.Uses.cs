@@ -170,8 +170,8 @@ public sealed partial class FileSystem
     /// <summary>Lists the inodes in use, ascending.</summary>
     public ulong[] ListOpen() => _mount.OpenInodes.List();
 
-    /// <summary>Whether an inode is in use.</summary>
-    public bool IsInUse(ulong ino) => _mount.OpenInodes.IsOpen(ino);
+    /// <summary>Whether the front end uses an inode. The references of archive agents do not count.</summary>
+    public bool IsInUse(ulong ino) => _mount.OpenInodes.IsOpenInFrontEnd(ino);
 
     /// <summary>Registers the OS caches to invalidate when locks are released. Call before the first
     /// operation.</summary>

@@ -11,7 +11,8 @@ namespace ScoutFs.Volume.Mounting;
 /// <remarks>No mount can be deleting the inode while the read lock of its group is held.</remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="openInodes">The mount's inodes in use.</param>
-/// <param name="waiters">If given, an unlinked inode is accepted while it is being recalled.</param>
+/// <param name="waiters">Given for an archive agent, which may also open an unlinked inode that is being recalled.
+/// </param>
 internal struct OpenByHandleOperation(ulong ino, OpenInodes openInodes, OfflineWaiters? waiters = null) : IOperation
 {
     /// <summary>None; NotFound, also for an inode without a link; Corrupt.</summary>
@@ -29,8 +30,10 @@ internal struct OpenByHandleOperation(ulong ino, OpenInodes openInodes, OfflineW
             && (waiters is null || !openInodes.KeepRecalling(ino, waiters.Find(ino, isAlone: false) != 0));
         Error = isHidden ? FsError.NotFound : error;
         Item = inode.Item;
-        if (Error == FsError.None)
+        if (Error == FsError.None && waiters is null)
             openInodes.Open(ino);
+        else if (Error == FsError.None)
+            openInodes.OpenForAgent(ino);
         return true;
     }
 }
