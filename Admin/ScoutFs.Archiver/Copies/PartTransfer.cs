@@ -128,6 +128,40 @@ internal sealed class PartTransfer(
                 .Where(copy => ArchiveKeys.IsOfContents(copy.Key))
                 .Select(copy => (inode.Records[0].Ino, copy)));
 
+    // A slow cleaning or merge brings back records that a faster cleaning has dropped, together with their copies. The
+    // part of that cleaning has a later state of the inode, and does not name the copy.
+    private static Task<List<(ulong Ino, CopyRecord Copy)>> ListExpiredAsync(
+        ArchiveStore source,
+        string part,
+        ulong fsid,
+        HashSet<(ulong Ino, CopyRecord Copy)> lost,
+        CancellationToken cancellationToken)
+    {
+        return ArchiveKeys.LevelOf(part) == 0
+            ? Task.FromResult<List<(ulong Ino, CopyRecord Copy)>>([])
+            : CatalogueReader.UsePartsAsync(source, fsid, CompareAsync, cancellationToken);
+
+        async Task<List<(ulong Ino, CopyRecord Copy)>> CompareAsync(IReadOnlyList<string> parts)
+        {
+            var expired = new List<(ulong Ino, CopyRecord Copy)>();
+            var cleanings = parts.Where(one => one != part && ArchiveKeys.LevelOf(one) == CatalogueCleaner.WholeLevel);
+            foreach (string cleaning in cleanings)
+            {
+                var inodes = CatalogueReplicas.CompareAsync(source, part, source, [cleaning], cancellationToken);
+                await foreach (var (records, kept) in inodes.Where(inode => inode.Known.Count > 0))
+                {
+                    expired.AddRange(records.Select(record => record.Copy).OfType<CopyRecord>()
+                        .Where(copy => lost.Contains((kept[0].Ino, copy))
+                            && records.Last(record => record.Copy == copy).Seq < kept[0].Seq
+                            && kept.All(record => record.Copy != copy))
+                        .Select(copy => (kept[0].Ino, copy)));
+                }
+            }
+
+            return expired;
+        }
+    }
+
     // Returns the copies that no store has intact.
     private async Task<IEnumerable<(ulong Ino, CopyRecord Copy)>> CopyDataAsync(
         ArchiveStore target, List<(ulong Ino, CopyRecord Copy)> files, CancellationToken cancellationToken)
@@ -157,6 +191,16 @@ internal sealed class PartTransfer(
                 ? await InodeRecords.ListReplacedAsync(volume, records, cancellationToken)
                 : InodeHistory.ListReplaced(records, inUse: null);
             lost.ExceptWith(replaced.Select(copy => (records[0].Ino, copy)));
+        }
+
+        foreach (var file in await ListExpiredAsync(source, part, fsid, lost, cancellationToken))
+        {
+            // After a snapshot rollback, the catalogue has later states of a file than the volume does.
+            var files = isOwn
+                ? await volume.PeekEachAsync([file.Ino], (_, _) => Task.CompletedTask, cancellationToken)
+                : [];
+            if (files is not [var current] || InodeRecords.TagOf(current)?.Copy?.Key != file.Copy.Key)
+                _ = lost.Remove(file);
         }
 
         foreach (var (ino, copy) in lost)

@@ -256,7 +256,9 @@ internal sealed class ArchiveCheck
             return null;
         }
 
-        if (!isTwin && inode.MetaSeq <= _committedSeq)
+        // A description is not atomic: its tag may be newer than its inode.
+        if (!isTwin && inode.MetaSeq <= _committedSeq
+            && (await _volume.FindInodeAsync(inode.Ino, cancellationToken))?.MetaSeq == inode.MetaSeq)
         {
             _ = Interlocked.Increment(ref _countRepaired);
             await ReportAsync(inode.Ino, "The catalogue lacks its state. It is recorded again.", cancellationToken);

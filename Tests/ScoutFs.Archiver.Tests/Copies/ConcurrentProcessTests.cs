@@ -43,6 +43,43 @@ internal sealed class ConcurrentProcessTests
     }
 
     [Test]
+    public async Task Replication_AfterOverlappingCleanings_ReportsOnlyCopiesThatHaveNotExpired(
+        [Values] bool isDeleted, [Values] bool isExpired)
+    {
+        var keep = isExpired ? TimeSpan.Zero : Month;
+        for (int call = 1; ; call++)
+        {
+            _site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+            _site.Write(13);
+            await _site.ArchiveAsync();
+            var copy = await _site.CopyOfAsync(13);
+            bool hasRun = false;
+            _site.Interleave(call, async () =>
+            {
+                hasRun = true;
+                if (isDeleted)
+                    _site.Volume.Delete(13);
+                else
+                    _site.Volume.Write(13, "file13", [1, 2, 3]);
+                await _site.ArchiveAsync();
+                for (int round = 0; round < 2; round++)
+                {
+                    _site.Time.Pass(TimeSpan.FromHours(1));
+                    _ = await CleanAsync(keep);
+                }
+            });
+            _ = await CleanAsync(keep);
+            if (!hasRun)
+                break;
+            Assert.That(_site.KeysOf('a').Contains(copy.Key), Is.EqualTo(!isExpired));
+            await _site.Disks['a'].DeleteAsync(copy.Key, None);
+            _site.Said.Clear();
+            _ = await _site.ReplicateAsync();
+            Assert.That(Said(), isExpired ? Is.Empty : Does.Contain($"{copy.Key} is missing"), $"Call {call}");
+        }
+    }
+
+    [Test]
     public async Task Clean_WhileAnotherProcessCleans_Succeeds([Values] bool hasContainers)
     {
         await BeginAsync("a", hasContainers);
@@ -107,6 +144,23 @@ internal sealed class ConcurrentProcessTests
         await BeginAsync("ab");
         await AtEachCallAsync(
             CleanAndReplicateAsync, async () => Assert.That((await _site.VerifyAsync()).Faults, Is.Zero, Said));
+    }
+
+    [Test]
+    public async Task Verify_WhileAnotherProcessTagsTheFileThatItDescribes_FindsNoFault()
+    {
+        _site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        _site.Write(13);
+        _site.Volume.Commit();
+        bool hasRun = false;
+        _site.Volume.WithinDescription = async ino =>
+        {
+            if (ino != 13 || hasRun)
+                return;
+            hasRun = true;
+            await _site.ArchiveAsync();
+        };
+        Assert.That(((await _site.VerifyAsync()).Faults, hasRun), Is.EqualTo((0L, true)), Said);
     }
 
     [Test]

@@ -52,6 +52,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Done once, when some inodes have been described: what programs do meanwhile.</summary>
     public Action? AfterDescription { get; set; }
 
+    /// <summary>Runs after a description has read an inode, and before it reads the rest.</summary>
+    public Func<ulong, Task> WithinDescription { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>Done once, when the changes have been listed.</summary>
     public Action? AfterList { get; set; }
 
@@ -354,6 +357,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         {
             if (await FindInodeAsync(ino, cancellationToken) is not { } inode)
                 continue;
+            await WithinDescription(ino);
             found.Add(new InodeDescription(
                 inode,
                 await ListLinksAsync(ino, cancellationToken),
