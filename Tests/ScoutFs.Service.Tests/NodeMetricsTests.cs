@@ -103,6 +103,21 @@ public sealed class NodeMetricsTests
     }
 
     [Test]
+    public async Task ToText_SpaceIsNotKnownYet_OmitsItsGauges(CancellationToken cancellationToken)
+    {
+        string[] gauges =
+        [
+            "scoutfs_meta_total_bytes", "scoutfs_meta_free_bytes", "scoutfs_data_total_bytes",
+            "scoutfs_data_free_bytes", "scoutfs_inodes",
+        ];
+        await using var service = await TestService.ListenAsync();
+        using var metrics = new NodeMetrics(service.Node, TimeProvider.System);
+        Assert.That((await ScrapeAsync(metrics, cancellationToken)).Keys.Intersect(gauges), Is.Empty);
+        await service.MountAsync(service.Data);
+        Assert.That((await ScrapeAsync(metrics, cancellationToken)).Keys, Is.SupersetOf(gauges));
+    }
+
+    [Test]
     public async Task ToText_DiskHangs_ShowsTheCommitAndTheDevice(CancellationToken cancellationToken)
     {
         await using var service = await TestService.ListenAsync();

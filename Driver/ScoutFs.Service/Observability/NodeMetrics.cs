@@ -126,8 +126,11 @@ internal sealed class NodeMetrics : IDisposable
     private void Count(string name, string description, Func<ulong> read) =>
         _ = _meter.CreateObservableCounter(name, () => (long)read(), description: description);
 
+    // Omitted until the space is known, because zeros would look like a full volume.
     private void Gauge(string name, string description, Func<Space, ulong> read) => _ = _meter.CreateObservableGauge(
-        name, () => (long)read(_space.Value), description: description);
+        name,
+        () => _space.Value is { TotalMetaBytes: > 0 } space ? new[] { new Measurement<long>((long)read(space)) } : [],
+        description: description);
 
     private void OfCluster(string name, string description, Func<ClusterStatus, long> read) =>
         _ = _meter.CreateObservableGauge(
