@@ -34,6 +34,36 @@ public static class NodeSearch
     public static Task<IReadOnlyList<FoundNode>> OfRunningAsync(CancellationToken cancellationToken) =>
         SearchAsync(_ => false, _ => false, cancellationToken);
 
+    /// <summary>Finds the node whose stopped process would block any access to a path. It is given the usual time to
+    /// continue.</summary>
+    /// <param name="path">As typed.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    /// <returns>Null if there is none, or if the path is invalid.</returns>
+    public static async Task<FoundNode?> FindStoppedAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!OperatingSystem.IsLinux()
+                || NodeSockets.List().All(one => NodeSockets.FindStoppedProcess(one) is null))
+                return null;
+
+            // Resolving a path below the mount point would block.
+            return await FindAsync(Path.GetFullPath(path)) ?? await FindAsync(MountPointPath.Resolve(path));
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+
+        async Task<FoundNode?> FindAsync(string full)
+        {
+            var found = await OfFileAsync(full, cancellationToken);
+            return FindMount(full) is { } mount && !found.Any(node => IsInnermost(node, full))
+                ? found.FirstOrDefault(node => node.IsStopped && MayServe(node.SocketPath, mount))
+                : null;
+        }
+    }
+
     /// <summary>Whether a node's mount contains a resolved path, with no other mount in between.</summary>
     public static bool IsInnermost(FoundNode node, string path)
     {

@@ -50,9 +50,20 @@ internal sealed class StoppedNodeTests
             _ = (await CliRun.RunAsync("mount", images.Meta, images.Data, healthy)).Expect(0);
             var status = await CliRun.RunAsync("status", healthy);
             var ofFile = await NodeSearch.OfFileAsync(Path.Combine(healthy, "file"), None);
+            _ = (await CliRun.RunAsync("counters", healthy)).Expect(0);
             _ = (await CliRun.RunAsync("umount", healthy)).Expect(0);
             Assert.That((status.ExitCode, status.Error), Is.EqualTo((0, "")));
             Assert.That(ofFile.Select(one => one.Status?.MountPoint), Is.EqualTo([healthy]));
+
+            string file = Path.Combine(paused, "file");
+            string[][] commands =
+            [
+                ["counters", paused], ["df", "-p", paused], ["stat", file], ["recalls", file], ["link", file, "other"],
+                ["mount", otherImages.Meta, otherImages.Data, paused],
+            ];
+            var runs = await Task.WhenAll(commands.Select(command => Task.Run(() => CliRun.RunAsync(command))))
+                .WaitAsync(TimeSpan.FromMinutes(1));
+            Assert.That(runs.Select(run => run.Expect(1).Error), Has.All.Contain($"-CONT {process}"));
         }
         finally
         {

@@ -76,6 +76,7 @@ internal static class CountersCommand
     private static async Task<SortedDictionary<string, ulong>> ReadAsync(
         string place, CancellationToken cancellationToken)
     {
+        await StatusCommand.RequireNotStoppedAsync(place, cancellationToken);
         string folder = Path.Combine(place, "counters");
         if (!Directory.Exists(folder))
         {

@@ -34,6 +34,7 @@ internal static class LinkCommand
 
     private static async Task<int> RunAsync(string file, string name, CancellationToken cancellationToken)
     {
+        await StatusCommand.RequireNotStoppedAsync(file, cancellationToken);
         if (await NodeAdminClient.FindOfFileAsync(file, cancellationToken) is not var (node, inside))
             throw StatusCommand.NotMounted(file);
         using (node)

@@ -91,6 +91,7 @@ internal static class RecallsCommand
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             string typed = parse.GetValue(path)!;
+            await StatusCommand.RequireNotStoppedAsync(typed, cancellationToken);
             if (await NodeAdminClient.FindOfFileAsync(typed, cancellationToken) is not var (node, inside))
             {
                 if (!parse.GetValue(ask) || !MayBeOfOtherUser(typed))

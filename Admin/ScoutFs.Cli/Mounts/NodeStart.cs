@@ -71,6 +71,7 @@ internal static class NodeStart
         var (meta, mountPoint) = (request.Meta, request.MountPoint);
         if (FuseSupport.FindFault() is { } fault)
             throw new VolumeException(FsError.Unsupported, fault);
+        await StatusCommand.RequireNotStoppedAsync(mountPoint, cancellationToken);
         string device = BlockDevices.FullNameOf(meta);
         foreach (var node in await NodeSearch.OfRunningAsync(cancellationToken))
         {

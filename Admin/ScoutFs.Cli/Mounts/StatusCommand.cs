@@ -205,6 +205,14 @@ internal static class StatusCommand
             : throw FindUnresponsive(found, mountPoint) ?? NotMounted(mountPoint);
     }
 
+    /// <summary>Fails if an access to a path would block because the process of its node is stopped.</summary>
+    /// <exception cref="VolumeException">The process is stopped.</exception>
+    public static async Task RequireNotStoppedAsync(string path, CancellationToken cancellationToken)
+    {
+        if (await NodeSearch.FindStoppedAsync(path, cancellationToken) is { } stopped)
+            throw new VolumeException(FsError.Io, stopped.Failure);
+    }
+
     /// <summary>The error for an unresponsive node that may serve a mount point; null if there is none.</summary>
     /// <param name="found">The nodes of this host.</param>
     /// <param name="mountPoint">Null: any.</param>

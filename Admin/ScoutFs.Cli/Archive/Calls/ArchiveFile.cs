@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Archive.Calls;
@@ -35,6 +36,7 @@ internal static class ArchiveFile
     /// <exception cref="LinuxFailureException">It cannot be opened.</exception>
     public static async Task<IArchiveFile> OpenAsync(string path, bool isWriting, CancellationToken cancellationToken)
     {
+        await StatusCommand.RequireNotStoppedAsync(path, cancellationToken);
         try
         {
             if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess)
