@@ -151,7 +151,8 @@ internal sealed class NodeListener : IAsyncDisposable
         {
             SocketError.AddressAlreadyInUse =>
                 $"Quorum slot {slot.Nr} cannot listen at {where}: the address is in use, perhaps by a node of this "
-                + "volume. Stop that process, or start this node in another slot.",
+                + "or another volume. Stop that process, start this node in another slot, or give the volume other "
+                + "ports with \"scoutfs change-quorum-config\".",
             SocketError.AddressNotAvailable =>
                 $"Quorum slot {slot.Nr} cannot listen at {where}: this host does not have that address. Start this "
                 + "node in the slot that has an address of this host, or correct the slots with "

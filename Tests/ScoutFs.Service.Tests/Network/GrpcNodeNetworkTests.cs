@@ -178,6 +178,7 @@ internal sealed class GrpcNodeNetworkTests
         await using var first = await TestPeer.StartAsync(slots.All[0]);
         var second = await Assert.ThrowsAsync<VolumeException>(async () => _ = await TestPeer.StartAsync(slots.All[0]));
         Assert.That(second!.Message, Does.Contain("the address is in use"));
+        Assert.That(second.Message, Does.Contain("another volume").And.Contain("change-quorum-config"));
         await first.DisposeAsync();
         await using var third = await TestPeer.StartAsync(slots.All[0]);
     }
