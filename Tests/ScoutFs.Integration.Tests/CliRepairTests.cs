@@ -38,6 +38,30 @@ internal sealed class CliRepairTests
     }
 
     [Test]
+    public async Task Repair_AgainAfterTheOldDeviceReadsBetter_IsRefusedAndKeepsTheFirstReport()
+    {
+        const int rootOffset = 2 * 65536;
+        using var images = await CliImages.FormattedAsync();
+        (string target, string report) = (images.InDirectory("new.img"), images.InDirectory("report"));
+        string[] repair = ["repair", images.Meta, images.Data, "--to", target, "--create", "8G", "--report", report];
+        byte[] root = new byte[4096];
+        using (var meta = File.OpenHandle(images.Meta))
+            Assert.That(await RandomAccess.ReadAsync(meta, root, rootOffset), Is.EqualTo(root.Length));
+        CliImages.Write(images.Meta, rootOffset, new byte[root.Length]);
+        _ = (await CliRun.RunAsync(repair)).Expect(1);
+        string first = await File.ReadAllTextAsync(report);
+
+        CliImages.Write(images.Meta, rootOffset, root);
+        var second = (await CliRun.RunAsync(repair)).Expect(2);
+
+        Assert.That(second.Error, Does.Contain("another result").And.Contain("--from-replaced"));
+        Assert.That(await File.ReadAllTextAsync(report), Is.EqualTo(first));
+        Assert.That(Directory.GetFiles(Path.GetDirectoryName(report)!, "report*"), Has.Length.EqualTo(1));
+        repair[4] = images.InDirectory("better.img");
+        _ = (await CliRun.RunAsync([.. repair, "--from-replaced"])).Expect(0);
+    }
+
+    [Test]
     public async Task Repair_DryRunWithTheRootLost_ListsItAndWritesNothing()
     {
         using var images = await CliImages.FormattedAsync();

@@ -244,7 +244,18 @@ internal static class RepairCommand
         public RawBlockDevice OpenFile()
         {
             string path = Path.Combine(directory, $"scoutfs-repair-{RandomNumberGenerator.GetHexString(16, true)}");
-            _files.Create(path, Math.Clamp(Math.Min(metaBytes, MaxScratchBytes) * 4, 1UL << 30, MaxScratchBytes));
+            try
+            {
+                _files.Create(path, Math.Clamp(Math.Min(metaBytes, MaxScratchBytes) * 4, 1UL << 30, MaxScratchBytes));
+            }
+            catch (VolumeException failure)
+            {
+                throw new VolumeException(
+                    failure.Error,
+                    $"Cannot create a sparse scratch file in {directory}. Name another directory with --scratch. "
+                    + failure.Message);
+            }
+
             Device = Open(path, DeviceOpenOptions.ForWriting);
 
             // Unlinked now, it disappears even if the process is killed.

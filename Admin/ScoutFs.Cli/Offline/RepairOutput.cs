@@ -46,6 +46,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     private readonly FileStream? _file;
     private readonly MemoryStream _json = new();
     private readonly List<string> _held = [];
+    private string? _replacedPath;
     private long _files;
     private long _omitted;
     private bool _isHolding;
@@ -59,11 +60,24 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         if (path is null)
             return;
         RequireReplaceable(path);
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, BufferSize = 0 };
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Create,
+            Access = FileAccess.Write,
+            Share = FileShare.Read | FileShare.Delete,
+            BufferSize = 0,
+        };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         try
         {
+            // An earlier report stays until this one is complete.
+            if (new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 })
+            {
+                _replacedPath = path;
+                path += "." + Path.GetRandomFileName();
+            }
+
             _file = new FileStream(path, options);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -115,8 +129,11 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         try
         {
             _file?.Flush(flushToDisk: true);
+            if (_replacedPath is not null)
+                File.Move(_file!.Name, _replacedPath, overwrite: true);
+            _replacedPath = null;
         }
-        catch (IOException failure)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw Unwritable(failure);
         }
@@ -164,6 +181,8 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     public void Dispose()
     {
         _file?.Dispose();
+        if (_replacedPath is not null)
+            File.Delete(_file!.Name);
         _json.Dispose();
     }
 

@@ -27,6 +27,9 @@ internal sealed class RepairContext(RepairOptions options, CancellationToken can
     /// <summary>The number of reported files.</summary>
     public long AffectedFiles { get; private set; }
 
+    /// <summary>A hash of the reported files and their damage, in any order.</summary>
+    public ulong FilesDigest { get; private set; }
+
     /// <summary>Adds a sentence to the report, once.</summary>
     public void Note(string text)
     {
@@ -45,6 +48,8 @@ internal sealed class RepairContext(RepairOptions options, CancellationToken can
     public void Report(AffectedFile file)
     {
         AffectedFiles++;
+        var reported = new UInt128(file.Ino, (ulong)file.Damage);
+        FilesDigest += Fnv1a.Hash64(Disk.Bytes(in reported));
         for (int rest = (int)file.Damage; rest != 0; rest &= rest - 1)
         {
             var kind = (FileDamage)(rest & -rest);

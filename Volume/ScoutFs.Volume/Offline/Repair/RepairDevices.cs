@@ -2,6 +2,7 @@ using System;
 using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Repair.Source;
@@ -24,6 +25,10 @@ internal sealed class RepairDevices
 
     // In place of the magic of the target's super block while it is written. The header's seq is the first seq.
     private const uint UnfinishedMagic = 0x72706572;
+
+    // The format does not use the blocks before the super block. The seq in this one's header is a digest of the report.
+    private const ulong DigestBlkno = FormatConstants.SuperBlkno - 1;
+    private const uint DigestMagic = 0x74737264;
 
     private readonly RepairContext _context;
     private readonly Memory<byte> _block = AlignedBuffer.Create(SmallBytes);
@@ -115,10 +120,32 @@ internal sealed class RepairDevices
             throw Changed(Meta);
     }
 
-    /// <summary>Writes the quorum blocks and both super blocks.</summary>
-    /// <param name="super">The new super block, without its header.</param>
-    public async ValueTask CommitAsync(SuperBlock super)
+    /// <summary>Throws if the target is finished, but this run's report does not describe it.</summary>
+    /// <param name="digest">A digest of the report.</param>
+    public async ValueTask RequireSameAsFinishedAsync(ulong digest)
     {
+        if (Finished is null)
+            return;
+        _context.Require(
+            await SmallBlocks.ReadAsync(Target!, DigestBlkno, _block, _context.Cancellation), Target!, "read");
+        var header = Disk.Ref<BlockHeader>(_block.Span);
+        if (header.Magic != DigestMagic || header.Seq != digest)
+        {
+            throw Refusal(
+                $"An earlier repair has written {Target!.Name} with another result, because {Meta.Name} read "
+                + "differently or the options differed. Nothing was changed, and only the earlier report applies. To "
+                + "repair again, name another new device and add --from-replaced.");
+        }
+    }
+
+    /// <summary>Writes the digest, the quorum blocks and both super blocks.</summary>
+    /// <param name="super">The new super block, without its header.</param>
+    /// <param name="digest">A digest of the report.</param>
+    public async ValueTask CommitAsync(SuperBlock super, ulong digest)
+    {
+        _block.Span.Clear();
+        Disk.Ref<BlockHeader>(_block.Span) = HeaderOf(DigestMagic, DigestBlkno) with { Seq = digest };
+        await WriteAsync(Target!, DigestBlkno);
         for (ulong slot = 0; slot < FormatConstants.QuorumSlots; slot++)
         {
             _block.Span.Clear();
@@ -243,6 +270,8 @@ internal sealed class RepairDevices
             }
 
             string doubt = $"{Data.Name} has no super block that shows it to belong to {Meta.Name}.";
+            if (MetadumpFsid.IsMatch(_super.Header.Fsid))
+                throw Refusal($"{doubt} That is the copy of a metadump; give it the data image that came with it.");
             if (!_context.Options.Force)
             {
                 throw Refusal(
@@ -250,7 +279,9 @@ internal sealed class RepairDevices
                     + "use --force.");
             }
 
-            _context.Note($"{doubt} If it does not, every file has wrong data. Mount it read-only, and check some.");
+            _context.Note(
+                $"{doubt} If it does not, every file has wrong data. Mount it read-only, and check some. To undo "
+                + "this, set its first 128 KiB to zeros.");
         }
 
         // An interrupted upgrade has changed only one of them.

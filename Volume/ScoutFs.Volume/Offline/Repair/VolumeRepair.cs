@@ -88,6 +88,9 @@ public static class VolumeRepair
             + "written after it was taken, later changes are lost, and files that are not listed may hold the data of "
             + "other files. In that case, repair the original before you mount.");
         await devices.RequireUnchangedAsync();
+        var totals = new UInt128((ulong)items, super.DataAlloc.TotalLen);
+        ulong digest = context.FilesDigest + Fnv1a.Hash64(Disk.Bytes(in totals));
+        await devices.RequireSameAsFinishedAsync(digest);
         var uuid = (devices.Finished ?? (isWritten ? super : devices.Super)).Uuid;
         var report = new RepairReport
         {
@@ -111,7 +114,7 @@ public static class VolumeRepair
         };
         options.Observer?.OnCommitting(report);
         if (isWritten)
-            await devices.CommitAsync(super);
+            await devices.CommitAsync(super, digest);
         else if (!options.IsDryRun)
             await devices.CommitAgainAsync();
         return report;
