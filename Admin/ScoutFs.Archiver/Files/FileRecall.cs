@@ -29,7 +29,8 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
         { Failure: StoreException { IsCold: true } cold } =>
             FileResult.Failed($"{cold.Message} Its restore was requested; recall it later."),
         { Failure: { } failure } => FileResult.Failed(failure.Message),
-        { Bytes: null } => FileResult.Failed("This archive does not have its data. Use \"scoutfs stage\"."),
+        { Bytes: null } => FileResult.Failed(
+            "This archive does not have its data. Use \"scoutfs stage\". If a repair marked it, restore it."),
         _ => FileResult.Done,
     };
 }

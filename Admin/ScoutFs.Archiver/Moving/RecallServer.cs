@@ -348,7 +348,8 @@ internal sealed class RecallServer : IDisposable
             {
                 _report.Say(
                     $"A process waits for inode {ino}, whose data is not in this archive. Recall it from the archive "
-                    + "that has it, or end the wait with \"scoutfs recalls --fail EIO\".");
+                    + "that has it, or end the wait with \"scoutfs recalls --fail EIO\". If a repair marked the file "
+                    + "as damaged, restore it.");
                 await ExplainAsync(ino, "This archive does not have the file's data.", cancellationToken);
                 return true;
             }

@@ -26,7 +26,7 @@ internal sealed class RepairDevices
     // In place of the magic of the target's super block while it is written. The header's seq is the first seq.
     private const uint UnfinishedMagic = 0x72706572;
 
-    // The format does not use the blocks before the super block. The seq in this one's header is a digest of the report.
+    // The format does not use the blocks before the super block. This one has the report's digest as its seq.
     private const ulong DigestBlkno = FormatConstants.SuperBlkno - 1;
     private const uint DigestMagic = 0x74737264;
 
