@@ -151,8 +151,8 @@ internal sealed class NodeListener : IAsyncDisposable
         {
             SocketError.AddressAlreadyInUse =>
                 $"Quorum slot {slot.Nr} cannot listen at {where}: the address is in use, perhaps by a node of this "
-                + "or another volume. Stop that process, start this node in another slot, or give the volume other "
-                + "ports with \"scoutfs change-quorum-config\".",
+                + "or another volume. Stop that process, or start this node in another slot. \"scoutfs "
+                + "change-quorum-config\" gives the volume other ports.",
             SocketError.AddressNotAvailable =>
                 $"Quorum slot {slot.Nr} cannot listen at {where}: this host does not have that address. Start this "
                 + "node in the slot that has an address of this host, or correct the slots with "
