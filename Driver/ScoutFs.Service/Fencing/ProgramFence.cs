@@ -116,16 +116,18 @@ internal sealed class ProgramFence : IFenceAgent
                 string.Create(CultureInfo.InvariantCulture, $"{_path} timed out after {_timeout.TotalSeconds} s."));
         }
 
+        // The cluster waits for this result, so the rest of the output is logged in the background.
         if (process.ExitCode == 0)
             return new FenceResult(true, $"{_path} has confirmed it.");
 
         // A child process may still be running and holding the output pipes open.
         timeout.CancelAfter(LastOutput);
-        string stderr = await errors is { Length: > 0 } error ? error : await output;
+        string lastOutput = await output;
+        string cause = await errors is { Length: > 0 } error ? error : lastOutput;
         return new FenceResult(
             false,
             string.Create(CultureInfo.InvariantCulture, $"{_path} exited with status {process.ExitCode}")
-            + (stderr.Length > 0 ? $": {stderr}" : "."));
+            + (cause.Length > 0 ? $": {cause}" : "."));
     }
 
     private string? FindDistrust()

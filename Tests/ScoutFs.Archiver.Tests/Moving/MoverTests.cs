@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Testing;
 
 namespace ScoutFs.Archiver.Tests.Moving;
 

@@ -13,6 +13,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
+using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Fencing;
@@ -42,7 +43,7 @@ internal sealed class ProgramFenceTests
         await fence.JoinAsync([], cancellationToken);
         var answer = await fence.TryAsync(Request, cancellationToken);
         Assert.That(answer.IsFenced, Is.True);
-        Assert.That(() => _log.Lines, Has.Some.Contains(": 0000000000000123 10.0.1.2 LostConnection").After(5000, 20));
+        Assert.That(() => _log.Lines, Has.Some.Contains(": 0000000000000123 10.0.1.2 LostConnection").After(30_000, 20));
     }
 
     [Test]
@@ -56,14 +57,41 @@ internal sealed class ProgramFenceTests
     }
 
     [Test]
-    public async Task Try_ProgramHangs_IsEndedWithAllThatItStarted(CancellationToken cancellationToken)
+    public async Task Try_OutputArrivesAfterTheError_IsLoggedBeforeTheResult(CancellationToken cancellationToken)
     {
-        string mark = Path.Combine(_folder.FullName, "mark");
-        var answer = await Create($"(sleep 3; touch {mark}) & sleep 100", timeoutMs: 500)
+        var answer = await Create("(exec 2>&-; sleep 0.3; echo late) & echo refused >&2; exit 3")
             .TryAsync(Request, cancellationToken);
+        Assert.That(answer.Text, Does.EndWith("/fence exited with status 3: refused"));
+        Assert.That(_log.Lines, Has.Some.EndsWith("/fence: late"));
+    }
+
+    [Test]
+    public async Task Try_ChildKeepsTheOutputOpen_DoesNotWaitForIt(CancellationToken cancellationToken)
+    {
+        // The child ends when the teardown deletes the script.
+        var answer = await Create("while [ -e \"$0\" ]; do sleep 0.1; done & exit 3", timeoutMs: 600_000)
+            .TryAsync(Request, CancellationToken.None).WaitAsync(cancellationToken);
+        Assert.That(answer.Text, Does.EndWith("/fence exited with status 3."));
+    }
+
+    [Test]
+    public async Task Try_ProgramHangs_TimesOut(CancellationToken cancellationToken)
+    {
+        var answer = await Create("sleep 100", timeoutMs: 500).TryAsync(Request, cancellationToken);
         Assert.That(answer, Is.EqualTo(new FenceResult(
             false, $"{_folder.FullName}/fence timed out after 0.5 s.")));
-        Assert.That(File.Exists(mark), Is.False);
+    }
+
+    [Test]
+    public async Task Try_ProgramHangs_IsEndedWithAllThatItStarted(CancellationToken cancellationToken)
+    {
+        // The child holds a lock for as long as it lives.
+        using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var run = Create("flock \"$0.lock\" sh -c 'echo locked; sleep 100' & wait").TryAsync(Request, giveUp.Token);
+        Assert.That(() => _log.Lines, Has.Some.EndsWith("/fence: locked").After(30_000, 20));
+        await giveUp.CancelAsync();
+        Assert.That((await run).IsFenced, Is.False);
+        Assert.That((await Create("flock -w 20 \"$0.lock\" true").TryAsync(Request, cancellationToken)).IsFenced);
     }
 
     [Test]
@@ -109,11 +137,14 @@ internal sealed class ProgramFenceTests
         Assert.That(_log.Lines, Is.Empty);
     }
 
-    private ProgramFence Create(string script, int timeoutMs = 20_000)
+    // Without timeoutMs no timeout expires, however slow the machine is.
+    private ProgramFence Create(string script, int? timeoutMs = null)
     {
         string path = Path.Combine(_folder.FullName, "fence");
         File.WriteAllText(path, "#!/bin/sh\n" + script + "\n");
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        return new ProgramFence(path, TimeSpan.FromMilliseconds(timeoutMs), TimeProvider.System, _log);
+        return timeoutMs is { } timeout
+            ? new ProgramFence(path, TimeSpan.FromMilliseconds(timeout), TimeProvider.System, _log)
+            : new ProgramFence(path, Timeout.InfiniteTimeSpan, new NoTimers(), _log);
     }
 }

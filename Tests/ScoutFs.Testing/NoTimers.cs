@@ -1,11 +1,12 @@
 using System;
 using System.Threading;
 
-namespace ScoutFs.Archiver.Tests.Simulated;
+namespace ScoutFs.Testing;
 
-/// <summary>The real clock with timers that never fire, for tests that must not depend on polling.</summary>
-internal sealed class NoTimers : TimeProvider
+/// <summary>The real clock with timers that never fire, for tests that must not depend on polling or timeouts.</summary>
+public sealed class NoTimers : TimeProvider
 {
+    /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 }
