@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
@@ -142,14 +143,7 @@ internal sealed class IscsiClusterTests
     public async Task Leader_WithoutNetwork_IsFencedAndIsolatesItself()
     {
         using var slots = new LoopbackSlots(Slots);
-        ulong fsid;
-        await using (var meta = _target.Connect("maker", 1))
-        await using (var data = _target.Connect("maker", 2))
-            fsid = await TestNode.FormatAsync(meta, data, [.. slots.All], new Prng(0));
-
-        var nodes = await Task.WhenAll(Enumerable.Range(0, Slots).Select(
-            slot => IscsiNode.MountAsync(_target, slots, slot, fsid, _folder, _log)));
-        _nodes.AddRange(nodes);
+        var nodes = await MountAsync(slots, detectsExits: false);
         var leader = nodes.Single(node => node.Node.IsLeading);
         var others = nodes.Where(node => node != leader).ToArray();
         ulong ino = await leader.CreateAsync("of the leader");
@@ -174,6 +168,51 @@ internal sealed class IscsiClusterTests
         byte[] block = new byte[4096];
         Assert.That(await leader.Meta.WriteAsync(1 << 20, block, default), Is.EqualTo(FsError.Isolated));
         Assert.That(await leader.Data.WriteAsync(1 << 20, block, default), Is.EqualTo(FsError.Isolated));
+        await CheckVolumeAsync();
+    }
+
+    [Test]
+    public async Task Node_Killed_IsFencedWithoutWaitingForATimeout([Values] bool isLeader)
+    {
+        using var slots = new LoopbackSlots(Slots);
+        var nodes = await MountAsync(slots, detectsExits: true);
+        var victim = nodes.First(node => node.Node.IsLeading == isLeader);
+        var others = nodes.Where(node => node != victim).ToArray();
+        ulong ino = await victim.CreateAsync("of the victim");
+        Assert.That(await victim.WriteAsync(ino, 0), Is.EqualTo(FsError.None));
+        Assert.That(() => others.All(node => node.CanProbe(victim)), Is.True.After(30_000, 20));
+
+        var watch = Stopwatch.StartNew();
+        victim.Kill();
+        Assert.That(await others[0].WriteAsync(ino, 4096), Is.EqualTo(FsError.None), () => Describe(nodes));
+        await TestContext.Out.WriteLineAsync($"{watch.Elapsed.TotalSeconds:0.00} s until another node wrote its file");
+        Assert.That(watch.Elapsed, Is.LessThan(TimeSpan.FromSeconds(50)), "Each timeout is a minute.");
+
+        await using (var observer = _target.Connect("observer", 2))
+        {
+            var keys = new VolumeReservations([new DiskReservation("disk", [observer], 0)], []).Read()[0].Keys;
+            Assert.That(keys, Is.EquivalentTo(others.Select(static node => node.Node.Rid)));
+        }
+
+        await Task.WhenAll(others.Select(node => node.UnmountAsync()));
+        await CheckVolumeAsync();
+    }
+
+    private async Task<IscsiNode[]> MountAsync(LoopbackSlots slots, bool detectsExits)
+    {
+        ulong fsid;
+        await using (var meta = _target.Connect("maker", 1))
+        await using (var data = _target.Connect("maker", 2))
+            fsid = await TestNode.FormatAsync(meta, data, [.. slots.All], new Prng(0));
+
+        var nodes = await Task.WhenAll(Enumerable.Range(0, Slots).Select(
+            slot => IscsiNode.MountAsync(_target, slots, slot, fsid, _folder, _log, detectsExits)));
+        _nodes.AddRange(nodes);
+        return nodes;
+    }
+
+    private async Task CheckVolumeAsync()
+    {
         await EndNodesAsync();
         await using var checkedMeta = _target.Connect("checker", 1);
         await using var checkedData = _target.Connect("checker", 2);

@@ -21,6 +21,7 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
     private readonly int _lun;
     private readonly int _sectorBytes;
     private nint _context;
+    private volatile bool _isStopped;
 
     public IscsiDisk(string portal, string target, int lun, string initiator)
     {
@@ -49,6 +50,9 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
 
     /// <summary>What was sent to the disk.</summary>
     public long CountCommands { get; private set; }
+
+    /// <summary>Fails all later reads and writes, as if the process that sends them had died.</summary>
+    public void StopTransfers() => _isStopped = true;
 
     public ScsiReply Execute(ReadOnlySpan<byte> command, ReadOnlySpan<byte> parameters, Span<byte> answer)
     {
@@ -145,6 +149,8 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
 
     private FsError Transfer(byte code, long offsetBytes, ReadOnlySpan<byte> source, Span<byte> target)
     {
+        if (_isStopped)
+            return FsError.Io;
         byte[] command = new byte[16];
         command[0] = code;
         BinaryPrimitives.WriteInt64BigEndian(command.AsSpan(2), offsetBytes / _sectorBytes);

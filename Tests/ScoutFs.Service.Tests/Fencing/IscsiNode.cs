@@ -22,10 +22,13 @@ internal sealed class IscsiNode : IAsyncDisposable
 {
     private readonly FenceCoordinator _fences;
     private readonly GrpcNodeNetwork _network;
+    private readonly FenceExchange? _exchange;
 
     private IscsiNode(
-        IscsiDisk meta, IscsiDisk data, FenceCoordinator fences, GrpcNodeNetwork network, ClusterNode node)
+        IscsiDisk meta, IscsiDisk data, FenceCoordinator fences, GrpcNodeNetwork network, FenceExchange? exchange,
+        ClusterNode node)
     {
+        _exchange = exchange;
         Meta = meta;
         Data = data;
         _fences = fences;
@@ -46,8 +49,11 @@ internal sealed class IscsiNode : IAsyncDisposable
     /// <param name="fsid">The volume.</param>
     /// <param name="folder">For records of mounts.</param>
     /// <param name="log">Log.</param>
+    /// <param name="detectsExits">True: the node finds a dead one by probing its port, and its timeouts are longer than
+    /// a test. False: it has only timeouts, which are short.</param>
     public static async Task<IscsiNode> MountAsync(
-        IscsiTarget target, LoopbackSlots slots, int slot, ulong fsid, DirectoryInfo folder, ListLog log)
+        IscsiTarget target, LoopbackSlots slots, int slot, ulong fsid, DirectoryInfo folder, ListLog log,
+        bool detectsExits)
     {
         string machine = "machine" + slot;
         ulong rid = 0x1000UL + (ulong)slot;
@@ -61,21 +67,36 @@ internal sealed class IscsiNode : IAsyncDisposable
         var fences = new FenceCoordinator(records, areLocalImages: false, agent, TimeProvider.System, log);
         var network = new GrpcNodeNetwork(slots.All[slot], fsid, credentials: null, log);
         await network.ListenAsync(GrpcCluster.Token);
+        var exchange = detectsExits ? new FenceExchange(rid, fences, network, meta, TimeProvider.System) : null;
+        var minute = TimeSpan.FromMinutes(1);
         var options = new ClusterNodeOptions
         {
             Rid = rid,
             Slot = slot,
             Waiting = text => log.Add($"{machine} waits: {text}"),
-            Timing = new NodeTiming { Heartbeat = TimeSpan.FromSeconds(2), Reconnect = TimeSpan.FromSeconds(4) },
+            Joining = joining => exchange?.Start(joining, fault => log.Add($"{machine}: {fault}")),
+            Timing = detectsExits
+                ? new NodeTiming { Heartbeat = minute, Reconnect = minute, Recovery = minute }
+                : new NodeTiming { Heartbeat = TimeSpan.FromSeconds(2), Reconnect = TimeSpan.FromSeconds(4) },
         };
         var (error, node, message) = await ClusterNode.StartAsync(
             meta, data, options, network, fences, TimeProvider.System, new Prng(rid), GrpcCluster.Token);
         Assert.That(error, Is.EqualTo(FsError.None), () => message + "\n" + string.Join('\n', log.Lines));
-        return new IscsiNode(meta, data, fences, network, node!);
+        return new IscsiNode(meta, data, fences, network, exchange, node!);
     }
 
     /// <summary>The network of this machine fails; its disks do not.</summary>
     public void CutNetwork() => _network.Close();
+
+    /// <summary>The process dies: it writes no more, and its host refuses connections.</summary>
+    public void Kill()
+    {
+        Meta.StopTransfers();
+        Data.StopTransfers();
+        _network.Close();
+    }
+
+    public bool CanProbe(IscsiNode other) => _network.CanProbe(other.Node.Rid);
 
     public async Task<ulong> CreateAsync(string name)
     {
@@ -103,6 +124,8 @@ internal sealed class IscsiNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (_exchange is not null)
+            await _exchange.DisposeAsync();
         await Node.DisposeAsync();
         await _network.DisposeAsync();
         await _fences.DisposeAsync();
