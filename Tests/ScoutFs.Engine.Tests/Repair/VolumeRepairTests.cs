@@ -451,6 +451,37 @@ public sealed class VolumeRepairTests
     }
 
     [Test]
+    public async Task Run_AfterTheFinishedTargetWasDamaged_IsRefusedWithoutAWrite(
+        [Values] bool isDryRun, [Values] bool fromReplaced)
+    {
+        var volume = SampleVolume.Tiny.Edit();
+        var (_, repaired) = await RepairAsync(volume);
+        Destroy(repaired, repaired.Super.FsRoot.Ref.Blkno);
+        var options = RepairRun.Options with { IsDryRun = isDryRun, FromReplaced = fromReplaced, Force = true };
+
+        await RefusedAsync(
+            "is corrupt now", volume.Meta, new Stopping(volume.Data, [0]), new Stopping(repaired.Meta, [0]), options);
+
+        _ = await new RepairRun().RunAsync(volume.Meta, volume.Data, RepairRun.Options with { FromReplaced = true });
+    }
+
+    [Test]
+    public async Task Run_ToAUsedResultWithASuperBlockLost_IsRefusedWithoutAWrite([Values] bool isOfData)
+    {
+        var volume = SampleVolume.Plain.Edit();
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+        await (await TestNode.StartAsync(run.Target, volume.Data)).UnmountAsync();
+        IBlockDevice lost = isOfData ? volume.Data : run.Target;
+        _ = await lost.WriteAsync(SuperOffset, AlignedBuffer.Create(4096), None);
+        var options = RepairRun.Options with { FromReplaced = !isOfData, Force = true };
+
+        await RefusedAsync(
+            "newer files", volume.Meta, new Stopping(volume.Data, [0]), new Stopping(run.Target, [0]), options);
+
+        _ = await new RepairRun().RunAsync(run.Target, volume.Data, options);
+    }
+
+    [Test]
     public async Task Run_UnreadableSectors_LosesOnlyWhatTheyHeld()
     {
         var volume = SampleVolume.Busy.Edit();

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Check;
 using ScoutFs.Volume.Offline.Repair.Source;
 using ScoutFs.Volume.Primitives;
 
@@ -22,6 +23,8 @@ internal sealed class RepairDevices
 
     // Two random fsids differ in about 32 bits.
     private const int MaxFlippedBits = 12;
+
+    private const long MinCheckCacheBytes = 4 << 20;
 
     // In place of the magic of the target's super block while it is written. The header's seq is the first seq.
     private const uint UnfinishedMagic = 0x72706572;
@@ -85,6 +88,39 @@ internal sealed class RepairDevices
     {
         if (Finished is { } finished && maxItemSeq >= finished.Seq)
             throw OwnDevice();
+    }
+
+    /// <summary>Throws if the target is finished, but no longer passes the check. Nothing is written.</summary>
+    public async ValueTask RequireFinishedIsConsistentAsync()
+    {
+        if (Finished is null)
+            return;
+        var options = new CheckOptions
+        {
+            CacheBytes = Math.Clamp(_context.Options.MemoryBytes, MinCheckCacheBytes, OfflineVolume.DefaultCacheBytes),
+            MaxFindingsPerInvariant = 0,
+            Seed = _context.Options.Seed,
+        };
+
+        // Without the data device, whose super block may be torn and is about to be written again.
+        var check = await VolumeChecker.CheckAsync(
+            Target!, null, options, new TargetProgress(_context), _context.Cancellation);
+        if (check.VolumeChanged)
+        {
+            throw Refusal(
+                $"An earlier repair has written {Target!.Name}, and a node has it mounted, so it cannot be checked. "
+                + "Nothing was changed. To check it, unmount it on all nodes and run \"scoutfs check\".",
+                FsError.VolumeInUse);
+        }
+
+        if (check.Result != CheckResult.Clean)
+        {
+            throw Refusal(
+                $"An earlier repair has written {Target!.Name}, but it is corrupt now. Do not mount it. Nothing was "
+                + "changed. If no file has been written since, name another new device and add --from-replaced. "
+                + $"Otherwise repair {Target.Name} itself, to another new device.",
+                FsError.Corrupt);
+        }
     }
 
     /// <summary>Makes the target unmountable before its blocks are written.</summary>
@@ -223,7 +259,12 @@ internal sealed class RepairDevices
 
         FirstSeq = Finished is not null && meta is null ? 0 : RepairUuid.FirstSeqOf(_super.Uuid);
         if (Finished is null && Target is not null)
+        {
             RequireSpare(target, _targetHead);
+            if (MayBeCurrent(target, isSuperseded))
+                throw UsedResult();
+        }
+
         if (isSuperseded)
             TargetSeq = Math.Max(TargetSeq, RepairUuid.FirstSeqOf(uuid));
         IsInUse = await IsMarkedInUseAsync();
@@ -312,6 +353,11 @@ internal sealed class RepairDevices
                 ? " If that is lost or wrong, and no file has been written since, use --from-replaced."
                 : ""));
 
+    private VolumeException UsedResult() => Refusal(
+        $"{Target!.Name} has been in use as this volume's metadata device, and may hold newer files than {Meta.Name}. "
+        + $"Run \"scoutfs check\" on it. If it is corrupt, repair {Target.Name} itself, to another new device. If you "
+        + "no longer need it, erase its first megabyte.");
+
     private VolumeException OwnDevice() => Refusal(
         $"{Target!.Name} is one of the volume's own devices, or a copy of one. The repair needs a third device. If it "
         + "is a copy that you no longer need, erase its first megabyte.");
@@ -341,6 +387,24 @@ internal sealed class RepairDevices
                 + $"({OfflineVolume.FormatUuid(super)}). Check the path, or use --force to overwrite it.",
                 FsError.ForeignSignature);
         }
+    }
+
+    // Whether the target is a result of this repair that has been used since, although the uuids cannot show it because
+    // either its own super block or the data device's is lost.
+    private bool MayBeCurrent(SuperBlock? target, bool isSuperseded)
+    {
+        if (target is { } super)
+            return !isSuperseded && RepairUuid.Succeeds(super.Uuid, _super.Uuid) && super.Header.Seq != 1;
+        if (!isSuperseded || IsUnfinished(_targetHead))
+            return false;
+        for (int offset = SmallBytes; offset < HeadBytes; offset += SmallBytes)
+        {
+            var quorum = Disk.Ref<QuorumBlock>(_targetHead.AsSpan(offset));
+            if (quorum.Header.Fsid == _super.Header.Fsid && quorum.WriteNr != 0)
+                return true;
+        }
+
+        return false;
     }
 
     private async ValueTask<bool> IsMarkedInUseAsync()
@@ -394,4 +458,10 @@ internal sealed class RepairDevices
     // Not cancellable: once the data device is written, the repair has happened.
     private async ValueTask FlushAsync(IBlockDevice device) =>
         _context.Require(await device.FlushAsync(default), device, "flush");
+
+    private sealed class TargetProgress(RepairContext context) : IProgress<CheckProgress>
+    {
+        public void Report(CheckProgress value) =>
+            context.Progress("checking the new device", value.BlocksDone, value.BlocksTotal);
+    }
 }

@@ -12,8 +12,8 @@ public enum RepairOutcome
     /// <summary>Nothing was written.</summary>
     DryRun,
 
-    /// <summary>An earlier run had finished this repair. Nothing was written, and its files were reported
-    /// again.</summary>
+    /// <summary>An earlier run had finished this repair, and the target still passes the check. It was not written,
+    /// and the files were reported again.</summary>
     AlreadyRepaired,
 }
 

@@ -50,6 +50,7 @@ public static class VolumeRepair
         var scratch = new ScratchSpace(context, () => options.Scratch ?? options.OpenScratch?.Invoke());
         var source = await SourceVolume.OpenAsync(context, devices, scratch, adoptsLeaves: true);
         devices.RequireOlderThanFinished(source.Survey.MaxItemSeq);
+        await devices.RequireFinishedIsConsistentAsync();
         blocks.RequireSpace(TreeWriter.BlocksFor(source.Survey.MinItemBytes));
         ulong seq = Math.Min(Math.Max(source.MaxSeq, devices.TargetSeq), MaxSeq) + SkippedSeqs;
         var super = NewSuper(context, devices, seq - (seq % RepairUuid.SeqUnit));
