@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Integration.Tests.Devices;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -94,6 +95,35 @@ internal sealed class CliRepairTests
         Assert.That(actual, Is.EqualTo(exitCode), error.ToString());
         Assert.That(error.ToString(), exitCode == 0 ? Does.Contain("Repaired.") : Does.Contain("No space"));
         _ = (await CliRun.RunAsync("check", exitCode == 0 ? target : images.Meta, images.Data)).Expect(0);
+    }
+
+    [Test]
+    [Platform("Linux")]
+    public async Task Repair_DiskFillsUp_SaysSoFirstAndChangesNothing()
+    {
+        TestDisk.RequireRoot();
+        using var images = await CliImages.GoldenAsync("g8-srch");
+        byte[] head = await CliImages.HeadAsync(images.Data);
+        string small = Directory.CreateDirectory(images.InDirectory("small")).FullName;
+        string target = Path.Combine(small, "new.img");
+        string[] repair = ["repair", images.Meta, images.Data, "--take-over", "--memory-mib", "1"];
+        Assert.That(TestDisk.TryRun("mount", out string text, "-t", "tmpfs", "-o", "size=64k", "none", small), text);
+        try
+        {
+            var sorting = (await CliRun.RunAsync([.. repair, "--dry-run", "--scratch", small])).Expect(2);
+            var writing = (await CliRun.RunAsync([.. repair, "--to", target, "--create", "8G"])).Expect(2);
+
+            Assert.That(sorting.Error, Does.Contain($"scratch directory {small} is full").And.Contain("--scratch"));
+            Assert.That(writing.Error, Does.Contain($"{target} is full").And.Contain("--to"));
+            Assert.That(sorting.Error + writing.Error, Does.Not.Contain("input/output").And.Not.Contain("works"));
+            Assert.That(Directory.GetFiles(small), Is.Empty);
+            Assert.That(await CliImages.HeadAsync(images.Data), Is.EqualTo(head));
+        }
+        finally
+        {
+            // Lazily, because a process that another test is starting may hold inherited descriptors.
+            Assert.That(TestDisk.TryRun("umount", out text, "--lazy", small), text);
+        }
     }
 
     [Test]

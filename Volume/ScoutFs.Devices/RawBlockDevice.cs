@@ -35,6 +35,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     private readonly bool _mayHaveHoles;
     private volatile string? _lastIoError;
     private volatile string? _trouble;
+    private volatile bool _wasDiskFull;
 
     private RawBlockDevice(
         string path, SafeFileHandle handle, long sizeBytes, DeviceOpenOptions options, bool isImage, string? note)
@@ -85,6 +86,10 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 
     /// <summary>The cause of the last <see cref="FsError.Io"/>, or null if there was none. Thread-safe.</summary>
     public string? LastIoError => _lastIoError;
+
+    /// <summary>Whether a request has failed because the disk that holds this image file was full.
+    /// Thread-safe.</summary>
+    public bool WasDiskFull => _wasDiskFull;
 
     /// <summary>Like <c>LastIoError</c>, but reset to null by a successful flush. Thread-safe.</summary>
     public string? Trouble => _trouble;
@@ -346,13 +351,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     {
         if (IsReservationConflict(failure))
             return FailReserved(verb, offsetBytes);
-        RecordError(ErrorNumberOf(failure));
-        return Fail(
-            verb,
-            offsetBytes,
-            IsImage && IsFullBelow(failure)
-                ? "the disk that holds this file is full; free some space on it"
-                : failure.Message);
+        return Fail(verb, offsetBytes, ErrorNumberOf(failure), failure.Message);
     }
 
     private FsError FailRead(long offsetBytes, Exception failure)
@@ -361,16 +360,17 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         return Fail("read", offsetBytes, failure.Message);
     }
 
-    private FsError Fail(string verb, long offsetBytes, int error)
+    private FsError Fail(string verb, long offsetBytes, int error, string? reason = null)
     {
         RecordError(error);
-        return Fail(verb, offsetBytes, ErrorText(error));
+        if (!IsImage || !IsFullBelow(error))
+            return Fail(verb, offsetBytes, reason ?? ErrorText(error));
+        _wasDiskFull = true;
+        return Fail(verb, offsetBytes, "the disk that holds this file is full; free some space on it");
     }
 
     // ENOSPC and EDQUOT, ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL.
-    private static bool IsFullBelow(Exception failure) => OperatingSystem.IsWindows()
-        ? (failure.HResult & 0xffff) is 112 or 39
-        : failure.HResult is 28 or 122;
+    private static bool IsFullBelow(int error) => OperatingSystem.IsWindows() ? error is 112 or 39 : error is 28 or 122;
 
     private FsError FailAtEnd(long offsetBytes) =>
         Fail("read", offsetBytes, "the device ends there; it was made smaller while it was open");

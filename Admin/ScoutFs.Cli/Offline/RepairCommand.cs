@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Repair;
 using ScoutFs.Volume.Primitives;
@@ -169,12 +170,35 @@ internal static class RepairCommand
             }
             catch (VolumeException failure) when (failure.Error == FsError.Io)
             {
-                throw new VolumeException(
-                    FsError.Io, failure.Message + RawBlockDevice.ReasonOf(target ?? data, scratch.Device ?? data));
+                RawBlockDevice?[] written = [target, scratch.Device, data];
+                throw DiskFullFailureOf(request, target, scratch, data) ?? new VolumeException(
+                    FsError.Io, failure.Message + RawBlockDevice.ReasonOf([.. written.OfType<IBlockDevice>()]));
             }
         });
         output.Finish(report, request.Meta, request.Data, request.Target);
         return report.FilesByDamage.Keys.Any(static kind => kind != FileDamage.Recovered) ? ExitFilesAffected : 0;
+    }
+
+    // A device reports a full disk below its image file as an I/O error.
+    private static VolumeException? DiskFullFailureOf(
+        Request request, RawBlockDevice? target, RepairScratch scratch, RawBlockDevice data)
+    {
+        if (scratch.Device is { WasDiskFull: true })
+            return Full($"the scratch directory {scratch.Directory}", ", or name another directory with --scratch");
+        if (target is { WasDiskFull: true })
+        {
+            return Full(
+                target.Name,
+                request.Scratch is null
+                    ? ", name another device with --to, or move the scratch data off it with --scratch"
+                    : ", or name another device with --to");
+        }
+
+        return data.WasDiskFull ? Full(data.Name, "") : null;
+
+        static VolumeException Full(string what, string otherRemedies) => new(
+            FsError.NoSpace,
+            $"The disk that holds {what} is full. Free some space on it{otherRemedies}. Then run the repair again.");
     }
 
     private static void RequireDistinct(Request request)
@@ -238,6 +262,8 @@ internal static class RepairCommand
     private sealed class RepairScratch(string directory, ulong metaBytes) : IAsyncDisposable
     {
         private readonly MkfsImages _files = new();
+
+        public string Directory => directory;
 
         public RawBlockDevice? Device { get; private set; }
 
