@@ -219,9 +219,7 @@ internal sealed class LeafSearch
         if (logs.Count == 0 || LogVersions.SeqOf(logs) < _firstSeq)
             return;
         _logLeaves.Add(location);
-
-        // A merge removes items without using a seq.
-        if ((LogVersions.SeqOf(logs), -logs.Count).CompareTo((LogVersions.SeqOf(_newestLogs), -_newestLogs.Count)) > 0)
+        if (LogVersions.IsNewer(LogVersions.SumOf(logs), LogVersions.SumOf(_newestLogs)))
             _newestLogs = logs;
     }
 

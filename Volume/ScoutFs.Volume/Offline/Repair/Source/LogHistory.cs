@@ -82,7 +82,7 @@ internal sealed class LogHistory(SourceBlocks blocks, VolumeSurvey survey, Scrat
             recent.Enqueue(log);
             if (recent.Count > TriedVersions)
                 _ = recent.Dequeue();
-            if (versions.IsAt(log.Rid) && versions.Key.Second == log.Nr)
+            if (!LogVersions.IsLast(log, versions))
                 continue;
 
             // Every item of a later log tree is newer than all inputs of a merge (format §9.6).

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair.Sorting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Repair.Source;
@@ -57,9 +58,25 @@ internal static class LogVersions
         log.GetTransSeq,
         (byte)((log.CommitTransSeq >= log.GetTransSeq ? 2 : 0) + (log.IsFinalized ? 1 : 0)));
 
+    /// <summary>Whether a version is the newest of its item.</summary>
+    /// <param name="log">The version.</param>
+    /// <param name="later">The versions that follow it in the order of <see cref="KeyOf"/>.</param>
+    public static bool IsLast(in LogTrees log, RecordReader later) =>
+        !later.IsAt(log.Rid) || later.Key.Second != log.Nr;
+
+    /// <summary>Whether one version of logs_root is newer than another, or as new and more complete.</summary>
+    public static bool IsNewer(in TreeSum logs, in TreeSum other) => RankOf(logs).CompareTo(RankOf(other)) > 0;
+
+    /// <summary>The sum of a leaf of logs_root that has these items.</summary>
+    public static TreeSum SumOf(IReadOnlyList<LogTrees> logs) =>
+        new() { IsOfLogs = true, Logs = logs.Count, LogSeq = SeqOf(logs) };
+
     /// <summary>The greatest seq that the leader had issued to the item.</summary>
     public static ulong SeqOf(LogTrees log) => Math.Max(log.GetTransSeq, log.FinalizeSeq);
 
     /// <summary>The greatest of any of the items; 0 if there are none.</summary>
     public static ulong SeqOf(IReadOnlyList<LogTrees> logs) => logs.Select(SeqOf).DefaultIfEmpty().Max();
+
+    // A merge removes items without using a seq.
+    private static (ulong, long, long) RankOf(in TreeSum logs) => (logs.LogSeq, -logs.Missing, -logs.Logs);
 }

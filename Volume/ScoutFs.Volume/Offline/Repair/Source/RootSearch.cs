@@ -127,7 +127,7 @@ internal sealed class RootSearch : IDisposable
     {
         if (logs.Count == 0 || LogVersions.SeqOf(logs) < _firstSeq)
             return;
-        _sums.AddLeaf(leaf, new TreeSum { IsOfLogs = true, Logs = logs.Count, LogSeq = LogVersions.SeqOf(logs) });
+        _sums.AddLeaf(leaf, LogVersions.SumOf(logs));
         foreach (var log in logs)
             _logVersions.AddStruct(LogVersions.KeyOf(log), log);
     }
@@ -138,7 +138,7 @@ internal sealed class RootSearch : IDisposable
         if (sum.IsOfLogs && !isChild)
         {
             _hasLogsParent |= root.Height > 1;
-            if (_logsRoot is null || AgeOf(sum).CompareTo(AgeOf(_logsRoot.Sum)) > 0)
+            if (_logsRoot is null || LogVersions.IsNewer(sum, _logsRoot.Sum))
                 _logsRoot = tree;
         }
 
@@ -150,9 +150,6 @@ internal sealed class RootSearch : IDisposable
         {
             _fs = tree;
         }
-
-        // A merge removes items without using a seq.
-        static (ulong, long, long) AgeOf(in TreeSum logs) => (logs.LogSeq, -logs.Missing, -logs.Logs);
     }
 
     // Two versions of a tree differ in the leaves that a merge rewrote, which gained later items or lost some.
@@ -246,7 +243,7 @@ internal sealed class RootSearch : IDisposable
         {
             var log = versions.Head<LogTrees>();
             await versions.AdvanceAsync();
-            if (versions.IsAt(log.Rid) && versions.Key.Second == log.Nr)
+            if (!LogVersions.IsLast(log, versions))
                 continue;
             if (listed.Contains(LogVersions.IdentityOf(log)) || (!isListWhole && log.MaxItemSeq > mergedSeq))
                 logs.Add(log);
