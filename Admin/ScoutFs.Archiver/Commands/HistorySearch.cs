@@ -16,17 +16,17 @@ internal sealed class HistorySearch
     private readonly IArchiveVolume _volume;
 
     /// <summary>Searches a given catalogue.</summary>
-    public HistorySearch(IArchiveVolume volume, CatalogueScan catalogue, bool isOwn) =>
-        (_volume, Catalogue, IsOwn) = (volume, catalogue, isOwn);
+    public HistorySearch(IArchiveVolume volume, CatalogueScan catalogue, ulong ownNumber) =>
+        (_volume, Catalogue, OwnNumber) = (volume, catalogue, ownNumber);
 
     /// <summary>The catalogue.</summary>
     public CatalogueScan Catalogue { get; }
 
     /// <summary>It is that of the mounted volume, so its inode numbers are valid there.</summary>
-    public bool IsOwn { get; }
+    public bool IsOwn => Catalogue.Number == OwnNumber;
 
     /// <summary>The mounted volume's number in the archive.</summary>
-    public ulong OwnNumber { get; private init; }
+    public ulong OwnNumber { get; }
 
     /// <summary>The option that selects another volume's catalogue.</summary>
     public static Option<ulong?> FromOption() => new("--from")
@@ -51,11 +51,7 @@ internal sealed class HistorySearch
         var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
         if (epoch.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
-        ulong own = epoch.Number;
-        return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? own), (from ?? own) == own)
-        {
-            OwnNumber = own,
-        };
+        return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? epoch.Number), epoch.Number);
     }
 
     /// <summary>A time as the commands print and accept it.</summary>

@@ -168,7 +168,9 @@ internal sealed class Replicator : IDisposable
             bool isStable = later.Where(Tombstones.IsPart).All(deleted.Contains);
             var theirs = await CatalogueReplicas.ListAsync(replica, fsid, cancellationToken);
             await StoreNotes.CopyAsync(_stores.First, replica, fsid, cancellationToken);
-            try
+            return await TryUnlessChangedAsync(replica, fsid, ours, theirs, PushAsync, cancellationToken);
+
+            async Task<bool> PushAsync()
             {
                 bool isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
                 if (pullFailure is not null)
@@ -177,12 +179,6 @@ internal sealed class Replicator : IDisposable
                     return false;
                 await DeleteAsync(replica, fsid, deleted, [.. ours.Keys.Except(deleted)], theirs, cancellationToken);
                 return true;
-            }
-            catch (Exception exception) when (IsFailure(exception))
-            {
-                if (await HasChangedAsync(replica, fsid, ours, theirs, cancellationToken))
-                    return false;
-                throw;
             }
         }
         finally
@@ -204,16 +200,9 @@ internal sealed class Replicator : IDisposable
             // Tombstones last: a part gets its tombstone before it is deleted.
             var ours = await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken);
             var deleted = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
-            try
-            {
-                return await CopyPartsAsync(theirs, _stores.First, ours, deleted, cancellationToken);
-            }
-            catch (Exception exception) when (IsFailure(exception))
-            {
-                if (await HasChangedAsync(replica, fsid, ours, theirs, cancellationToken))
-                    return false;
-                throw;
-            }
+            return await TryUnlessChangedAsync(replica, fsid, ours, theirs, CopyBackAsync, cancellationToken);
+
+            Task<bool> CopyBackAsync() => CopyPartsAsync(theirs, _stores.First, ours, deleted, cancellationToken);
         }
         finally
         {
@@ -221,23 +210,39 @@ internal sealed class Replicator : IDisposable
         }
     }
 
-    // Whether a failure may be due to a cleaner or another replicator, which delete parts in both stores.
-    private async Task<bool> HasChangedAsync(
+    // False instead of a failure that may be due to a cleaner or another replicator, which delete parts in both
+    // stores.
+    private async Task<bool> TryUnlessChangedAsync(
         ArchiveStore replica,
         ulong fsid,
         SortedDictionary<string, long> ours,
         SortedDictionary<string, long> theirs,
+        Func<Task<bool>> step,
         CancellationToken cancellationToken)
     {
         try
         {
-            return await CatalogueReader.IsAnyReplacedAsync(_stores.First, fsid, ours.Keys, cancellationToken)
-                || await CatalogueReader.IsAnyReplacedAsync(replica, fsid, theirs.Keys, cancellationToken);
+            return await step();
         }
         catch (Exception exception) when (IsFailure(exception))
         {
-            // The first failure is the one to report.
-            return false;
+            if (await HasChangedAsync())
+                return false;
+            throw;
+        }
+
+        async Task<bool> HasChangedAsync()
+        {
+            try
+            {
+                return await CatalogueReader.IsAnyReplacedAsync(_stores.First, fsid, ours.Keys, cancellationToken)
+                    || await CatalogueReader.IsAnyReplacedAsync(replica, fsid, theirs.Keys, cancellationToken);
+            }
+            catch (Exception exception) when (IsFailure(exception))
+            {
+                // The first failure is the one to report.
+                return false;
+            }
         }
     }
 

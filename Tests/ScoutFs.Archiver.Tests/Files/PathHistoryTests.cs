@@ -154,7 +154,7 @@ internal sealed class PathHistoryTests
         volume.Write(10, renamed, []);
         volume.SetMode(10, 0x41ed);
         var catalogue = await WriteAsync(Directory(10, Root, "old", 10), File(11, 10, "file", 10));
-        var (history, _) = await new HistorySearch(volume, catalogue, isOwn: true)
+        var (history, _) = await new HistorySearch(volume, catalogue, ownNumber: catalogue.Number)
             .FindAsync(Path.Join(renamed, "file"), CancellationToken.None);
         Assert.That(IdAt(history!, long.MaxValue), Is.EqualTo("11.1"));
     }
