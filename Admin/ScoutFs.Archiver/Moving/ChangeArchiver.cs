@@ -294,7 +294,9 @@ internal sealed class ChangeArchiver
         // A failed file must not block the others.
         async Task FailAsync(ulong ino, Exception exception)
         {
-            positions.Fail(ino, seqs[ino], exception.Message, await _volume.TryFindPathAsync(ino, cancellation));
+            string? path = await _volume.TryFindPathAsync(ino, cancellation);
+            bool isDamaged = exception is VolumeCallException { IsDamaged: true };
+            positions.Fail(ino, seqs[ino], exception.Message, path, isDamaged);
             await ReportAsync(ino, exception, cancellation);
         }
     }
@@ -506,7 +508,7 @@ internal sealed class ChangeArchiver
     {
         // As a failure, it stays visible in the status until an administrator decides.
         if (file.IsDamaged)
-            throw new VolumeCallException(VolumeFault.Refused, FilePlan.ForDamaged.Reason);
+            throw new VolumeCallException(VolumeFault.Refused, FilePlan.ForDamaged.Reason) { IsDamaged = true };
         var inode = file.Inode;
         ulong ino = inode.Ino;
         var old = InodeRecords.TagOf(file);

@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Platform.Text;
 
@@ -38,7 +37,7 @@ internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int Unl
             if (file.Path is not null && !(file.Path + "/").StartsWith(prefix, StringComparison.Ordinal))
                 continue;
             string name = file.Path ?? string.Create(CultureInfo.InvariantCulture, $"inode {file.Ino}");
-            string message = file.Cause.Contains(FilePlan.ForDamaged.Reason, StringComparison.Ordinal)
+            string message = file.IsDamaged
                 ? $"\"scoutfs repair\" marked {name} as damaged. What the archive has of it is from before the damage."
                 : $"The last change of {name} was not archived, so that file is missing or outdated. The cause was: "
                     + file.Cause;

@@ -90,13 +90,14 @@ internal sealed class ChangePositions
     }
 
     /// <summary>Notes that a file could not be copied.</summary>
-    public void Fail(ulong ino, ulong seq, string cause, string? path = null)
+    public void Fail(ulong ino, ulong seq, string cause, string? path = null, bool isDamaged = false)
     {
         var file = new FailedFile(
             ino,
             seq,
             NameText.Escape(cause[..Math.Min(cause.Length, MaxCauseLength)]),
-            path is null ? null : NameText.Escape(path));
+            path is null ? null : NameText.Escape(path),
+            isDamaged);
         lock (_mutex)
         {
             _ = _failed.TryAdd(ino, seq);

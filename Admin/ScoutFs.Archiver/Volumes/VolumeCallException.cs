@@ -30,4 +30,7 @@ internal sealed class VolumeCallException : Exception
 
     /// <summary>The call was refused because the volume is full.</summary>
     public bool IsNoSpace { get; init; }
+
+    /// <summary>The file was refused because a repair has marked it as damaged.</summary>
+    public bool IsDamaged { get; init; }
 }

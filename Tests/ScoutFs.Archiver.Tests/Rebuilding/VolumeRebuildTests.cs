@@ -7,6 +7,7 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
@@ -115,6 +116,17 @@ internal sealed class VolumeRebuildTests
         Assert.That(
             unarchived.Describe(["file"]).Single().Message,
             Does.Contain("from before the damage").And.Not.Contain("outdated").And.Not.Contain("Restore it"));
+    }
+
+    [Test]
+    public async Task Describe_WhateverTheWordingOfTheCause_GoesByTheMark([Values] bool isDamaged)
+    {
+        _lost.Positions.Fail(10, 1000, isDamaged ? "Other words." : FilePlan.ForDamaged.Reason, "file", isDamaged);
+        await new MoverGroup(_lost.Store, SimulatedVolume.Fsid, "one", _lost.Time).BeatAsync(_lost.Positions, None);
+        var unarchived = await UnarchivedFiles.ReadAsync(_lost.Store, SimulatedVolume.Fsid, None);
+        Assert.That(
+            unarchived.Describe(["file"]).Single().Message,
+            Does.Contain(isDamaged ? "from before the damage" : "missing or outdated"));
     }
 
     private async Task AssertCompleteAsync()
