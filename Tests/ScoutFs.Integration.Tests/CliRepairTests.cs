@@ -74,6 +74,7 @@ internal sealed class CliRepairTests
         Assert.That(
             JsonNode.Parse(run.Output)!["files"]!.AsArray().Single()!.ToJsonString(),
             Is.EqualTo("""{"ino":1,"type":"dir","path":"/","damage":["attributes_lost"]}"""));
+        Assert.That(JsonNode.Parse(run.Output)!["notes"]!.ToJsonString(), Does.Contain("starts a new catalogue"));
         Assert.That(await CliImages.HeadAsync(images.Data), Is.EqualTo(head));
     }
 
@@ -157,6 +158,7 @@ internal sealed class CliRepairTests
         await RefusedAsync("need at least 1", "--to", target, "--create", "500M");
         await RefusedAsync("not the report", "--to", target, "--create", "8G", "--report", others.Meta);
         await RefusedAsync("another place", "--to", target, "--create", "8G", "--report", images.InDirectory("no/r"));
+        await RefusedAsync("with --scratch", "--to", target, "--create", "8G", "--scratch", images.InDirectory("no"));
         await images.MarkInUseAsync();
         await RefusedAsync("--take-over", "--to", target, "--create", "8G");
 

@@ -350,7 +350,10 @@ internal sealed class RecallServer : IDisposable
                     $"A process waits for inode {ino}, whose data is not in this archive. Recall it from the archive "
                     + "that has it, or end the wait with \"scoutfs recalls --fail EIO\". If a repair marked the file "
                     + "as damaged, restore it.");
-                await ExplainAsync(ino, "This archive does not have the file's data.", cancellationToken);
+                await ExplainAsync(
+                    ino,
+                    "This archive does not have the file's data. If a repair marked the file, restore it.",
+                    cancellationToken);
                 return true;
             }
 

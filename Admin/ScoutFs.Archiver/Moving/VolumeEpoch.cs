@@ -41,7 +41,8 @@ internal sealed class VolumeEpoch
     public string? Notice => Earlier is null
         ? null
         : "The volume was rolled back to an earlier state. The archive keeps its existing copies, and records the "
-            + $"volume from now on as {Number:x16}.";
+            + $"volume from now on as {Number:x16}. To restore what it recorded before, use "
+            + $"--from {unchecked(Number - 1):x16}.";
 
     /// <summary>Determines the epoch of a mount without changing anything.</summary>
     public static async Task<VolumeEpoch> FindAsync(

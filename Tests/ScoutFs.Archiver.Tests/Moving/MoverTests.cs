@@ -45,6 +45,7 @@ internal sealed class MoverTests
         Assert.That(archive.Store.Objects.Keys, Has.Exactly(3).Contain("/contents/"));
         Assert.That(await VolumeRecord.HasHeirsAsync(archive.Store, Fsid, None));
         Assert.That(archive.Said, Has.One.Contain("The volume was rolled back"));
+        Assert.That(archive.Said, Has.One.Contain($"--from {Fsid:x16}"));
     }
 
     [Test]

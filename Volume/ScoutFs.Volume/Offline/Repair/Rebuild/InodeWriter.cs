@@ -150,6 +150,13 @@ internal sealed class InodeWriter(
             return;
         byte[] path = _link is var (directory, name) ? await names.PathOfAsync(directory, name) : [(byte)'/'];
         context.Report(new AffectedFile(_ino, (DirentType)_file.Type, path, _file.Damage));
+        if (_ino == FormatConstants.RootIno
+            && (_file.Damage & (FileDamage.XattrsLost | FileDamage.AttributesLost)) != 0)
+        {
+            context.Note(
+                "The root directory may have lost its xattrs. An archiver then reports a rollback and starts a new "
+                + "catalogue. To restore files, add --from with the earlier number that it names.");
+        }
     }
 
     private ValueTask WriteInodeItemAsync()
