@@ -3,7 +3,7 @@ using System.Threading;
 
 namespace ScoutFs.Testing;
 
-/// <summary>The real clock with timers that never fire, for tests that must not depend on polling or timeouts.</summary>
+/// <summary>The real clock with timers that never fire, so that a test depends on no poll or timeout.</summary>
 public sealed class NoTimers : TimeProvider
 {
     /// <inheritdoc/>

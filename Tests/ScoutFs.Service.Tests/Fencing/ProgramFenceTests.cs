@@ -43,7 +43,8 @@ internal sealed class ProgramFenceTests
         await fence.JoinAsync([], cancellationToken);
         var answer = await fence.TryAsync(Request, cancellationToken);
         Assert.That(answer.IsFenced, Is.True);
-        Assert.That(() => _log.Lines, Has.Some.Contains(": 0000000000000123 10.0.1.2 LostConnection").After(30_000, 20));
+        Assert.That(
+            () => _log.Lines, Has.Some.Contains(": 0000000000000123 10.0.1.2 LostConnection").After(30_000, 20));
     }
 
     [Test]
