@@ -19,7 +19,7 @@ internal sealed partial class FuseOperations
     private const uint PunchHole = 2;
     private const uint ZeroRange = 16;
 
-    private readonly ReadaheadRetries _readaheadRetries = new();
+    private readonly ReadaheadRetries _readaheadRetries;
     private readonly PendingWriteOverlay _pendingWrites = new();
     private readonly InFlightWrites _inFlight = new();
 
@@ -35,14 +35,10 @@ internal sealed partial class FuseOperations
         bool isAccess = (wanted.FileFlags & FuseReadIn.NoAccessTime) == 0;
         bool isAhead = wanted.Length > FormatConstants.SmallBlockBytes && !isDirect;
         bool isLast = (!isAhead && _readaheadRetries.Forget(thread)) || isDirect;
-        if (!isAhead && _readaheadRetries.TakeFailure(thread, ino, wanted.Offset, out var failure))
-        {
-            request.Reply(failure);
-            return;
-        }
-
+        var failure = FsError.None;
+        bool hasFailed = !isAhead && _readaheadRetries.TakeFailure(thread, ino, wanted.Offset, out failure);
         var pages = isDirect ? null : _pages;
-        bool waits = !isAhead && _recalls.IsForAll;
+        bool waits = !isAhead && !hasFailed && _recalls.IsForAll;
         FsError error;
         int read;
         PendingWrite[]? pending;
@@ -50,6 +46,12 @@ internal sealed partial class FuseOperations
         {
             pending = _pendingWrites.Find(ino);
             (error, read) = await FetchAsync(waits);
+            if (hasFailed && error == FsError.Offline)
+            {
+                request.Reply(failure);
+                return;
+            }
+
             bool isWanted = error == FsError.Offline
                 && (!isAhead || _readaheadRetries.IsWanted(thread, ino, wanted.Offset, wanted.Length));
             if (isWanted && MayRecall(thread, ino))

@@ -59,8 +59,12 @@ internal sealed partial class FuseOperations
     /// <param name="options">The mount options.</param>
     /// <param name="notifier">Sends notifications to the kernel.</param>
     /// <param name="device">Device number of the mount, such as "0:57"; empty if there is no mount.</param>
-    public FuseOperations(FileSystem fs, FuseOptions options, FuseNotifier notifier, string device)
+    /// <param name="time">Clock for dentry leases and for retries of reads; null for the system's.</param>
+    public FuseOperations(
+        FileSystem fs, FuseOptions options, FuseNotifier notifier, string device, TimeProvider? time = null)
     {
+        time ??= TimeProvider.System;
+        _readaheadRetries = new ReadaheadRetries(time);
         _fs = fs;
         _options = options;
         _syncsNames = options.SyncsNames;
@@ -77,8 +81,8 @@ internal sealed partial class FuseOperations
         {
             // Without kernel stacks, a caller that has locked a directory may have to wait for a dentry's timeout.
             int leaseSec = CallerStack.IsAvailable ? SharedValidSec : 1;
-            _leases = new DentryLeases(TimeProvider.System, options.CacheDelayMs, leaseSec);
-            _gate = new DirectoryGate(_leases, new DentryHost(fs, notifier), TimeProvider.System);
+            _leases = new DentryLeases(time, options.CacheDelayMs, leaseSec);
+            _gate = new DirectoryGate(_leases, new DentryHost(fs, notifier), time);
             _listings = new CachedListings();
             fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names!, _leases, _listings));
             _notices = new KernelNotices(fs, _pages, files);

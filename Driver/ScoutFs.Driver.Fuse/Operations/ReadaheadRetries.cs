@@ -13,13 +13,15 @@ namespace ScoutFs.Driver.Fuse.Operations;
 /// <para>Readahead of a single page looks like a demand read, and waits. If the agent fails that recall, the kernel
 /// retries once, and must get the same error instead of another wait. Thread-safe.</para>
 /// </remarks>
-internal sealed class ReadaheadRetries
+/// <param name="time">Clock.</param>
+internal sealed class ReadaheadRetries(TimeProvider time)
 {
     // Bounds the entries that exited threads leave behind.
     private const int MaxThreads = 1 << 16;
 
-    // The kernel retries immediately. A later read is a new attempt by the application.
-    private const int SameReadMs = 100;
+    // The kernel retries as soon as the caller runs again, which can take seconds under load. A later read is a new
+    // attempt by the application.
+    private const int SameReadMs = 10_000;
 
     private readonly Lock _mutex = new();
     private readonly Dictionary<uint, (ulong Ino, ulong Offset, ulong End)> _byThread = [];
@@ -73,7 +75,7 @@ internal sealed class ReadaheadRetries
         {
             if (_failures.Count >= MaxThreads)
                 _failures.Clear();
-            _failures[thread] = (ino, offset, error, Environment.TickCount64);
+            _failures[thread] = (ino, offset, error, time.GetTimestamp());
             _hasFailures = true;
         }
     }
@@ -90,7 +92,7 @@ internal sealed class ReadaheadRetries
             _hasFailures = _failures.Count > 0;
             error = failure.Error;
             return isFound && failure.Ino == ino && failure.Offset == offset
-                && Environment.TickCount64 - failure.Time < SameReadMs;
+                && time.GetElapsedTime(failure.Time).TotalMilliseconds < SameReadMs;
         }
     }
 }

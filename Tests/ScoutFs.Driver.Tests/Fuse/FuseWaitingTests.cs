@@ -4,6 +4,7 @@ using NUnit.Framework;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.Fuse.Operations;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Driver.Tests.WinFsp;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -16,6 +17,7 @@ internal sealed class FuseWaitingTests : MountedFixture
 {
     private const uint WriteBack = FuseWriteIn.IsWriteBack;
 
+    private readonly ManualTime _time = new();
     private FuseOperations _operations = null!;
     private byte[] _contents = null!;
     private ulong _ino;
@@ -25,7 +27,7 @@ internal sealed class FuseWaitingTests : MountedFixture
     public async Task ReleaseTheLastBlockAsync()
     {
         _operations = new FuseOperations(
-            Fs, new FuseOptions { MountPoint = "/nowhere" }, new FuseNotifier(null), "");
+            Fs, new FuseOptions { MountPoint = "/nowhere" }, new FuseNotifier(null), "", _time);
         var init = new FuseInitIn { Major = 7, Minor = 45, Flags = uint.MaxValue, Flags2 = uint.MaxValue };
         Assert.That((await AskAsync(FuseOpcode.Init, 0, init)).Errno, Is.Zero);
         _contents = Random(4 * 4096);
@@ -85,6 +87,9 @@ internal sealed class FuseWaitingTests : MountedFixture
         Assert.That(await SeekAsync(Block, 3), Is.EqualTo(4 * Block));
         Assert.That(await SeekAsync(4 * Block, 4), Is.EqualTo(5 * Block));
         Assert.That(await SeekAsync(0, 4), Is.EqualTo(Block));
+
+        // The deferred write must not begin during the unmount.
+        _ = await WaitersAsync(1);
 
         async Task<ulong> SeekAsync(ulong offset, uint whence)
         {
@@ -194,6 +199,32 @@ internal sealed class FuseWaitingTests : MountedFixture
         _ = await WaitersAsync(1);
         await StageAsync();
         Assert.That((await reading).Errno, Is.Zero);
+    }
+
+    [TestCase(5, false, 5)]
+    [TestCase(5, true, 0)]
+    [TestCase(60, false, 6)]
+    public async Task Read_AfterAFailedRecall_RepeatsTheErrorOnlyIfRecentAndStillOffline(
+        int seconds, bool isStaged, int errno)
+    {
+        var read = new FuseReadIn { Offset = 3 * Block, Length = 4096 };
+        var reading = AskAsync(FuseOpcode.Read, _ino, read);
+        _ = await WaitersAsync(1);
+        _ = Fs.FailWaiting(_ino, 0, 9, DataWaitOp.Read, FsError.AgentError + 5);
+        Assert.That((await reading).Errno, Is.EqualTo(5));
+        _time.Advance(TimeSpan.FromSeconds(seconds));
+        if (isStaged)
+            await StageAsync();
+
+        // A read that waits again gets another error.
+        reading = AskAsync(FuseOpcode.Read, _ino, read);
+        while (!reading.IsCompleted)
+        {
+            _ = Fs.FailWaiting(_ino, 0, 9, DataWaitOp.Read, FsError.AgentError + 6);
+            await Task.Yield();
+        }
+
+        Assert.That((await reading).Errno, Is.EqualTo(errno));
     }
 
     [Test]
