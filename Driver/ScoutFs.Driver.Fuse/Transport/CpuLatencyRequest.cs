@@ -20,15 +20,16 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
 
     private const int Default = -1;
     private const int BusyWindowMs = 16;
-    private const int PollIntervalMs = 100;
     private const int QuietStrides = 2;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     // A guest kernel does not know its wakeup cost, so only a latency of 0 helps there. Physical hosts may still use
     // shallow idle states.
     private static readonly int LatencyUs = X86Base.IsSupported && X86Base.CpuId(1, 0).Ecx >= 0 ? 10 : 0;
 
     private readonly SafeFileHandle _device;
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
     private readonly Lock _mutex = new();
 
     // Interlocked.
@@ -39,10 +40,10 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
     private volatile bool _isAwake;
     private bool _isDisposed;
 
-    private CpuLatencyRequest(SafeFileHandle device)
+    private CpuLatencyRequest(SafeFileHandle device, TimeProvider time)
     {
         _device = device;
-        _timer = new Timer(_ => Poll());
+        _timer = time.CreateTimer(_ => Poll(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Whether the latency request is active.</summary>
@@ -51,7 +52,8 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
     /// <summary>Returns null if PM QoS is unavailable or this user may not use it.</summary>
     /// <param name="path">The device, which takes a latency in microseconds as a 32-bit integer; -1 for no
     /// limit.</param>
-    public static CpuLatencyRequest? TryCreate(string path = "/dev/cpu_dma_latency")
+    /// <param name="time">Provides the timer that withdraws the request; null for the system's.</param>
+    public static CpuLatencyRequest? TryCreate(string path = "/dev/cpu_dma_latency", TimeProvider? time = null)
     {
         var device = FuseNative.Open(path, FuseNative.ReadWrite | FuseNative.CloseOnExec);
         if (device.IsInvalid)
@@ -61,7 +63,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
         }
 
         // Reset the limit, because opening the device already registers a request.
-        var processors = new CpuLatencyRequest(device);
+        var processors = new CpuLatencyRequest(device, time ?? TimeProvider.System);
         processors.RequestLatency(Default);
         return processors;
     }
@@ -95,7 +97,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
                 return;
             _isAwake = true;
             RequestLatency(LatencyUs);
-            _ = _timer.Change(PollIntervalMs, Timeout.Infinite);
+            _ = _timer.Change(PollInterval, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -107,7 +109,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
                 return;
             if (Interlocked.Exchange(ref _strides, 0) > QuietStrides)
             {
-                _ = _timer.Change(PollIntervalMs, Timeout.Infinite);
+                _ = _timer.Change(PollInterval, Timeout.InfiniteTimeSpan);
                 return;
             }
 

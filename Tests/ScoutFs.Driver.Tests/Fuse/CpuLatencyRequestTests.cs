@@ -1,7 +1,9 @@
+using System;
 using System.IO;
 using System.Runtime.InteropServices;
 using NUnit.Framework;
 using ScoutFs.Driver.Fuse.Transport;
+using ScoutFs.Driver.Tests.WinFsp;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 
@@ -15,15 +17,18 @@ internal sealed class CpuLatencyRequestTests
         string path = Path.GetTempFileName();
         try
         {
-            using var processors = CpuLatencyRequest.TryCreate(path);
+            var time = new ManualTime();
+            using var processors = CpuLatencyRequest.TryCreate(path, time);
             Assert.That(ReadAsked(path), Is.EqualTo(new[] { -1 }));
             while (!processors!.AreAwake)
                 processors.OnRequests();
             Assert.That(ReadAsked(path), Has.Length.EqualTo(2).And.Exactly(1).InRange(0, 10));
 
-            // No more requests.
-            Assert.That(() => processors.AreAwake, Is.False.After(60_000, 10));
-            Assert.That(() => ReadAsked(path).Length, Is.EqualTo(3).After(60_000, 10));
+            // No more requests. The first poll may still count the earlier ones.
+            time.Advance(TimeSpan.FromSeconds(1));
+            time.Advance(TimeSpan.FromSeconds(1));
+            Assert.That(processors.AreAwake, Is.False);
+            Assert.That(ReadAsked(path), Has.Length.EqualTo(3));
             Assert.That(ReadAsked(path)[2], Is.EqualTo(-1));
         }
         finally
