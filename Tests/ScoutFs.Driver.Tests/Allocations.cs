@@ -9,7 +9,7 @@ internal static class Allocations
     /// <summary>Bytes that a piece of work allocates on this thread once everything is warm: the least of several
     /// rounds.</summary>
     /// <remarks>What a request allocates, all of them do. The mount's own work may cross the path of one, which then
-    /// waits.</remarks>
+    /// waits. Such a round does not count, because it ends on another thread.</remarks>
     /// <param name="rounds">How often to do it.</param>
     /// <param name="work">The work, which is done without waiting.</param>
     public static async Task<long> MeasureAsync(int rounds, Func<Task> work)
@@ -18,8 +18,10 @@ internal static class Allocations
         for (int round = 0; round < rounds; round++)
         {
             long before = GC.GetAllocatedBytesForCurrentThread();
-            await work();
-            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            var working = work();
+            if (working.IsCompleted)
+                least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            await working;
         }
 
         return least;

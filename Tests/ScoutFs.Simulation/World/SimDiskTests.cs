@@ -18,7 +18,8 @@ public sealed class SimDiskTests
     [Test]
     public async Task Read_WrittenFarOut_CostsOnlyWhatWasWritten()
     {
-        long before = GC.GetTotalMemory(forceFullCollection: true);
+        // Without a scheduler, the disk completes everything on this thread.
+        long before = GC.GetAllocatedBytesForCurrentThread();
         var disk = new SimDisk("disk", Size);
         var view = disk.Open("a");
 
@@ -28,8 +29,7 @@ public sealed class SimDiskTests
         Assert.That(await ReadAsync(view, 0), Is.Zero);
         bool isFound = view.TryFindAllocated(0, out long start, out long end);
         Assert.That((isFound, start, end), Is.EqualTo((true, Size - (2 * Page), Size)));
-        Assert.That(GC.GetTotalMemory(forceFullCollection: true) - before, Is.LessThan(1L << 20));
-        GC.KeepAlive(disk);
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.InRange(1, 1L << 20));
     }
 
     [Test]

@@ -234,11 +234,14 @@ public sealed class PackedVolumeTests
         byte[] body = [.. Extent(0, 0), .. Extent(0, 0), .. new byte[100 << 20]];
         byte[] packed = Craft(65536, 65536, body);
 
-        long before = GC.GetTotalAllocatedBytes(precise: true);
-        var thrown = await Assert.ThrowsAsync<VolumeException>(async () => await UnpackAsync(packed));
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        var unpacking = UnpackAsync(packed);
+        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+        Assert.That(unpacking.IsCompleted, Is.True, "all the work was done on this thread");
+        var thrown = await Assert.ThrowsAsync<VolumeException>(() => unpacking);
 
         Assert.That(thrown!.Message, Does.Contain("it has extra data after the two devices"));
-        Assert.That(GC.GetTotalAllocatedBytes(precise: true) - before, Is.LessThan(1 << 20));
+        Assert.That(allocated, Is.LessThan(1 << 20));
     }
 
     [Test]
