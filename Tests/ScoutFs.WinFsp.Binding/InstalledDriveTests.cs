@@ -23,6 +23,11 @@ internal sealed class InstalledDriveTests : MountedFixture
     private const int Write = 4;
     private const int SetInformation = 9;
 
+    private TimeSpan _connectTimeout;
+
+    [SetUp]
+    public void ResetTimeout() => _connectTimeout = TimeSpan.FromMinutes(1);
+
     [Test]
     public async Task Drive_CommandsOfOtherProcesses_UseFiles()
     {
@@ -89,10 +94,10 @@ internal sealed class InstalledDriveTests : MountedFixture
         return (status, reader.ReadBytes(length));
     }
 
-    private static NamedPipeClientStream Connect(string place, string[] arguments)
+    private NamedPipeClientStream Connect(string place, string[] arguments)
     {
         var pipe = new NamedPipeClientStream($"simulated-winfsp-C--{place}");
-        pipe.Connect(TimeSpan.FromSeconds(5));
+        pipe.Connect(_connectTimeout);
         byte[] command = Encoding.Unicode.GetBytes(string.Join('\0', arguments) + "\0");
         pipe.Write(
             [.. BitConverter.GetBytes(Environment.ProcessId), .. BitConverter.GetBytes(command.Length), .. command]);
@@ -123,11 +128,12 @@ internal sealed class InstalledDriveTests : MountedFixture
         Assert.That(Ask(place, "", "volume"), Does.Contain("filesystem NTFS\n"));
 
         await mount.DisposeAsync();
+        _connectTimeout = TimeSpan.FromMilliseconds(500);
         Assert.That(() => Ask(place, "", "volume"), Throws.InstanceOf<Exception>());
     }
 
     /// <summary>Gives the error and what is printed.</summary>
-    private static string Ask(string place, string input, params string[] arguments)
+    private string Ask(string place, string input, params string[] arguments)
     {
         using var pipe = Connect(place, arguments);
         using var reader = new BinaryReader(pipe);

@@ -54,6 +54,7 @@ internal sealed class LeaderGoldenTests
         foreach (ulong rid in world.Leader.Commit.Stable.Clients.Keys.ToList())
             Assert.That(await world.Leader.ReclaimAsync(rid), Is.EqualTo(FsError.None));
         Assert.That(world.Leader.Commit.Stable.Clients, Is.Empty);
+        await world.Leader.LogTreeFreer.Idle;
         await world.CheckAsync();
     }
 }

@@ -226,11 +226,12 @@ internal sealed class LogMergeCoordinatorTests
         using (var workers = new Workers(world, mounts))
             await workers.RunAsync(waitForFreeing: false);
 
-        // Each commit is an occasion to be lost.
+        // Each commit is an occasion to be lost. The check needs a volume that no leader writes to.
         for (int i = 0; i < 4; i++)
         {
-            await world.RestartAsync();
+            await world.StopAsync();
             await world.CheckAsync();
+            await world.RestartAsync();
         }
 
         await world.Leader.LogTreeFreer.Idle;

@@ -18,7 +18,11 @@ namespace ScoutFs.Cluster.Tests.Nodes;
 internal sealed class StandaloneNodeTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
-    private static readonly StandaloneNodeOptions Quick = new() { Settle = TimeSpan.Zero };
+    private static readonly StandaloneNodeOptions Quick = new()
+    {
+        Settle = TimeSpan.Zero,
+        Mount = new() { CommitInterval = TimeSpan.FromHours(1) },
+    };
 
     [Test]
     public async Task Node_AfterCleanUnmount_LeavesNothingBehind()

@@ -236,6 +236,9 @@ internal sealed class SessionTableTests
         InProcessLink.Connect(second.Channel, _table.Accept(default));
         var trees = second.Channel.GetLogTreesAsync(default).AsTask();
         Assert.That((await second.Channel.StatFsAsync(default)).Error, Is.EqualTo(FsError.None));
+
+        // This request follows the mount's list of locks, so the leader has handled that list when it responds.
+        Assert.That((await second.Channel.StatFsAsync(default)).Error, Is.EqualTo(FsError.None));
         Assert.That(second.HasMore, Is.False);
         Assert.That(trees.IsCompleted, Is.False);
         first.AnswerAll();
@@ -247,7 +250,6 @@ internal sealed class SessionTableTests
         Assert.That(await second.NextAsync(), Is.EqualTo("grant 0 Null>Write"));
         Assert.That(_leader.NextSeq(), Is.GreaterThan(5049));
 
-        // Which of the two is the last is a matter of timing.
         string[] recovered = [.. _leader.Calls.Where(call => call.StartsWith("recovered", StringComparison.Ordinal))];
         Assert.That(recovered, Has.Length.EqualTo(2));
         Assert.That(recovered[0], Does.EndWith("False"));

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -30,14 +31,10 @@ internal sealed class BlockingThreadsTests
     public async Task Call_AfterAnother_GetsItsThread()
     {
         var threads = new BlockingThreads();
-        int first = await threads.RunAsync(static () => System.Environment.CurrentManagedThreadId);
+        var used = new HashSet<Thread>();
 
-        // The thread is idle a moment after its call has ended.
-        int second;
-        do
-        {
-            second = await threads.RunAsync(static () => System.Environment.CurrentManagedThreadId);
-        }
-        while (second != first);
+        // A thread is idle only a moment after its call has ended, so the first calls may get new ones.
+        while (used.Add(await threads.RunAsync(static () => Thread.CurrentThread)))
+            Assert.That(used, Has.Count.LessThan(1000));
     }
 }

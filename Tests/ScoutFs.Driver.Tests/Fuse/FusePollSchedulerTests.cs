@@ -114,8 +114,9 @@ internal sealed class FusePollSchedulerTests
                     _pollScheduler.OnFound(ref turn, request.Duration);
                     request.Work();
                 }
-                else
+                else if (!_hasEnded)
                 {
+                    // The flag is read again because TryTake may have consumed the signal of the end.
                     _pollScheduler.OnEmpty(ref turn, (int)_channel.DangerousGetHandle());
                 }
             }

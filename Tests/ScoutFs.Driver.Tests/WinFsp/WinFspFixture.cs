@@ -47,7 +47,7 @@ internal abstract class WinFspFixture : MountedFixture
     {
         Changed.Clear();
         Windows?.Dispose();
-        Windows = new WinFspOperations(Fs, options, time ?? TimeProvider.System) { Changed = Changed.Add };
+        Windows = new WinFspOperations(Fs, options, time ?? new ManualTime()) { Changed = Changed.Add };
     }
 
     /// <summary>Opens what exists: the question for its security first.</summary>

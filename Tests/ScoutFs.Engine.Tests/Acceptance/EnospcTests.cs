@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -51,7 +52,7 @@ internal sealed class EnospcTests : AcceptanceFixture
     }
 
     [Test]
-    public async Task Metadata_FilledAndDeleted_TakesFilesAgain()
+    public Task Metadata_FilledAndDeleted_TakesFilesAgain() => SimulateAsync(async time =>
     {
         ulong early = await CreateAsync("early");
         await PutOfflineAsync(early, 2, 1000);
@@ -84,7 +85,7 @@ internal sealed class EnospcTests : AcceptanceFixture
         for (int i = 0; i < 1000 && available == 0; i++)
         {
             // What was removed is free after a merge, which runs beside the test.
-            await Task.Delay(10);
+            await Task.Delay(TimeSpan.FromMilliseconds(10), time);
             await SyncAsync();
             if (created != FsError.None)
                 (created, _, _) = await TryCreateAsync("again");
@@ -93,7 +94,7 @@ internal sealed class EnospcTests : AcceptanceFixture
 
         Assert.That(created, Is.EqualTo(FsError.None));
         Assert.That(available, Is.Positive);
-    }
+    });
 
     [Test]
     public async Task Data_RemovedFromAFullDevice_CanBeWrittenAtOnce()

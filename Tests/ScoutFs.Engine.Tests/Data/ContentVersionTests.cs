@@ -8,7 +8,6 @@ using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
-using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Data;
@@ -16,14 +15,9 @@ namespace ScoutFs.Engine.Tests.Data;
 /// <summary>The same data_version means the same file data, even after a crash.</summary>
 internal sealed class ContentVersionTests : MountedFixture
 {
-    private static readonly MountOptions NoTimer = new() { CommitInterval = TimeSpan.FromHours(1) };
-
     private HeldFlushDevice Device => (HeldFlushDevice)Data;
 
     private ulong Commits => Node.Mount.Transaction.CommitStamp;
-
-    [SetUp]
-    public Task CommitOnlyWhenAskedAsync() => RemountAsync(NoTimer);
 
     [Test]
     public async Task Write_OverClaimedContents_HasADurableVersionFirst()
@@ -33,7 +27,7 @@ internal sealed class ContentVersionTests : MountedFixture
         ulong version = await PinVersionAsync(ino);
 
         await WriteAsync(ino, 0, Random(4096, 6));
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
 
         Assert.That(await VersionAsync(ino), Is.EqualTo(version + 1));
         Assert.That(await ContentsAsync(ino), Is.EqualTo(old));
@@ -57,7 +51,7 @@ internal sealed class ContentVersionTests : MountedFixture
         await WriteAsync(ino, 4096, Random(4096, 6));
         byte[] copy = await ContentsAsync(ino);
         ulong version = await PinVersionAsync(ino);
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
 
         Assert.That(await VersionAsync(ino), Is.EqualTo(version));
         Assert.That(await ContentsAsync(ino), Is.EqualTo(copy));
@@ -82,7 +76,7 @@ internal sealed class ContentVersionTests : MountedFixture
         Assert.That((after.DataVersion, after.DataSeq), Is.EqualTo((before.DataVersion, before.DataSeq)));
         Assert.That(after.Version.Value, Is.GreaterThan(before.Version.Value));
         Assert.That((Commits, Device.CountFlushes), Is.EqualTo((commits, flushes + 10)));
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
         Assert.That(await ReadAsync(ino, 100, 5000), Is.EqualTo(Random(5000, 16)));
     }
 
@@ -100,7 +94,7 @@ internal sealed class ContentVersionTests : MountedFixture
         ulong commits = Commits;
         await SyncDataAsync(other);
         Assert.That(Commits, Is.EqualTo(commits));
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
         Assert.That(await ContentsAsync(cut), Is.EqualTo(contents));
         Assert.That(await ReadAsync(other, 0, 4096), Is.EqualTo(Random(4096, 7)));
     }
@@ -139,11 +133,11 @@ internal sealed class ContentVersionTests : MountedFixture
         _ = await TruncateAsync(ino, 4096);
         _ = await TruncateAsync(ino, 8192);
         Assert.That(Commits, Is.EqualTo(commits), "no bytes were changed in place");
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
         Assert.That(await VersionAsync(ino), Is.EqualTo(version));
 
         _ = await TruncateAsync(ino, 100);
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
         Assert.That(await VersionAsync(ino), Is.EqualTo(version + 1));
         Assert.That(await ContentsAsync(ino), Is.EqualTo(old));
     }
@@ -191,7 +185,7 @@ internal sealed class ContentVersionTests : MountedFixture
         await WriteAsync(to, 0, Random(4096, 6));
         Assert.That(Commits, Is.EqualTo(commits + 1));
         await SyncDataAsync(to);
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
         Assert.That(await VersionAsync(from), Is.GreaterThan(version));
         Assert.That(await ReadAsync(to, 0, 4096), Is.EqualTo(Random(4096, 6)));
     }
@@ -248,7 +242,7 @@ internal sealed class ContentVersionTests : MountedFixture
         else
             _ = await TruncateAsync(ino, 0);
         Assert.That(await Fs.WaitUntilDurableAsync(claim, None), Is.EqualTo(FsError.None));
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
 
         Assert.That(await VersionAsync(ino), Is.EqualTo(item.DataVersion.Value));
         Assert.That(await ContentsAsync(ino), Is.EqualTo(claimed));
@@ -367,7 +361,7 @@ internal sealed class ContentVersionTests : MountedFixture
         Assert.That((await writing).Error, Is.EqualTo(FsError.Isolated));
         Assert.That((await claiming).Error, Is.EqualTo(FsError.Isolated));
         Assert.That(await Fs.SyncDataAsync(ino, None), Is.EqualTo(FsError.Isolated));
-        await CrashAndMountAsync(NoTimer);
+        await CrashAndMountAsync();
     }
 
     [Test]
@@ -493,10 +487,10 @@ internal sealed class ContentVersionTests : MountedFixture
         return ino;
     }
 
-    /// <summary>Waits until a write has given the file a version of its own.</summary>
+    /// <summary>Waits until a write has given a file of two blocks a version of its own.</summary>
     private async Task<ulong> OpeningAsync(ulong ino)
     {
-        ulong before = 1;
+        const ulong before = 2;
         while (await VersionAsync(ino) == before)
             await Task.Yield();
         return await VersionAsync(ino);

@@ -20,7 +20,7 @@ internal sealed class TaggedXattrTests : MountedFixture
     private static readonly IndexedXattr IndexLast = new(byte.MaxValue, ulong.MaxValue, ulong.MaxValue);
 
     [Test]
-    public async Task Total_OfARemovedFile_IsGoneAfterASyncOfItsDirectory()
+    public Task Total_OfARemovedFile_IsGoneAfterASyncOfItsDirectory() => SimulateAsync(async time =>
     {
         _ = await MakeTotalAsync("5");
         await UnlinkAsync("total1.2.3");
@@ -28,7 +28,7 @@ internal sealed class TaggedXattrTests : MountedFixture
         var totals = new List<XattrTotal>();
         Assert.That(await Fs.ListTotalsAsync(default, totals, 10, None), Is.EqualTo(FsError.None));
         Assert.That(totals, Is.Empty);
-    }
+    });
 
     [Test]
     public async Task Totals_ThroughSetUpdateRemoveDelete_AreTheSums()

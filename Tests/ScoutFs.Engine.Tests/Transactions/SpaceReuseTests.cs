@@ -39,6 +39,7 @@ internal sealed class SpaceReuseTests : MountedFixture
             await WriteAsync(ino, 0, contents);
             Assert.That(await Fs.SyncAsync(None), Is.EqualTo(FsError.None));
             await UnlinkAsync("f");
+            await DrainAsync();
             Assert.That(await Fs.SyncAsync(None), Is.EqualTo(FsError.None));
         }
 

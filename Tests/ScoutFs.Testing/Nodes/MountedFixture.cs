@@ -5,6 +5,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -16,6 +17,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Testing.Nodes;
 
 /// <summary>Tests that each have an empty mounted volume, which must be clean once it is unmounted.</summary>
+/// <remarks>The mount runs on real threads, but no timer commits or discards.</remarks>
 public abstract class MountedFixture
 {
     protected const ulong Root = FormatConstants.RootIno;
@@ -76,7 +78,30 @@ public abstract class MountedFixture
     }
 
     protected async Task StartAsync(MountOptions? options = null) =>
-        Node = await TestNode.StartAsync(Meta, Data, ++_mounts, options);
+        Node = await TestNode.StartAsync(Meta, Data, ++_mounts, options, isQuiet: true);
+
+    /// <summary>Runs a test on a mount in simulated time, where the mount's timeouts do not depend on the load of the
+    /// machine.</summary>
+    protected async Task SimulateAsync(Func<TimeProvider, Task> test)
+    {
+        await Node.UnmountAsync();
+        var scheduler = new SimScheduler();
+        var time = new SimTime(scheduler);
+        try
+        {
+            scheduler.Run(async () =>
+            {
+                Node = await TestNode.StartAsync(Meta, Data, ++_mounts, time: time);
+                await test(time);
+                await Node.UnmountAsync();
+            });
+        }
+        finally
+        {
+            // The teardown needs a mount that runs without the scheduler.
+            await StartAsync();
+        }
+    }
 
     protected static byte[] Name(string text) => Encoding.UTF8.GetBytes(text);
 

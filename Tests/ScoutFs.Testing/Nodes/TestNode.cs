@@ -73,18 +73,29 @@ public sealed class TestNode : IAsyncDisposable
     /// <param name="options">Mount options.</param>
     /// <param name="time">Clock.</param>
     /// <param name="reservedMetaBlocks">Blocks that count as needed by the leader; null: the usual ones.</param>
+    /// <param name="isQuiet">Postpones the commits, orphan scans and discards that timers start, so that they do not
+    /// interfere with a test that runs slowly.</param>
     public static async Task<TestNode> StartAsync(
         IBlockDevice meta,
         IBlockDevice data,
         ulong seed = 1,
         MountOptions? options = null,
         TimeProvider? time = null,
-        ulong? reservedMetaBlocks = null)
+        ulong? reservedMetaBlocks = null,
+        bool isQuiet = false)
     {
+        var mount = options ?? new MountOptions();
+        var leader = new LeaderOptions { ReservedMetaBlocks = reservedMetaBlocks };
+        if (isQuiet)
+        {
+            mount = mount with { CommitInterval = TimeSpan.FromHours(1), OrphanScanDelay = TimeSpan.FromMinutes(1) };
+            leader = leader with { DiscardDelay = TimeSpan.FromHours(1) };
+        }
+
         var node = new StandaloneNodeOptions
         {
-            Mount = options ?? new MountOptions(),
-            Leader = new LeaderOptions { ReservedMetaBlocks = reservedMetaBlocks },
+            Mount = mount,
+            Leader = leader,
             Settle = TimeSpan.Zero,
             Fencing = static (_, _) => new ValueTask<bool>(true),
         };

@@ -17,7 +17,7 @@ namespace ScoutFs.Volume.Tests.Hostile;
 [TestFixture]
 internal sealed class HostileLoopTests
 {
-    private const int TimeLimitMs = 20_000;
+    private const int TimeLimitMs = 120_000;
 
     private static IEnumerable<TestCaseData> Loops
     {

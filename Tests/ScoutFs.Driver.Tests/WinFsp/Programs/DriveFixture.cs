@@ -55,7 +55,7 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
     {
         if (RootPermissions is not null)
             _ = await Fs.SetAttributesAsync(Root, new AttributeChanges { Permissions = RootPermissions }, None);
-        SimulatedHost.Install();
+        SimulatedHost.Install(new ManualTime());
         Mount = await WinFspMount.StartAsync(
             Fs,
             Options,

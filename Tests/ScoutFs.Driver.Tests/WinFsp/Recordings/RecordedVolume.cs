@@ -52,7 +52,7 @@ internal sealed class RecordedVolume : IAsyncDisposable
     /// <param name="isCached">Windows keeps contents in memory.</param>
     public static async Task<RecordedVolume> MakeAsync(bool isCaseSensitive, bool isCached)
     {
-        SimulatedHost.Install();
+        SimulatedHost.Install(new ManualTime());
         var (meta, data) = await TestNode.FormatAsync(20_000, 100_000);
         var node = await TestNode.StartAsync(meta, data, reservedMetaBlocks: 0);
         var mount = await WinFspMount.StartAsync(
