@@ -166,8 +166,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
             _quorumAtStart = snapshot;
             var former = snapshot.FindOldLeaders(_parts.Rid, _term);
             bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid) && !IsSilent(leader.Slot)
-                    && !_parts.Exits.HasExited(leader.Rid, hasSlot: true))
-                && _parts.Time.GetElapsedTime(start) < _parts.Timing.StepDown;
+                && !_parts.Exits.HasExited(leader.Rid, hasSlot: true)
+                && _parts.Time.GetElapsedTime(start) < StepDownTimeOf(leader, snapshot));
             if (!mayEnd)
             {
                 // An incompatible leader that was elected concurrently must not be fenced by this node.
@@ -184,6 +184,12 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 return (FsError.Cancelled, []);
         }
     }
+
+    // A stall that the heartbeat timeout tolerates must not get a node fenced because another called an election.
+    private TimeSpan StepDownTimeOf(QuorumLeader leader, QuorumSnapshot snapshot) =>
+        snapshot.Slots.Any(slot => QuorumSnapshot.Event(slot.Block, QuorumEventKind.Begin).Rid == leader.Rid)
+            ? _parts.Timing.Heartbeat
+            : _parts.Timing.StepDown;
 
     private static InetAddress AddressOf(in QuorumLeader leader) => new()
     {

@@ -74,7 +74,8 @@ public sealed record NodeTiming
     /// <summary>Heartbeat timeout, 2..60 s.</summary>
     public TimeSpan Heartbeat { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a new leader waits for a running former leader to record that it has stopped.</summary>
+    /// <summary>How long a new leader waits for a former leader whose slot another mount has taken. One that still
+    /// has its slot gets <see cref="Heartbeat"/> to record that it has stopped.</summary>
     public TimeSpan StepDown { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Timeout for fencing former leaders.</summary>

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Primitives;
@@ -199,6 +200,21 @@ internal sealed class FailoverTests
             var returned = await cluster.MountAsync(slot);
             await DelayAsync(cluster, 30);
             Assert.That(returned.Node.Term, Is.EqualTo(term));
+        });
+
+    // Nodes that start together depose each other in this way.
+    [TestCase(8, 0)]
+    [TestCase(12, 1)]
+    public void Leader_DeposedWhileItStalls_IsFencedOnlyAfterTheHeartbeatTimeout(int seconds, int countFences) =>
+        Run(1, Victim.Leader, async (cluster, victim, others) =>
+        {
+            ulong term = victim.Node.Term;
+            cluster.Stall(victim, TimeSpan.FromSeconds(seconds));
+            var request = new QuorumMessage(QuorumMessageKind.RequestVote, others[0].Network.Slot!.Value.Nr, term + 1);
+            others[0].Network.Send(others[1].Network.Slot!.Value, request);
+            await DelayAsync(cluster, 35);
+            Assert.That(others[0].Node.Term, Is.GreaterThan(term));
+            Assert.That(cluster.Fences, Has.Count.EqualTo(countFences));
         });
 
     private static Victim KindOf(ClusterNode node) =>
