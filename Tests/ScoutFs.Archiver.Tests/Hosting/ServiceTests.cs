@@ -1,11 +1,12 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Net;
 using System.Net.Http;
-using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.AspNetCore.Builder;
 using NUnit.Framework;
 using ScoutFs.Archiver.Hosting;
 using ScoutFs.Archiver.Moving;
@@ -79,20 +80,14 @@ internal sealed class ServiceTests
     {
         var report = new SimulatedArchive().Report;
         report.Release(4096);
-        IPEndPoint address;
-        using (var free = new TcpListener(IPAddress.Loopback, 0))
-        {
-            free.Start();
-            address = (IPEndPoint)free.LocalEndpoint;
-        }
-
         await using var server = await MetricsServer.StartAsync(
-            address, () => report.Figures, () => "Overdue.", CancellationToken.None);
+            new IPEndPoint(IPAddress.Loopback, 0), () => report.Figures, () => "Overdue.", CancellationToken.None);
+        string url = ((WebApplication)server).Urls.Single();
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         Assert.That(
-            await client.GetStringAsync(new Uri($"http://{address}/metrics")),
+            await client.GetStringAsync(new Uri($"{url}/metrics")),
             Does.Contain("released_bytes_total counter\nscoutfs_archiver_released_bytes_total 4096\n"));
-        using var health = await client.GetAsync(new Uri($"http://{address}/healthz"));
+        using var health = await client.GetAsync(new Uri($"{url}/healthz"));
         Assert.That(health.StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
     }
 }

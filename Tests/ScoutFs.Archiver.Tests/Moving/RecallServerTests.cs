@@ -82,7 +82,7 @@ internal sealed class RecallServerTests
             archive.Volume, Settings, archive.Contents, archive.Report, TimeProvider.System);
         using var end = new CancellationTokenSource();
         var serving = server.RunAsync(end.Token);
-        for (int i = 0; i < 1000 && !isDone(); i++)
+        for (int i = 0; i < 6000 && !isDone(); i++)
             await Task.Delay(10);
         await end.CancelAsync();
         Assert.That(async () => await serving, Throws.InstanceOf<OperationCanceledException>());

@@ -29,7 +29,7 @@ internal sealed class SimulatedArchive
 
     public ReleaseSettings Release { get; set; } = new(0, 0, TimeSpan.Zero, 0, false);
 
-    public MoverReport Report => new(Time, Said.Add);
+    public MoverReport Report => new(Time, Say);
 
     public ContentsArchive Contents => new(Volume, Store, Archive.ReadsBack);
 
@@ -52,7 +52,7 @@ internal sealed class SimulatedArchive
     public async Task<(long Faults, long Repaired)> VerifyAsync()
     {
         Volume.Commit();
-        var check = new ArchiveCheck(Volume, Store, SimulatedVolume.Fsid, Archive, Said.Add, Time);
+        var check = new ArchiveCheck(Volume, Store, SimulatedVolume.Fsid, Archive, Say, Time);
         await check.RunAsync(Positions, CancellationToken.None);
         return (check.FaultCount, check.RepairedCount);
     }
@@ -63,4 +63,10 @@ internal sealed class SimulatedArchive
 
     public Task<ulong?> RecallAsync(ulong ino) => new ContentsRecall(Volume, Contents).RecallAsync(
         ino, 0, ulong.MaxValue / 2, CancellationToken.None);
+
+    private void Say(string message)
+    {
+        lock (Said)
+            Said.Add(message);
+    }
 }

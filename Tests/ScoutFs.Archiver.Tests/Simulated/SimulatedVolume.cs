@@ -358,15 +358,18 @@ internal sealed class SimulatedVolume : IArchiveVolume
             if (await FindInodeAsync(ino, cancellationToken) is not { } inode)
                 continue;
             await WithinDescription(ino);
+            Inode stored;
+            lock (_mutex)
+                stored = Get(ino);
             found.Add(new InodeDescription(
                 inode,
                 await ListLinksAsync(ino, cancellationToken),
-                _inodes[ino].IsPinned ? new Dictionary<string, byte[]> { [InodeDescription.PinXattr] = [] }
+                stored.IsPinned ? new Dictionary<string, byte[]> { [InodeDescription.PinXattr] = [] }
                     : Damaged.Contains(ino) ? new Dictionary<string, byte[]> { [InodeDescription.DamagedXattr] = [] }
                     : new Dictionary<string, byte[]>(),
                 await FindTagAsync(ino, cancellationToken),
                 await FindReleasedAsync(ino, inode.DataVersion, cancellationToken),
-                _inodes[ino].Index.Length > 0));
+                stored.Index.Length > 0));
         }
 
         AfterDescription?.Invoke();

@@ -19,7 +19,7 @@ internal sealed class S3Server : IDisposable
     public const string Secret = "trialsecret";
 
     private const string Program = "weed";
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("scoutfs-s3-").FullName;
     private readonly Process _process;
@@ -110,8 +110,9 @@ internal sealed class S3Server : IDisposable
 
     private static int[] FindPorts(int count)
     {
-        const int First = 20_000;
-        int next = First + Random.Shared.Next(10_000);
+        // The second ports also stay below 32,768, where any connection could take one before the server binds it.
+        const int First = 16_000;
+        int next = First + Random.Shared.Next(6_000);
         int[] ports = new int[count];
         for (int i = 0; i < count; next++)
         {
