@@ -167,15 +167,14 @@ internal sealed unsafe class AgentThread(Board board, string directory, CopyStor
         if (FindFile(waiter.Ino) is not { } file || !TryOpen(file, waiter.Ino, Libc.ReadWrite, out int number))
         {
             // It has no name any more, so that nobody can open it.
-            board.RefusedNameless = Environment.TickCount64 + 1000;
-            Ignore(_caller.Refuse(_root, -1, waiter.Ino, All));
+            Ignore(board.Refuse(null, () => _caller.Refuse(_root, -1, waiter.Ino, All)));
             return;
         }
 
         if (mayRefuse && prng.NextInt32(60) == 0)
         {
-            file.Refused = Environment.TickCount64 + 1000;
-            var refused = _caller.Refuse(_root, file.Index, waiter.Ino, file.IsMapped ? Reads : All);
+            var refused = board.Refuse(
+                file, () => _caller.Refuse(_root, file.Index, waiter.Ino, file.IsMapped ? Reads : All));
             file.Note(Act.DataWaitErr, waiter.Block * Block, refused.Value, error: refused.Error);
             Ignore(refused);
             board.Add(Count.Refusals);

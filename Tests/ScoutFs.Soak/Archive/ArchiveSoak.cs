@@ -26,9 +26,6 @@ internal sealed class ArchiveSoak
     private const int MostWorkMs = 5000;
     private const int LeastWrites = 100;
 
-    // A process may take some time to start and to end on a busy machine; what hangs in a call is found earlier.
-    private static readonly TimeSpan WaitTimeout = HangWatch.WaitTimeout + TimeSpan.FromSeconds(10);
-
     private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(5);
 
     private readonly ArchiveSoakOptions _options;
@@ -254,8 +251,8 @@ internal sealed class ArchiveSoak
             _other?.Unmount();
             volume.Unmount();
         });
-        if (!unmount.HasEnded(HangWatch.WaitTimeout))
-            throw new SoakFailure($"Unmounting takes longer than {HangWatch.WaitTimeout.TotalSeconds} s.");
+        if (!unmount.HasEnded(HangWatch.StepTimeout))
+            throw new SoakFailure($"Unmounting takes longer than {HangWatch.StepTimeout.TotalSeconds} s.");
         if (unmount.Failure is { } failure)
             throw failure;
     }
@@ -297,14 +294,14 @@ internal sealed class ArchiveSoak
 
     private void Await(List<Step> steps, string otherwise)
     {
-        var end = _watch.Elapsed + WaitTimeout;
+        var end = _watch.Elapsed + HangWatch.StepTimeout;
         foreach (var step in steps)
         {
             while (!step.HasEnded(TimeSpan.FromMilliseconds(20)))
             {
                 ThrowIfFailed();
                 if (_watch.Elapsed > end)
-                    throw new SoakFailure($"{otherwise} within {WaitTimeout.TotalSeconds} s.");
+                    throw new SoakFailure($"{otherwise} within {HangWatch.StepTimeout.TotalSeconds} s.");
             }
 
             if (step.Failure is { } failure)

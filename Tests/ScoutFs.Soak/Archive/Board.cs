@@ -135,7 +135,23 @@ internal sealed unsafe class Board : IDisposable
     public bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _head->Watched) < 30_000;
 
     /// <summary>The agent may have refused data to who has read a file since a time.</summary>
-    public bool IsRefused(FileModel file, long sinceMs) => Math.Max(file.Refused, RefusedNameless) >= sinceMs;
+    public bool IsRefused(FileModel file, long sinceMs) =>
+        Volatile.Read(ref _head->Refusing) > 0 || Math.Max(file.Refused, RefusedNameless) >= sinceMs;
+
+    /// <summary>Makes a call that refuses data. <see cref="IsRefused"/> holds however long the call takes.</summary>
+    /// <param name="file">The file; null if it has no name any more.</param>
+    /// <param name="call">The call.</param>
+    public Outcome Refuse(FileModel? file, Func<Outcome> call)
+    {
+        _ = Interlocked.Increment(ref _head->Refusing);
+        var outcome = call();
+        if (file is null)
+            RefusedNameless = Environment.TickCount64 + 1000;
+        else
+            file.Refused = Environment.TickCount64 + 1000;
+        _ = Interlocked.Decrement(ref _head->Refusing);
+        return outcome;
+    }
 
     /// <summary>Something went wrong; <see cref="Failure"/> says what.</summary>
     public bool HasFailed => Volatile.Read(ref _head->HasFailed) != 0;
@@ -221,6 +237,7 @@ internal sealed unsafe class Board : IDisposable
         public int Phase;
         public int AgentPhase;
         public int Calm;
+        public int Refusing;
         public int IsFailing;
         public int HasFailed;
         public fixed long Counters[32];

@@ -10,6 +10,9 @@ internal sealed class HangWatch : IDisposable
     /// <summary>No call takes longer.</summary>
     public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>No step takes longer that starts programs, or waits for the periodic commit.</summary>
+    public static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(1);
+
     private readonly Board _board;
     private readonly Timer _timer;
 

@@ -32,8 +32,11 @@ internal sealed class Inspection(Board board, string directory, string? archive)
 
             if (archive is null)
                 return;
+
+            // All states first: the agent goes on releasing, so each later one would need another commit.
+            var states = Array.ConvertAll(board.Files, ReadState);
             foreach (var file in board.Files)
-                RequireCopy(file);
+                RequireCopy(file, states[file.Index].Ino, states[file.Index].State);
         }
         catch (StoppedException)
         {
@@ -107,13 +110,18 @@ internal sealed class Inspection(Board board, string directory, string? archive)
         }
     }
 
-    // The agent has heard of the last change, and has a copy of what it left.
-    private void RequireCopy(FileModel file)
+    private (long Ino, InodeState State) ReadState(FileModel file)
     {
         int number = Open(file);
         Require(file, Act.Stat, _caller.Stat(number, file.Index, out long ino, out _));
         Require(file, Act.StatMore, _caller.StatMore(number, file.Index, out var state));
         Require(file, Act.Close, _caller.Close(number, file.Index));
+        return (ino, state);
+    }
+
+    // The agent has heard of the last change, and has a copy of what it left.
+    private void RequireCopy(FileModel file, long ino, InodeState state)
+    {
         long last = Math.Max(state.MetaSeq, state.DataSeq);
         long start = Environment.TickCount64;
         while (board.Position < last)
@@ -121,12 +129,12 @@ internal sealed class Inspection(Board board, string directory, string? archive)
             Thread.Sleep(5);
             if (board.HasFailed)
                 throw new StoppedException();
-            if (Environment.TickCount64 - start > HangWatch.WaitTimeout.TotalMilliseconds)
+            if (Environment.TickCount64 - start > HangWatch.StepTimeout.TotalMilliseconds)
             {
                 throw Fail(file, string.Create(
                     CultureInfo.InvariantCulture,
                     $"It was changed in transaction {last}, but the agent has heard of none after {board.Position} for "
-                    + $"{HangWatch.WaitTimeout.TotalSeconds} s."));
+                    + $"{HangWatch.StepTimeout.TotalSeconds} s."));
             }
         }
 

@@ -117,8 +117,8 @@ internal static partial class GuideSoak
             string[] programs =
                 [Programs.Find("ScoutFs.Cli", "scoutfs"), Programs.Find("ScoutFs.Service", "scoutfsd")];
 
-            // Every process, mount and network of the scenario ends with its script.
-            new Programs().Follow(
+            // Every process, mount and network of the scenario ends with its script. Each step has its own timeout.
+            new Programs { WaitTimeout = TimeSpan.FromMinutes(15) }.Follow(
                 line => output.Append(line).Append('\n'),
                 "unshare",
                 [

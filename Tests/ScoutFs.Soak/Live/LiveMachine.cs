@@ -11,8 +11,9 @@ namespace ScoutFs.Soak.Live;
 /// others' processes.</summary>
 internal sealed class LiveMachine : ILiveHost, IDisposable
 {
-    /// <summary>How long its node trusts a silent leader.</summary>
-    public static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(3);
+    /// <summary>How long its node trusts a silent leader. With less, a stall of a busy host gets the leader killed.
+    /// </summary>
+    public static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(10);
 
     // A node keeps the record of its mount locked for as long as it can write.
     private const string FenceScript = """

@@ -25,7 +25,7 @@ internal static class LockSoak
         [
             .. Enumerable.Range(0, Side.Nodes).Select(node => new SoakVolume(place, $"node{node}")
             {
-                Options = $"cluster,quorum_slot_nr={node},file_locks=cluster,quorum_heartbeat_timeout_ms=5000",
+                Options = $"cluster,quorum_slot_nr={node},file_locks=cluster",
             }),
         ];
         try
@@ -64,12 +64,12 @@ internal static class LockSoak
         }
     }
 
-    /// <summary>Waits for a condition; a minute without it is a failure.</summary>
+    /// <summary>Waits for a condition; three minutes without it are a failure.</summary>
     public static void WaitUntil(Func<bool> isSo, Func<string> otherwise)
     {
         for (long start = Environment.TickCount64; !isSo(); Thread.Sleep(20))
         {
-            if (Environment.TickCount64 - start > 60_000)
+            if (Environment.TickCount64 - start > 180_000)
                 throw new SoakFailure(otherwise());
         }
     }

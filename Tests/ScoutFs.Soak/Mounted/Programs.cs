@@ -14,12 +14,12 @@ internal sealed partial class Programs
     private const int SigKill = 9;
     private const int TailLines = 20;
 
-    // Nothing here takes a tenth of it; who is still there then hangs.
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
-
     private readonly Lock _lock = new();
     private readonly HashSet<int> _groups = [];
     private bool _isKilled;
+
+    /// <summary>A program that runs for longer counts as hung.</summary>
+    public TimeSpan WaitTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>A program of the product, built beside this one.</summary>
     public static string Find(string project, string name)

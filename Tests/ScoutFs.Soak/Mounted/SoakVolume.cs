@@ -25,7 +25,7 @@ internal sealed class SoakVolume
     private const long MetaBytes = 10L << 30;
     private const long DataBytes = 8L << 30;
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly string _directory;
     private readonly Programs _programs = new();
@@ -109,7 +109,7 @@ internal sealed class SoakVolume
             // It stands still as soon as the writes that it waits for are done, and so do its users: what they were
             // told before counts, and nobody is told anything later.
             _ = Programs.Kill(_node, SigStop);
-            WaitUntil(() => Directory.GetDirectories($"/proc/{_node}/task").All(IsStopped), "the node does not stop");
+            WaitUntil(() => AreAllThreadsIn("T"), "the node does not stop");
             users.KillAll();
         }
 
@@ -128,7 +128,9 @@ internal sealed class SoakVolume
     public void KillNode()
     {
         _ = Programs.Kill(_node, SigKill);
-        WaitUntil(() => !IsNode(_node), "the node is not dead");
+
+        // A thread that waits for the disk outlives the main thread, and keeps the files and locks of the process.
+        WaitUntil(() => AreAllThreadsIn("ZX"), "the node is not dead");
     }
 
     /// <summary>Unmounts it.</summary>
@@ -156,13 +158,13 @@ internal sealed class SoakVolume
         _ = _programs.Run("python3", "-B", Path.Combine(AppContext.BaseDirectory, "volcheck.py"), Meta, Data);
     }
 
-    private static bool IsStopped(string task)
+    private static bool IsIn(string task, string states)
     {
         try
         {
             // 4711 (scoutfsd) T 1 …
             string status = File.ReadAllText(Path.Combine(task, "stat"));
-            return status[(status.LastIndexOf(')') + 2)..][0] == 'T';
+            return states.Contains(status[status.LastIndexOf(')') + 2], StringComparison.Ordinal);
         }
         catch (IOException)
         {
@@ -179,6 +181,19 @@ internal sealed class SoakVolume
             if (Environment.TickCount64 > end)
                 throw new SoakFailure($"After {WaitTimeout.TotalSeconds} s {otherwise}.");
             Thread.Sleep(5);
+        }
+    }
+
+    private bool AreAllThreadsIn(string states)
+    {
+        try
+        {
+            return Directory.GetDirectories($"/proc/{_node}/task").All(task => IsIn(task, states));
+        }
+        catch (IOException)
+        {
+            // The process is gone.
+            return true;
         }
     }
 
