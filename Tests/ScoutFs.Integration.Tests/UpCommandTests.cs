@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -108,6 +109,23 @@ internal sealed class UpCommandTests
         (await CliRun.RunAsync("up", MountPoint, "--nodes", "2")).ExpectFailure(
             "up failed: Invalid argument (22)", "--nodes 3");
         _ = (await CliRun.RunAsync("check", MountPoint + ".meta.img", MountPoint + ".data.img")).Expect(0);
+    }
+
+    // Three random choices are equal less than once in ten million runs.
+    [Test]
+    public async Task Up_VolumesThatAreNotMounted_DoNotAllGetTheSamePorts()
+    {
+        var console = new CliConsole(Stream.Null, TextWriter.Null, false, false, TimeProvider.System);
+        string[] ports = new string[3];
+        for (int i = 0; i < ports.Length; i++)
+        {
+            var images = UpImages.Beside($"{MountPoint}{i}") with { NodeCount = 2 };
+            await images.PrepareAsync(console, 1UL << 30, CancellationToken.None);
+            var printed = (await CliRun.RunAsync("print", "--tree", "super", images.Meta)).Expect(0);
+            ports[i] = printed.OutputLines.Single(line => line.Contains("slots[0].port", StringComparison.Ordinal));
+        }
+
+        Assert.That(ports, Has.Some.Not.EqualTo(ports[0]));
     }
 
     [Test]

@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
@@ -138,9 +139,14 @@ internal sealed record UpImages(string Meta, string Data)
     {
         if (NodeCount == 1)
             return [new(0, Loopback, 5000)];
-        for (int first = FirstPort; first <= LastPort; first += NodeCount)
+
+        // The nodes bind their ports only later. A fixed start would give the same ones to volumes that are created
+        // at the same time, or while another is not mounted.
+        int rangeCount = (LastPort - FirstPort) / NodeCount;
+        int start = RandomNumberGenerator.GetInt32(rangeCount);
+        for (int i = 0; i < rangeCount; i++)
         {
-            var ports = Enumerable.Range(first, NodeCount);
+            var ports = Enumerable.Range(FirstPort + ((start + i) % rangeCount * NodeCount), NodeCount);
             if (ports.All(IsFree))
                 return [.. ports.Select((port, nr) => new QuorumSlot(nr, Loopback, (ushort)port))];
         }

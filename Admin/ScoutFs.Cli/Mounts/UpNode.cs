@@ -106,6 +106,12 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
             try
             {
                 await StartAsync(leaving);
+
+                // If the command ended just now, it may have skipped this node as not running. The barrier orders the
+                // write of Fault before the read of the token.
+                Interlocked.MemoryBarrier();
+                if (leaving.IsCancellationRequested)
+                    _process!.Terminate();
                 return true;
             }
             catch (OperationCanceledException)
