@@ -45,7 +45,8 @@ internal sealed class ProgramTests
     [Test]
     public void Program_Ended_TellsItsLastWords()
     {
-        Write("read line; echo no memory >&2; exit 3");
+        // They arrive late, as when the thread that reads them is not scheduled.
+        Write("read line; (exec >&-; sleep 1.2; echo no memory >&2) & exit 3");
         var failure = _shell.RunFailing("Get-ScoutFsVolume");
         Assert.That(failure.FullyQualifiedErrorId, Does.StartWith("ScoutFs.ProgramEnded,"));
         Assert.That(failure.Exception.Message, Does.Contain("code 3").And.Contain("no memory"));

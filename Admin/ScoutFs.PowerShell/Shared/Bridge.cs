@@ -16,7 +16,7 @@ internal sealed class Bridge : IDisposable
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(10);
 
     // Standard error closes immediately on exit, unless a child process has inherited it.
-    private static readonly TimeSpan Drain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Drain = TimeSpan.FromSeconds(10);
 
     private readonly Process _process;
     private readonly StreamReader _responses;

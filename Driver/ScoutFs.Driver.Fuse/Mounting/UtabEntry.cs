@@ -24,8 +24,8 @@ internal sealed class UtabEntry(
     // Each killed daemon may have left a stale entry.
     private const int MaxLines = 16;
 
-    // A run normally takes 2 ms.
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(2);
+    // A run normally takes 2 ms, but a busy host can delay it by seconds.
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Adds the entry, replacing stale ones. Call it after the mount serves requests.</summary>
     public void Leave()

@@ -174,8 +174,8 @@ public sealed class NodeProcess : IDisposable
     /// <summary>Returns the last lines of standard error, for a node that exited without a report.</summary>
     public async Task<string> GetLastWordsAsync()
     {
-        // Its child processes may still have the pipe open.
-        _ = await Task.WhenAny(_printing, Task.Delay(TimeSpan.FromSeconds(1)));
+        // The pipe normally closes with the process, but a child process may have inherited it.
+        _ = await Task.WhenAny(_printing, Task.Delay(TimeSpan.FromSeconds(10)));
         lock (_printed)
             return string.Join('\n', _printed);
     }
