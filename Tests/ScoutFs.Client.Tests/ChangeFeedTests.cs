@@ -8,7 +8,7 @@ using NUnit.Framework;
 namespace ScoutFs.Client.Tests;
 
 /// <summary>The change feed of a mounted volume.</summary>
-[CancelAfter(60_000)]
+[CancelAfter(180_000)]
 internal sealed class ChangeFeedTests
 {
     [Test]

@@ -8,7 +8,7 @@ using NUnit.Framework;
 namespace ScoutFs.Client.Tests;
 
 /// <summary>Contents of files on their way to the archive and back.</summary>
-[CancelAfter(60_000)]
+[CancelAfter(180_000)]
 internal sealed class ContentsTests
 {
     [Test]

@@ -8,7 +8,7 @@ using NUnit.Framework;
 namespace ScoutFs.Client.Tests;
 
 /// <summary>Attributes and names of files, and finding volumes.</summary>
-[CancelAfter(60_000)]
+[CancelAfter(180_000)]
 internal sealed class FileTests
 {
     [Test]

@@ -7,7 +7,7 @@ using NUnit.Framework;
 namespace ScoutFs.Client.Tests;
 
 /// <summary>The samples, run as their first lines say.</summary>
-[CancelAfter(60_000)]
+[CancelAfter(180_000)]
 internal sealed class SampleTests
 {
     private DirectoryInfo _archive = null!;

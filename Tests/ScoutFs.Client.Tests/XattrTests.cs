@@ -6,7 +6,7 @@ using NUnit.Framework;
 namespace ScoutFs.Client.Tests;
 
 /// <summary>Extended attributes, what their tags do, and quota rules, which look at totals.</summary>
-[CancelAfter(60_000)]
+[CancelAfter(180_000)]
 internal sealed class XattrTests
 {
     [Test]

@@ -2,12 +2,11 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
-using System.Net;
-using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Testing;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -27,7 +26,7 @@ internal sealed class ClusterMountTests
             Assert.Ignore(fault);
         _images = CliImages.Empty(24L << 30, 24L << 30);
         var format = new List<string> { "mkfs", "-A" };
-        foreach (var (port, slot) in FreePorts().Select((port, slot) => (port, slot)))
+        foreach (var (port, slot) in LoopbackPorts.Reserve(Nodes).Select((port, slot) => (port, slot)))
             format.AddRange(["-Q", $"{slot},127.0.0.1,{port}"]);
         _ = (await CliRun.RunAsync([.. format, _images.Meta, _images.Data])).Expect(0);
         _directories = [.. Enumerable.Range(0, Nodes).Select(node => _images.InDirectory("node" + node))];
@@ -147,17 +146,6 @@ internal sealed class ClusterMountTests
         CliSession.DeleteLog(directory);
     }
 
-    internal static int[] FreePorts()
-    {
-        var listeners = Enumerable.Range(0, Nodes).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
-        foreach (var listener in listeners)
-            listener.Start();
-        int[] ports = [.. listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port)];
-        foreach (var listener in listeners)
-            listener.Dispose();
-        return ports;
-    }
-
     private static async Task<JsonNode> StatusAsync(string directory) =>
         JsonNode.Parse((await CliRun.RunAsync("status", "--json", directory)).Expect(0).Output)![0]!;
 
@@ -170,9 +158,7 @@ internal sealed class ClusterMountTests
     private Task<CliRun> MountAsync(int slot, string directory)
     {
         _ = Directory.CreateDirectory(directory);
-
-        // Longer than a busy machine keeps a program from running: others would take it for dead, and end it.
-        string options = $"cluster,quorum_slot_nr={slot},quorum_heartbeat_timeout_ms=5000";
+        string options = $"cluster,quorum_slot_nr={slot}";
         return CliRun.RunAsync("mount", "-o", options, _images.Meta, _images.Data, directory);
     }
 }

@@ -1,8 +1,6 @@
 using System;
 using System.IO;
 using System.Linq;
-using System.Net;
-using System.Net.Sockets;
 using System.Runtime.Versioning;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -15,6 +13,7 @@ using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Testing;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -42,10 +41,7 @@ internal sealed class ClusterSetupTests
         _images = CliImages.Empty();
         _first = new ClusterSetupHost(_images);
         _second = new ClusterSetupHost(_images);
-        TcpListener[] listeners = [.. Enumerable.Range(0, 3).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
-        Array.ForEach(listeners, static listener => listener.Start());
-        _nodes = "--node=" + string.Join(',', listeners.Select(static listener => listener.LocalEndpoint));
-        Array.ForEach(listeners, static listener => listener.Dispose());
+        _nodes = "--node=" + string.Join(',', LoopbackPorts.Reserve(3).Select(static port => $"127.0.0.1:{port}"));
     }
 
     [TearDown]

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
@@ -12,6 +11,7 @@ using NUnit.Framework;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Platform.Hosts;
+using ScoutFs.Testing;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -34,20 +34,13 @@ internal sealed class FenceMountTests
         await File.WriteAllTextAsync(
             program, $"#!/bin/sh\n[ -e {program}.off ] && exit 0\necho \"no outlet for $SCOUTFS_FENCE_RID\"\nexit 1\n");
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        var format = new List<string> { "mkfs", "-A" };
-        using (var listener = new TcpListener(IPAddress.Loopback, 0))
-        {
-            listener.Start();
-            int port = ((IPEndPoint)listener.LocalEndpoint).Port;
-            format.AddRange(["-Q", $"0,127.0.0.1,{port}", "-Q", $"1,127.0.0.2,{port}"]);
-        }
-
+        ushort port = LoopbackPorts.Reserve(1)[0];
+        string[] format = ["mkfs", "-A", "-Q", $"0,127.0.0.1,{port}", "-Q", $"1,127.0.0.2,{port}"];
         _ = (await CliRun.RunAsync([.. format, _images.Meta, _images.Data])).Expect(0);
         for (int slot = 0; slot < 2; slot++)
         {
             _ = Directory.CreateDirectory(_directories[slot]);
-            string options =
-                $"cluster,quorum_slot_nr={slot},quorum_heartbeat_timeout_ms=5000,fence=program,fence_program={program}";
+            string options = $"cluster,quorum_slot_nr={slot},fence=program,fence_program={program}";
             _ = (await CliRun.RunAsync("mount", "-o", options, _images.Meta, _images.Data, _directories[slot]))
                 .Expect(0);
         }

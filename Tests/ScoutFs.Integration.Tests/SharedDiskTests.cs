@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Integration.Tests.Devices;
+using ScoutFs.Testing;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -24,7 +25,7 @@ internal sealed class SharedDiskTests
             Assert.Ignore(fault);
         await using var meta = TestDisk.Create(DiskKind.Loop, 24L << 30);
         await using var data = TestDisk.Create(DiskKind.Loop, 24L << 30);
-        string slot = $"0,127.0.0.1,{ClusterMountTests.FreePorts()[0]}";
+        string slot = $"0,127.0.0.1,{LoopbackPorts.Reserve(1)[0]}";
         _ = (await CliRun.RunAsync("mkfs", "-A", "-Q", slot, meta.Path, data.Path)).Expect(0);
         string directory = Directory.CreateDirectory(meta.ImagePath + ".mount").FullName;
         _ = (await CliRun.RunAsync("mount", "-o", options, meta.Path, data.Path, directory)).Expect(0);

@@ -244,7 +244,7 @@ internal sealed class VolumeImportTests
     }
 
     [TestCase("/proc/sys/fs/file-max")]
-    [TestCase("/sys/kernel/uevent_seqnum")]
+    [TestCase("/sys/devices/system/cpu/possible")]
     public async Task Import_SizeIsNotWhatCanBeRead_CopiesWhatCanBeRead(string path)
     {
         string expected = await File.ReadAllTextAsync(path);

@@ -25,8 +25,9 @@ public abstract class AgentTests : PosixTests
     /// <summary>Blocks of <see cref="File"/>.</summary>
     protected const int Blocks = 8;
 
-    /// <summary>Seconds that a call may take which has nothing to wait for.</summary>
-    protected const int Soon = 3;
+    /// <summary>Seconds that a call may take which has nothing to wait for. One that wrongly waits for the archive
+    /// never returns, so this can allow for a busy machine.</summary>
+    protected const int Soon = 60;
 
     private readonly List<Peer> _peers = [];
 
@@ -114,11 +115,9 @@ public abstract class AgentTests : PosixTests
     /// <summary>Starts a process that has the file, or another, open as "f".</summary>
     private protected Peer Start(OpenFlags flags = O_RDWR, string name = "file")
     {
-        const int SecondsToStart = 10;
-        var peer = new Peer { WaitTimeout = SecondsToStart };
+        var peer = new Peer { WaitTimeout = Soon };
         _peers.Add(peer);
         peer.Call("open", "f", Dir.FullPathOf(name), (int)flags).Ok();
-        peer.WaitTimeout = Soon;
         return peer;
     }
 

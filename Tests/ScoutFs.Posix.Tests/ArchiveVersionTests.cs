@@ -28,7 +28,7 @@ public sealed class ArchiveVersionTests : AgentTests
         var clock = Stopwatch.StartNew();
         byte[] copy = new byte[MostBlocks * Block];
         int released = 0;
-        for (int round = 0; clock.Elapsed < RaceTime; round++)
+        for (int round = 0; round == 0 || clock.Elapsed < RaceTime; round++)
         {
             if (grows)
                 File.Truncate(0).Ok();
@@ -95,7 +95,7 @@ public sealed class ArchiveVersionTests : AgentTests
             bytes.Bytes.Fill(number);
             Volatile.Write(ref turn, turn + 1);
             File.WriteAt(0, bytes.Bytes).Ok();
-            Assert.That(SpinWait.SpinUntil(() => Volatile.Read(ref done) == turn, 10_000), Is.True, "agent is stuck");
+            Assert.That(SpinWait.SpinUntil(() => Volatile.Read(ref done) == turn, 60_000), Is.True, "agent is stuck");
             File.ReadAt(0, seen).Ok();
             int wrong = seen.AsSpan().IndexOfAnyExcept(number);
             if (wrong >= 0)

@@ -129,7 +129,7 @@ public sealed class ArchiveWaitTests : AgentTests
         }
 
         Assert.That(
-            () => File.Waiting(ino), Has.Count.EqualTo(Readers).After(10 * Soon * 1000, 50), "readers that wait");
+            () => File.Waiting(ino), Has.Count.EqualTo(Readers).After(2 * Soon * 1000, 50), "readers that wait");
         const int Step = 1 << 20;
         for (int at = 0; at < contents.Length; at += Step)
         {

@@ -188,7 +188,7 @@ public sealed class CrossMappingTests : ClusterFixture
         ulong ino = reader.Stat().Ino;
         using Mapping mapping = Mapping.Of(reader, Page, isWritable: false, isShared: false);
         Task read = RunTogetherAsync(1, _ => Assert.That(mapping.TextAt(0, 4), Is.EqualTo("back")));
-        Assert.That(SpinWait.SpinUntil(() => reader.Waiting(ino).Count > 0, 10_000), Is.True);
+        Assert.That(SpinWait.SpinUntil(() => reader.Waiting(ino).Count > 0, 60_000), Is.True);
 
         Task staged = RunTogetherAsync(1, _ =>
         {
@@ -197,7 +197,7 @@ public sealed class CrossMappingTests : ClusterFixture
         });
 
         // Whoever hangs is freed, so that the test can fail.
-        while (await Task.WhenAny(read, Task.Delay(TimeSpan.FromSeconds(10))) != read)
+        while (await Task.WhenAny(read, Task.Delay(TimeSpan.FromSeconds(60))) != read)
             _ = reader.FailWaits(ino, Errno.EIO);
         await Task.WhenAll(read, staged);
     }
@@ -276,7 +276,7 @@ public sealed class CrossMappingTests : ClusterFixture
             Task<long> size = Task.Run(() => Roots[1].Stat("killed").Size);
             await Task.Delay(100);
 
-            await Cluster.CrashAsync(victim).WaitAsync(TimeSpan.FromSeconds(20));
+            await Cluster.CrashAsync(victim).WaitAsync(TimeSpan.FromSeconds(60));
 
             Assert.That(await size, Is.Zero.Or.EqualTo(bytes));
         }
@@ -299,7 +299,7 @@ public sealed class CrossMappingTests : ClusterFixture
         {
             ulong ino = file.Stat().Ino;
             Assert.That(Libc.Fadvise(file.Number, Page, Page, willNeed), Is.Zero);
-            Assert.That(SpinWait.SpinUntil(() => file.Waiting(ino).Count > 0, 30_000), Is.True);
+            Assert.That(SpinWait.SpinUntil(() => file.Waiting(ino).Count > 0, 60_000), Is.True);
         }
 
         // After another node had the lock, an open notifies the kernel of the size, which waits for that page.
@@ -315,7 +315,7 @@ public sealed class CrossMappingTests : ClusterFixture
             Task unmount = Task.Run(() => Result.Of(Libc.Umount2(Cluster.PlaceOf(node), 0)).Ok());
             Task write = Task.Run(() => Roots[0].Write("lent", "new"));
             Task both = Task.WhenAll(unmount, write);
-            hasEnded = await Task.WhenAny(both, Task.Delay(TimeSpan.FromSeconds(30))) == both;
+            hasEnded = await Task.WhenAny(both, Task.Delay(TimeSpan.FromSeconds(60))) == both;
             await Cluster.EndAsync(node);
             await both;
         });

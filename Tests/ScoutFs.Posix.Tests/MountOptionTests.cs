@@ -24,7 +24,7 @@ public sealed class MountOptionTests
             long old = Clock.Tick() - (3 * Day);
             root.Utimens("file", old, old).Ok();
             var timeout = Stopwatch.StartNew();
-            while (root.Stat("file").Atime == old && timeout.Elapsed.TotalSeconds < 20)
+            while (root.Stat("file").Atime == old && timeout.Elapsed.TotalSeconds < 50)
             {
                 Assert.That(root.ReadBytes("file"), Is.EqualTo(contents));
                 await Task.Delay(100, CancellationToken.None);
@@ -43,7 +43,7 @@ public sealed class MountOptionTests
         await using TestVolume volume = await TestVolume.MountAsync("request_timeout_s=15");
         string path = volume.MountPoint + "/file";
         using (Folder root = Folder.At(volume.MountPoint))
-        using (var reader = new Peer { WaitTimeout = 40 })
+        using (var reader = new Peer())
         {
             root.Write("file", new byte[4096]);
             using (OpenFile file = root.Open("file", OpenFlags.O_RDWR))

@@ -36,7 +36,15 @@ internal sealed class Peer : IDisposable
             start.ArgumentList.Add(Assembly.GetExecutingAssembly().Location);
         start.ArgumentList.Add(PeerProgram.Verb);
         _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => _answers.Add(line.Data);
+        _process.OutputDataReceived += (_, line) =>
+        {
+            // The end of the output may arrive during Dispose, and an exception here would end the test program.
+            lock (_answers)
+            {
+                if (!_isDisposed)
+                    _answers.Add(line.Data);
+            }
+        };
         _process.BeginOutputReadLine();
     }
 
@@ -49,10 +57,11 @@ internal sealed class Peer : IDisposable
     /// <summary>Ends the process, which closes all its files; one that still waits is killed.</summary>
     public void Dispose()
     {
-        const int Milliseconds = 5000;
+        const int Milliseconds = 30_000;
         if (_isDisposed)
             return;
-        _isDisposed = true;
+        lock (_answers)
+            _isDisposed = true;
         if (!_process.HasExited)
             _process.StandardInput.Close();
         if (_call is not null || !_process.WaitForExit(Milliseconds))

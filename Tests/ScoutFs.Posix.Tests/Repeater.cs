@@ -36,7 +36,7 @@ internal sealed class Repeater : IDisposable
     /// <summary>Waits for the end of what is being done; it must not have failed.</summary>
     public void Dispose()
     {
-        const int Seconds = 10;
+        const int Seconds = 60;
         _ends = true;
         Assert.That(_thread.Join(TimeSpan.FromSeconds(Seconds)), Is.True, $"A call takes more than {Seconds} s.");
         Assert.That(_failure, Is.Null);

@@ -1,10 +1,9 @@
 using System;
 using System.IO;
 using System.Linq;
-using System.Net;
-using System.Net.Sockets;
 using System.Threading.Tasks;
 using ScoutFs.Devices;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -102,19 +101,8 @@ internal sealed class TestCluster : IAsyncDisposable
         DeviceOpenOptions creating = DeviceOpenOptions.ForWriting with { CreateSizeBytes = ImageBytes };
         await using RawBlockDevice meta = NodeProcess.Open(_folder, "meta", creating);
         await using RawBlockDevice data = NodeProcess.Open(_folder, "data", creating);
-        QuorumSlot[] slots = [.. FreePorts().Select((port, nr) => new QuorumSlot(nr, Loopback, port))];
+        ushort[] ports = LoopbackPorts.Reserve(Nodes);
+        QuorumSlot[] slots = [.. ports.Select((port, nr) => new QuorumSlot(nr, Loopback, port))];
         _ = await TestNode.FormatAsync(meta, data, slots, new Prng(1));
-    }
-
-    private static ushort[] FreePorts()
-    {
-        TcpListener[] listeners =
-            [.. Enumerable.Range(0, Nodes).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
-        foreach (TcpListener listener in listeners)
-            listener.Start();
-        ushort[] ports = [.. listeners.Select(listener => (ushort)((IPEndPoint)listener.LocalEndpoint).Port)];
-        foreach (TcpListener listener in listeners)
-            listener.Dispose();
-        return ports;
     }
 }

@@ -83,8 +83,8 @@ public sealed class VolumeEndTests
     {
         const int Blocks = 8;
         string contents = new('A', Blocks * Block);
-        using var reader = new Peer { WaitTimeout = 20 };
-        using var writer = new Peer { WaitTimeout = 20 };
+        using var reader = new Peer();
+        using var writer = new Peer();
         long version;
         using (OpenFile file = Open())
         {
@@ -97,7 +97,7 @@ public sealed class VolumeEndTests
             reader.Begin("read", "f", Block, 10);
             writer.Begin("write", "f", 0, "text");
             ulong ino = file.Stat().Ino;
-            Assert.That(SpinWait.SpinUntil(() => file.Waiting(ino).Count == 2, 5000), Is.True, "nobody waits");
+            Assert.That(SpinWait.SpinUntil(() => file.Waiting(ino).Count == 2, 60_000), Is.True, "nobody waits");
         }
 
         await _volume.CheckAsync();

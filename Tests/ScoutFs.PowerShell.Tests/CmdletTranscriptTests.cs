@@ -8,6 +8,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 
 namespace ScoutFs.PowerShell.Tests;
 
@@ -31,6 +32,7 @@ internal sealed class CmdletTranscriptTests
         _cluster = await TestCluster.CreateAsync(_shell, nodes: 2);
         _shell.Set("folder", _cluster.Folder);
         _shell.Set("archiver", Shell.Archiver);
+        _shell.Set("node", $"127.0.0.1:{LoopbackPorts.Reserve(1)[0]}");
         _ = _shell.Run("Set-Location $folder");
         string tagged = Path.Combine(_cluster.MountPoints[0], "tagged");
         await File.WriteAllTextAsync(tagged, "");

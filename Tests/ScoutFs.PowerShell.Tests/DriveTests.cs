@@ -28,7 +28,9 @@ internal sealed class DriveTests
         _shell = new Shell();
         _volume = new TestVolume(_shell);
         _shell.Set("mount", Drive);
-        _ = _shell.Run("Mount-ScoutFsVolume $meta $data $mount");
+
+        // A reader waits while the archiver starts, which can take longer than the default on a busy machine.
+        _ = _shell.Run("Mount-ScoutFsVolume $meta $data $mount -Option @{ recall_seconds = 280 }");
     }
 
     [OneTimeTearDown]

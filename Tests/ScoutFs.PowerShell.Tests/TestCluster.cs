@@ -1,9 +1,8 @@
 using System;
 using System.IO;
 using System.Linq;
-using System.Net;
-using System.Net.Sockets;
 using System.Threading.Tasks;
+using ScoutFs.Testing;
 
 namespace ScoutFs.PowerShell.Tests;
 
@@ -24,7 +23,7 @@ internal sealed class TestCluster : IAsyncDisposable
         shell.Set("mounts", MountPoints);
         for (int nr = 0; nr < nodes; nr++)
             shell.Set($"mount{nr}", MountPoints[nr]);
-        string slots = string.Join(", ", Enumerable.Range(0, nodes).Select(nr => $"'{nr},127.0.0.1,{FreePort()}'"));
+        string slots = string.Join(", ", LoopbackPorts.Reserve(nodes).Select((port, nr) => $"'{nr},127.0.0.1,{port}'"));
         _ = shell.Run($"Initialize-ScoutFsVolume $meta $data -QuorumSlot {slots} -AllowSmall -Confirm:$false");
     }
 
@@ -84,11 +83,4 @@ internal sealed class TestCluster : IAsyncDisposable
             using var shell = new Shell();
             _ = shell.Run(script(mountPoint, nr));
         })));
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 }

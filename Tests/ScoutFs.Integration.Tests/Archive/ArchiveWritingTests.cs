@@ -134,7 +134,7 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         Assert.That(await RunAsync("cat", file), Does.Contain("No data available"));
         Assert.That(await RunAsync("tail", "-c", "10", file), Does.Contain("No data available"));
         var head = RunAsync("head", "-c", "1", file);
-        while ((await PrintAsync("recalls", Mount)).StartsWith("Nobody", StringComparison.Ordinal))
+        while ((await PrintAsync("recalls", Mount)).StartsWith("No operations", StringComparison.Ordinal))
             Assert.That(head.IsCompleted, Is.False);
         _ = await PrintAsync("recalls", "--fail", "EIO", file);
         Assert.That(await head, Does.Contain("Input/output error"));
@@ -147,7 +147,7 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         Assert.That(await PrintAsync("stat", "-s", "offline_blocks", file), Is.EqualTo("256\n"));
         Assert.That(await PrintAsync("recalls", "--on", Mount), Is.Empty);
         var cat = RunAsync("cat", file);
-        while ((await PrintAsync("recalls", Mount)).StartsWith("Nobody", StringComparison.Ordinal))
+        while ((await PrintAsync("recalls", Mount)).StartsWith("No operations", StringComparison.Ordinal))
             Assert.That(cat.IsCompleted, Is.False);
         _ = await PrintAsync("recalls", "--fail", "EIO", file);
         Assert.That(await cat, Does.Contain("Input/output error"));

@@ -482,10 +482,14 @@ public sealed partial class RawBlockDeviceTests
 
         // Away from the runner's context, which allocates for every continuation.
         await Task.Run(() => MeasureAsync(500));
-        long allocated = await Task.Run(() => MeasureAsync(1000));
-        await TestContext.Out.WriteLineAsync($"{allocated} bytes allocated by 2000 transfers of one buffer");
+
+        // The count includes all other threads of the process, so the quietest of several runs counts.
+        long allocated = long.MaxValue;
+        for (int run = 0; run < 10; run++)
+            allocated = Math.Min(allocated, await Task.Run(() => MeasureAsync(100)));
+        await TestContext.Out.WriteLineAsync($"{allocated} bytes allocated by 200 transfers of one buffer");
         if (OperatingSystem.IsLinux())
-            Assert.That(allocated, Is.LessThan(2000 * 8), "the smallest object has 24 bytes");
+            Assert.That(allocated, Is.LessThan(200 * 8), "the smallest object has 24 bytes");
     }
 
     [Test]

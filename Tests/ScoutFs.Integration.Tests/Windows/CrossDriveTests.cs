@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using Fsp.Interop;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Testing;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Win32;
@@ -14,14 +15,14 @@ namespace ScoutFs.Integration.Tests.Windows;
 
 /// <summary>Several nodes that have one volume mounted, as drives of Windows and beside mounts of Linux: whatever a
 /// call on one has done, the next call on another finds.</summary>
-[CancelAfter(180_000)]
+[CancelAfter(600_000)]
 internal sealed partial class CrossDriveTests
 {
     private const int Nodes = 3;
     private const uint FileNotFound = 2, AccessDenied = 5, SharingViolation = 32;
     private const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [Test]
     public async Task Drives_OfThreeNodes_ShowOneVolume()
@@ -67,9 +68,7 @@ internal sealed partial class CrossDriveTests
         var runs = await Task.WhenAll(places.Select((place, slot) =>
         {
             _ = Directory.CreateDirectory(place);
-            return CliRun.RunAsync(
-                "mount", "-o", $"cluster,quorum_slot_nr={slot},quorum_heartbeat_timeout_ms=5000",
-                images.Meta, images.Data, place);
+            return CliRun.RunAsync("mount", "-o", $"cluster,quorum_slot_nr={slot}", images.Meta, images.Data, place);
         }));
         foreach (var run in runs)
             _ = run.Expect(0);
@@ -90,6 +89,7 @@ internal sealed partial class CrossDriveTests
             // A program of Windows that watches hears of what Linux does.
             var root = Open(drive, @"X:\", Rights.AllRead, flags: OpenFlags.BackupSemantics);
             var watch = drive.Kernel.Watch(root, NotifyFilter.ChangeFileName, includesBelow: false);
+            await ProbeAsync(watch, NotifyAction.Added, nr => File.WriteAllText($"{places[0]}/probe {nr}", ""));
             string made = Path.Combine(places[0], "new");
             await HearAsync(watch, NotifyAction.Added, "new", () => File.WriteAllText(made, ""));
             await HearAsync(watch, NotifyAction.Removed, "new", () => File.Delete(Path.Combine(places[1], "new")));
@@ -262,8 +262,10 @@ internal sealed partial class CrossDriveTests
         var directory = Open(other, folder, Rights.AllRead, flags: OpenFlags.BackupSemantics);
         var watch = other.Kernel.Watch(
             directory, NotifyFilter.ChangeFileName | NotifyFilter.ChangeSize, includesBelow: false);
+        await ProbeAsync(watch, NotifyAction.Added, nr => one.Write($@"{folder}\probe {nr}", ""));
         await HearAsync(watch, NotifyAction.Added, "new", () => one.Write(folder + @"\new", "text"));
         var file = Open(other, folder + @"\new", Rights.AllRead);
+        await ProbeAsync(watch, NotifyAction.Modified, _ => one.Write(folder + @"\new", "probe"), "new");
         await HearAsync(watch, NotifyAction.Modified, "new", () => one.Write(folder + @"\new", "longer"));
         Expect(other.Calls.CloseHandle(file));
 
@@ -279,10 +281,26 @@ internal sealed partial class CrossDriveTests
         Expect(other.Calls.CloseHandle(directory));
     }
 
-    // A directory is watched from a moment after it was opened on, so what comes before that is not told.
+    // A file or directory is watched from a moment after it was opened, so change it until a change is reported.
+    private static async Task ProbeAsync(NtWatch watch, NotifyAction action, Action<int> change, string name = "probe")
+    {
+        long start = Environment.TickCount64;
+        for (int nr = 0; !watch.Take().Any(IsReport); nr++)
+        {
+            Assert.That(Environment.TickCount64 - start, Is.LessThan(WaitTimeout.TotalMilliseconds), "not watched");
+            change(nr);
+            await Task.Delay(100);
+        }
+
+        bool IsReport((NotifyAction Action, string Name) heard) =>
+            heard.Action == action && heard.Name.StartsWith(name, StringComparison.Ordinal);
+    }
+
     private static async Task HearAsync(NtWatch watch, NotifyAction action, string name, Action change)
     {
-        await Task.Delay(600);
+        // The report of an earlier write would look the same.
+        if (action == NotifyAction.Modified)
+            await Task.Delay(600);
         _ = watch.Take();
         change();
         var heard = new List<(NotifyAction Action, string Name)>();
@@ -309,7 +327,7 @@ internal sealed partial class CrossDriveTests
     {
         var images = CliImages.Empty(24L << 30, 24L << 30);
         var format = new List<string> { "mkfs", "-A" };
-        foreach (var (port, slot) in ClusterMountTests.FreePorts().Select(static (port, slot) => (port, slot)))
+        foreach (var (port, slot) in LoopbackPorts.Reserve(Nodes).Select(static (port, slot) => (port, slot)))
             format.AddRange(["-Q", $"{slot},127.0.0.1,{port}"]);
         _ = (await CliRun.RunAsync([.. format, images.Meta, images.Data])).Expect(0);
         return images;

@@ -47,13 +47,15 @@ internal sealed class SambaServer : IAsyncDisposable
         await File.WriteAllTextAsync(configuration, Configure(folder, shared));
         Run("sh", "-c", $"printf 'secret\\nsecret\\n' | smbpasswd -c '{configuration}' -s -a root");
 
-        // The processes end with the first of them, in whose namespace they are.
-        const string serve = "ip link set lo up && exec smbd --foreground --no-process-group --debuglevel=2 "
+        // The processes end with the first of them, in whose namespace they are. When smbd exits, it signals its
+        // whole process group, so it needs one of its own.
+        const string serve = "ip link set lo up && exec setsid smbd --foreground --no-process-group --debuglevel=2 "
             + "--debug-stdout --configfile=smb.conf 2>&1";
         var server = Process.Start(
             new ProcessStartInfo("unshare", ["--net", "--pid", "--fork", "--kill-child", "sh", "-c", serve])
             {
                 WorkingDirectory = folder,
+                RedirectStandardInput = true,
                 RedirectStandardOutput = true,
             })!;
         var samba = new SambaServer(folder, server);
@@ -96,9 +98,18 @@ internal sealed class SambaServer : IAsyncDisposable
     /// <summary>Ends the server.</summary>
     public async ValueTask DisposeAsync()
     {
-        _server.Kill();
-        await _server.WaitForExitAsync();
-        _server.Dispose();
+        // smbd exits at the end of its input, and unshare only after all processes in the namespace. If unshare were
+        // killed, they could still be using the share when it is unmounted.
+        try
+        {
+            _server.StandardInput.Close();
+            await _server.WaitForExitAsync().WaitAsync(WaitTimeout);
+        }
+        finally
+        {
+            _server.Kill();
+            _server.Dispose();
+        }
     }
 
     private static string Configure(string folder, string shared) =>
