@@ -59,9 +59,17 @@ internal sealed class UpNodes : IDisposable
             node.Dispose();
     }
 
-    // Start concurrently, because no mount completes until there is a quorum.
     private async Task StartAsync(CancellationToken cancellationToken)
     {
+        // Each of two nodes is a quorum by itself. If both were elected at once, one would fence the other.
+        if (_nodes.Length == 2)
+        {
+            foreach (var node in _nodes)
+                await node.StartAsync(cancellationToken);
+            return;
+        }
+
+        // Start concurrently, because no mount completes until there is a quorum.
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var starts = Array.ConvertAll(_nodes, node => StartOneAsync(node, failed));
         try
