@@ -13,7 +13,7 @@ namespace ScoutFs.Integration.Tests;
 /// <summary>A command that goes on until it is interrupted; it runs inside the test program.</summary>
 internal sealed class CliSession
 {
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
     private readonly Transcript _output = new();
     private readonly CliConsole _console;

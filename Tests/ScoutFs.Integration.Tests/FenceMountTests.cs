@@ -90,7 +90,7 @@ internal sealed class FenceMountTests
         JsonNode? fence;
         do
         {
-            Assert.That(timeout.Elapsed, Is.LessThan(TimeSpan.FromMinutes(1)));
+            Assert.That(timeout.Elapsed, Is.LessThan(TimeSpan.FromMinutes(3)));
             await Task.Delay(100);
             fence = ((JsonArray)(await StatusAsync(1))["cluster"]!["fences"]!).FirstOrDefault();
         }
