@@ -80,8 +80,10 @@ public sealed class NodeAdminTests
     [Test]
     public async Task Unmount_DeviceSilent_SaysWhatItWaitsForAndForcedEnds(CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(time: new HastyTime());
-        await WriteToASilentDeviceAsync(service, cancellationToken);
+        // The isolated mount gets its real time to stop.
+        await using var service = await TestService.ListenAsync(
+            time: new HastyTime { Spared = TimeSpan.FromSeconds(3) });
+        _ = await WriteToASilentDeviceAsync(service, cancellationToken);
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
         string message;
         do
@@ -98,10 +100,15 @@ public sealed class NodeAdminTests
     }
 
     [Test]
-    public async Task Node_ThatEndsWithAWriteUnderWay_IsNotTakenForDead(CancellationToken cancellationToken)
+    public async Task Node_ThatEndsWithAWriteUnderWay_IsNotTakenForDead(
+        [Values] bool isUnmountStuck, CancellationToken cancellationToken)
     {
         await using var service = await TestService.ListenAsync(time: new HastyTime());
-        await WriteToASilentDeviceAsync(service, cancellationToken);
+        var device = await WriteToASilentDeviceAsync(service, cancellationToken);
+        if (isUnmountStuck)
+            service.Node.Mount!.AddLoop(static _ => new TaskCompletionSource().Task);
+        _ = service.FrontEnd.Fs.SyncAsync(CancellationToken.None).AsTask();
+        await device.Hung.WaitAsync(cancellationToken);
         ulong rid = (await service.Client.GetStatusAsync(cancellationToken)).Rid;
         _ = await Assert.ThrowsAsync<NodeAdminException>(
             () => service.Client.UnmountAsync(isForced: true, cancellationToken));
@@ -366,7 +373,8 @@ public sealed class NodeAdminTests
         Assert.That(failure.Message, Does.Contain("/run/no-such-node.sock"));
     }
 
-    private static async Task WriteToASilentDeviceAsync(TestService service, CancellationToken cancellationToken)
+    private static async Task<SilentDevice> WriteToASilentDeviceAsync(
+        TestService service, CancellationToken cancellationToken)
     {
         var device = new SilentDevice(service.Data);
         await service.MountAsync(device);
@@ -375,5 +383,6 @@ public sealed class NodeAdminTests
             1, "f"u8.ToArray(), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), cancellationToken);
         device.IsSilent = true;
         _ = await fs.WriteAsync(ino, 0, new byte[4096], false, false, cancellationToken);
+        return device;
     }
 }

@@ -13,14 +13,25 @@ internal sealed class SilentDevice(IBlockDevice device) : PassingDevice(device)
 {
     private static readonly Task<FsError> Never = new TaskCompletionSource<FsError>().Task;
 
+    private readonly TaskCompletionSource _hung = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when a write has begun that never ends.</summary>
+    public Task Hung => _hung.Task;
+
     /// <summary>No write that begins from now on ends.</summary>
     public bool IsSilent { get; set; }
 
     public override ValueTask<FsError> WriteAsync(
         long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken) =>
-        IsSilent ? new(Never) : base.WriteAsync(offsetBytes, buffer, cancellationToken);
+        IsSilent ? Hang() : base.WriteAsync(offsetBytes, buffer, cancellationToken);
 
     public override ValueTask<FsError> WriteAsync(
         long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken) =>
-        IsSilent ? new(Never) : base.WriteAsync(offsetBytes, buffers, cancellationToken);
+        IsSilent ? Hang() : base.WriteAsync(offsetBytes, buffers, cancellationToken);
+
+    private ValueTask<FsError> Hang()
+    {
+        _ = _hung.TrySetResult();
+        return new(Never);
+    }
 }

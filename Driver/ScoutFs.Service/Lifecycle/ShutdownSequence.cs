@@ -57,10 +57,11 @@ internal sealed class ShutdownSequence(
     /// <summary>Stops the engine, which isolates the mount if it was not unmounted.</summary>
     public async Task DisposeNodeAsync()
     {
-        if (claim.Node is not { } node || IsStuck)
-            return;
-        var stopping = Task.Run(async () => await node.DisposeAsync());
-        IsStuck = !await HasEndedAsync(stopping, CloseTimeout, CancellationToken.None);
+        if (claim.Node is { } node && !IsStuck)
+        {
+            var stopping = Task.Run(async () => await node.DisposeAsync());
+            IsStuck = !await HasEndedAsync(stopping, CloseTimeout, CancellationToken.None);
+        }
 
         // Writes queued on a hung device may still complete.
         if (IsStuck)
