@@ -10,6 +10,7 @@ using ScoutFs.Platform.Hosts;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Lifecycle;
 using ScoutFs.Service.Tests.Network;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Inodes;
@@ -100,6 +101,19 @@ internal sealed class RecoveryTests
     }
 
     [Test]
+    public async Task Mount_ReadFailsBecauseTheDiskWasRemoved_NamesTheRemoval([Values("", "cluster")] string options)
+    {
+        await using var meta = _meta;
+        (_meta, _options) = (new RemovedDevice(meta), options);
+        _time = new ShortWaits(DevicePollSeconds);
+        _loss = new DeviceLoss("meta was removed.", IsRemoved: true);
+
+        var refusal = await Assert.ThrowsAsync<NodeException>(
+            () => MountAsync("boot 1", Server).WaitAsync(TimeSpan.FromSeconds(50)));
+        Assert.That((refusal!.Message, refusal.ExitCode), Is.EqualTo(("meta was removed.", ExitCodes.Failed)));
+    }
+
+    [Test]
     [Platform("Linux", Reason = "Uses addresses of 127.0.0.0/8.")]
     public async Task Confirm_LiveMountsOfOtherHosts_HasNoEffect()
     {
@@ -109,6 +123,7 @@ internal sealed class RecoveryTests
         var second = await MountAsync("boot 1", Server);
         (_isTakeOver, _records) = (true, "third");
         var third = await MountAsync("boot 1", Server);
+        await TestPeer.UntilAsync(() => third.ClusterStatus!.Leader.Length > 0, "its leader");
         await AssertRefusedAsync(third, leader, "is alive: it is the leader");
         await AssertRefusedAsync(third, second, "is alive: it has just been in contact");
         await AssertRefusedAsync(leader, second, "is alive: it is connected");
@@ -266,6 +281,18 @@ internal sealed class RecoveryTests
         return node;
     }
 
+    /// <summary>Reads hang until they are canceled, and then fail.</summary>
+    private sealed class RemovedDevice(IBlockDevice device) : PassingDevice(device)
+    {
+        public override async ValueTask<FsError> ReadAsync(
+            long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken)
+        {
+            await Task.Delay(Timeout.Infinite, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return FsError.Io;
+        }
+    }
+
     /// <summary>Shortens waits of one length, and leaves all other timeouts alone.</summary>
     private sealed class ShortWaits(int seconds) : TimeProvider
     {
@@ -281,22 +308,6 @@ internal sealed class RecoveryTests
             public void Dispose() => timer.Dispose();
 
             public ValueTask DisposeAsync() => timer.DisposeAsync();
-        }
-    }
-
-    /// <summary>Timers fire when the test opens the gate.</summary>
-    private sealed class GatedTime : TimeProvider
-    {
-        public TaskCompletionSource Waiting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public TaskCompletionSource Open { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            _ = Waiting.TrySetResult();
-            var timer = base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
-            _ = Open.Task.ContinueWith(_ => timer.Change(TimeSpan.Zero, period), TaskScheduler.Default);
-            return timer;
         }
     }
 }

@@ -425,9 +425,10 @@ internal sealed class VolumeNode : IAsyncDisposable
         {
             await _claim.ClaimAsync(meta, data, either.Token);
         }
-        catch (OperationCanceledException)
-            when (_watch.Removal is { } removal && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (exception is OperationCanceledException or NodeException
+            && _watch.Removal is { } removal && !cancellationToken.IsCancellationRequested)
         {
+            // Depending on the step that the removal interrupts, the claim is canceled or fails to read.
             throw new NodeException(removal);
         }
 
