@@ -359,11 +359,16 @@ public sealed class ArchiveServiceTests
     [Test]
     public async Task Unmount_WhileSomebodyFollows_EndsHisCall(CancellationToken cancellationToken)
     {
-        await using var service = await TestService.StartAsync();
+        var time = new GatedTime();
+        await using var service = await TestService.ListenAsync(adminTime: time);
+        await service.MountAsync();
         var request = new WalkRequest { Index = InodeIndex.MetaSeq, Follows = true };
         await using var pieces = service.Client.Archive.WalkInodesAsync(request, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         Assert.That(await pieces.MoveNextAsync(), Is.True);
+
+        // Until the call waits for changes: an unmount during a write resets the stream instead.
+        await time.Waiting.Task.WaitAsync(cancellationToken);
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
         var failure = await Assert.ThrowsAsync<NodeAdminException>(async () =>
         {

@@ -7,6 +7,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Threading.Tasks;
+using ScoutFs.Service.Tests.Network;
 
 namespace ScoutFs.Service.Tests;
 
@@ -17,13 +18,13 @@ internal sealed class DirectoryServer : IAsyncDisposable
     private const string Program = "/usr/sbin/slapd";
 
     private readonly DirectoryInfo _folder;
-    private readonly int _port;
+    private readonly IPEndPoint _address;
     private readonly Process _process;
 
-    private DirectoryServer(DirectoryInfo folder, int port, Process process)
+    private DirectoryServer(DirectoryInfo folder, IPEndPoint address, Process process)
     {
         _folder = folder;
-        _port = port;
+        _address = address;
         _process = process;
     }
 
@@ -67,9 +68,9 @@ internal sealed class DirectoryServer : IAsyncDisposable
                 throw new InvalidOperationException("slapadd refuses the entries.");
         }
 
-        int port = FindPort();
-        var process = Process.Start(Program, ["-d", "0", "-f", settings, "-h", $"ldap://127.0.0.1:{port}"]);
-        var server = new DirectoryServer(folder, port, process);
+        var address = LoopbackSlots.FindEndPoint();
+        var process = Process.Start(Program, ["-d", "0", "-f", settings, "-h", $"ldap://{address}"]);
+        var server = new DirectoryServer(folder, address, process);
         while (!process.HasExited && !await server.AnswersAsync())
             await Task.Delay(20);
         return server;
@@ -78,7 +79,7 @@ internal sealed class DirectoryServer : IAsyncDisposable
     /// <summary>Connects as nobody in particular.</summary>
     public LdapConnection Connect()
     {
-        var connection = new LdapConnection(new LdapDirectoryIdentifier("127.0.0.1", _port))
+        var connection = new LdapConnection(new LdapDirectoryIdentifier(_address.Address.ToString(), _address.Port))
         {
             AuthType = AuthType.Anonymous,
         };
@@ -95,19 +96,12 @@ internal sealed class DirectoryServer : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    private static int FindPort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
-
     private async Task<bool> AnswersAsync()
     {
         using var client = new TcpClient();
         try
         {
-            await client.ConnectAsync(IPAddress.Loopback, _port);
+            await client.ConnectAsync(_address);
             return true;
         }
         catch (SocketException)

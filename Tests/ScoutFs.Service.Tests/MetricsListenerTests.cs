@@ -14,6 +14,7 @@ using NUnit.Framework;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Observability;
+using ScoutFs.Service.Tests.Network;
 
 namespace ScoutFs.Service.Tests;
 
@@ -23,6 +24,8 @@ public sealed class MetricsListenerTests
     private const string Token = "0123456789abcdef-first";
     private const string ForServers = "1.3.6.1.5.5.7.3.1";
     private const string ForClients = "1.3.6.1.5.5.7.3.2";
+
+    private static readonly IPEndPoint Address = LoopbackSlots.FindEndPoint();
 
     private DirectoryInfo _directory = null!;
     private TestService _service = null!;
@@ -62,10 +65,9 @@ public sealed class MetricsListenerTests
     [TestCase("POST", "/scoutfs.admin.v1.NodeAdmin/Unmount", HttpStatusCode.NotFound)]
     public async Task Request_OnLoopback_ReachesOnlyHealthAndMetrics(string method, string path, HttpStatusCode status)
     {
-        var address = FindFreePort();
-        await using var listener = await StartAsync(address, new MetricsSettings());
+        await using var listener = await StartAsync(Address, new MetricsSettings());
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var request = new HttpRequestMessage(new HttpMethod(method), $"http://{address}{path}");
+        using var request = new HttpRequestMessage(new HttpMethod(method), $"http://{Address}{path}");
         using var response = await client.SendAsync(request);
         Assert.That(response.StatusCode, Is.EqualTo(status));
     }
@@ -73,66 +75,62 @@ public sealed class MetricsListenerTests
     [Test]
     public async Task Request_WithTokenFile_NeedsTheCurrentToken(CancellationToken cancellationToken)
     {
-        var address = FindFreePort();
         string file = Save("token", Token + "\n");
-        await using var listener = await StartAsync(address, _tls with { TokenFile = file }, new HastyTime());
-        Assert.That(await GetAsync(address, Token), Is.EqualTo(HttpStatusCode.OK));
+        await using var listener = await StartAsync(Address, _tls with { TokenFile = file }, new HastyTime());
+        Assert.That(await GetAsync(Address, Token), Is.EqualTo(HttpStatusCode.OK));
         foreach (string? wrong in new[] { null, Token[..^1], Token + "x" })
-            Assert.That(await GetAsync(address, wrong), Is.EqualTo(HttpStatusCode.Unauthorized));
-        Assert.That(await GetAsync(address, new string('a', 20_000)), Is.Not.EqualTo(HttpStatusCode.Unauthorized));
+            Assert.That(await GetAsync(Address, wrong), Is.EqualTo(HttpStatusCode.Unauthorized));
+        Assert.That(await GetAsync(Address, new string('a', 20_000)), Is.Not.EqualTo(HttpStatusCode.Unauthorized));
 
         // An unusable file changes nothing, and a usable one takes effect.
         _ = Save("token", "");
         await Task.Delay(300, cancellationToken);
-        Assert.That(await GetAsync(address, token: null), Is.EqualTo(HttpStatusCode.Unauthorized));
-        Assert.That(await GetAsync(address, Token), Is.EqualTo(HttpStatusCode.OK));
+        Assert.That(await GetAsync(Address, token: null), Is.EqualTo(HttpStatusCode.Unauthorized));
+        Assert.That(await GetAsync(Address, Token), Is.EqualTo(HttpStatusCode.OK));
         _ = Save("token", Token + "-second");
-        while (await GetAsync(address, Token + "-second") != HttpStatusCode.OK)
+        while (await GetAsync(Address, Token + "-second") != HttpStatusCode.OK)
             await Task.Delay(50, cancellationToken);
-        Assert.That(await GetAsync(address, Token), Is.EqualTo(HttpStatusCode.Unauthorized));
+        Assert.That(await GetAsync(Address, Token), Is.EqualTo(HttpStatusCode.Unauthorized));
     }
 
     [Test]
     public async Task Request_WithClientCa_NeedsAClientCertificateOfIt()
     {
-        var address = FindFreePort();
         using var clientCa = Create(issuer: null, usage: null);
         await using var listener = await StartAsync(
-            address, _tls with { ClientCa = Save("ca.crt", clientCa.ExportCertificatePem()) });
+            Address, _tls with { ClientCa = Save("ca.crt", clientCa.ExportCertificatePem()) });
         using var good = Create(clientCa, ForClients);
         using var foreign = Create(_ca, ForClients);
         using var ofServer = Create(clientCa, ForServers);
         using var expired = Create(clientCa, ForClients, validDays: -1);
-        Assert.That(await GetAsync(address, token: null, good), Is.EqualTo(HttpStatusCode.OK));
+        Assert.That(await GetAsync(Address, token: null, good), Is.EqualTo(HttpStatusCode.OK));
         foreach (var wrong in new[] { null, foreign, ofServer, expired })
-            Assert.That(await GetAsync(address, token: null, wrong), Is.Null);
+            Assert.That(await GetAsync(Address, token: null, wrong), Is.Null);
     }
 
     [Test]
     public async Task Connect_TooOftenFromOneAddress_IsClosedUntilOthersEnd(CancellationToken cancellationToken)
     {
-        var address = FindFreePort();
-        await using var listener = await StartAsync(address, _tls);
+        await using var listener = await StartAsync(Address, _tls);
         var clients = new List<TcpClient>();
         var reads = new List<Task<int>>();
         for (int i = 0; i <= MetricsListener.MaxPerClient; i++)
         {
             clients.Add(new TcpClient());
-            await clients[i].ConnectAsync(address, cancellationToken);
+            await clients[i].ConnectAsync(Address, cancellationToken);
             reads.Add(clients[i].GetStream().ReadAsync(new byte[1], cancellationToken).AsTask());
         }
 
         _ = await Task.WhenAny(reads);
-        Assert.That(await GetAsync(address, token: null), Is.Null);
+        Assert.That(await GetAsync(Address, token: null), Is.Null);
         clients.ForEach(client => client.Dispose());
-        while (await GetAsync(address, token: null) != HttpStatusCode.OK)
+        while (await GetAsync(Address, token: null) != HttpStatusCode.OK)
             await Task.Delay(50, cancellationToken);
     }
 
     [Test]
     public async Task Start_UnusableFileOrPort_NamesIt()
     {
-        var address = FindFreePort();
         string missing = Path.Combine(_directory.FullName, "missing");
         using var otherKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         await RefusedAsync(_tls with { Certificate = missing }, "metrics.certificate");
@@ -147,11 +145,11 @@ public sealed class MetricsListenerTests
             await RefusedAsync(_tls with { TokenFile = open }, "All users can read");
         }
 
-        await using var first = await StartAsync(address, _tls);
-        await RefusedAsync(_tls, $"Cannot listen at {address}");
+        await using var first = await StartAsync(Address, _tls);
+        await RefusedAsync(_tls, $"Cannot listen at {Address}");
 
         async Task RefusedAsync(MetricsSettings settings, string text) => Assert.That(
-            (await Assert.ThrowsAsync<NodeException>(() => StartAsync(address, settings)))!.Message,
+            (await Assert.ThrowsAsync<NodeException>(() => StartAsync(Address, settings)))!.Message,
             Does.Contain(text));
     }
 
@@ -173,13 +171,6 @@ public sealed class MetricsListenerTests
         Assert.That((fault is null, address is not null), Is.EqualTo((isAllowed, isAllowed)));
     }
 
-    private static IPEndPoint FindFreePort()
-    {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        return (IPEndPoint)probe.LocalEndpoint;
-    }
-
     // Without a usage it is a CA.
     private static X509Certificate2 Create(X509Certificate2? issuer, string? usage, int validDays = 1)
     {
@@ -189,7 +180,7 @@ public sealed class MetricsListenerTests
         if (usage is not null)
         {
             var names = new SubjectAlternativeNameBuilder();
-            names.AddIpAddress(IPAddress.Loopback);
+            names.AddIpAddress(Address.Address);
             request.CertificateExtensions.Add(names.Build());
             request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(usage)], false));
         }

@@ -34,7 +34,7 @@ public sealed class MountSupervisorTests
         var last = TestChild.Mounted();
         Prepare(TestChild.Failed("There is no disk yet.", ExitCodes.Failed), dying, last);
         dying.End(134);
-        var running = RunAsync();
+        var running = RunAsync(isPatient: true);
         await WaitForStartsAsync(3);
         Assert.That(running.IsCompleted, Is.False);
         await _stop.CancelAsync();
@@ -97,7 +97,7 @@ public sealed class MountSupervisorTests
     {
         var child = new TestChild { IsObedient = false };
         Prepare(child);
-        var running = RunAsync(CancellationToken.None);
+        var running = RunAsync(force: CancellationToken.None);
         await _stop.CancelAsync();
         await running.WaitAsync(cancellationToken);
         Assert.That(child.WasKilled, Is.True);
@@ -108,7 +108,7 @@ public sealed class MountSupervisorTests
     {
         var child = TestChild.Mounted(isObedient: false);
         Prepare(child);
-        var running = RunAsync(force: new CancellationToken(canceled: true));
+        var running = RunAsync(isPatient: true, force: new CancellationToken(canceled: true));
         await _stop.CancelAsync();
         await running;
         Assert.That((child.WasForced, child.WasKilled), Is.EqualTo((true, false)));
@@ -120,8 +120,11 @@ public sealed class MountSupervisorTests
             _children.Enqueue(child);
     }
 
-    private Task RunAsync(CancellationToken force = default) => new MountSupervisor(
-        "test", Start, TimeSpan.FromSeconds(1), new HastyTime(), NullLogger.Instance).RunAsync(_stop.Token, force);
+    // A patient supervisor kills a node after 20 seconds of real time, any other after a third of a second.
+    private Task RunAsync(bool isPatient = false, CancellationToken force = default) =>
+        new MountSupervisor(
+            "test", Start, TimeSpan.FromSeconds(isPatient ? 1970 : 1), new HastyTime(), NullLogger.Instance)
+        .RunAsync(_stop.Token, force);
 
     // The children have already ended, so the supervisor runs synchronously until its first delay.
     private async Task<int> CountStartsWithoutDelayAsync()

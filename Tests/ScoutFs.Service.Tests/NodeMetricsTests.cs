@@ -127,6 +127,7 @@ public sealed class NodeMetricsTests
         data.Stall();
         _ = await ArchiveServiceTests.MakeFileAsync(service, "file", new byte[8192], cancellationToken);
         var commit = service.FrontEnd.Fs.SyncAsync(cancellationToken).AsTask();
+        await data.Flushing.WaitAsync(cancellationToken);
         Dictionary<string, double> values;
         do
         {
@@ -185,7 +186,11 @@ public sealed class NodeMetricsTests
 
     private sealed class StalledDevice(IBlockDevice device) : Testing.PassingDevice(device)
     {
+        private readonly TaskCompletionSource _flushing = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private volatile TaskCompletionSource? _stall;
+
+        /// <summary>Completes when a flush has stalled.</summary>
+        public Task Flushing => _flushing.Task;
 
         public void Stall() => _stall = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -193,7 +198,12 @@ public sealed class NodeMetricsTests
 
         public override async ValueTask<FsError> FlushAsync(CancellationToken cancellationToken)
         {
-            await (_stall?.Task ?? Task.CompletedTask);
+            if (_stall is { } stall)
+            {
+                _ = _flushing.TrySetResult();
+                await stall.Task;
+            }
+
             return await base.FlushAsync(cancellationToken);
         }
     }

@@ -57,14 +57,19 @@ public sealed class NodeSocketsTests
     }
 
     [Test]
+    [NonParallelizable]
     public async Task FindAll_DirectoryOfAnotherUser_IsNeitherChangedNorBelieved()
     {
         if (!Environment.IsPrivilegedProcess)
             Assert.Ignore("Needs root.");
 
-        // Named after a UID that no account has.
-        string theirs = Path.Combine(Path.GetTempPath(), $"scoutfs-{4_000_000_000L + Environment.ProcessId}");
         await using var service = await TestService.StartAsync();
+
+        // Named after a UID that no account has. In the real temporary directory, other test programs would find it.
+        string temporary = Directory.CreateDirectory(Path.Combine(_directory, "temporary")).FullName;
+        string theirs = Path.Combine(temporary, "scoutfs-4000000000");
+        string? before = Environment.GetEnvironmentVariable("TMPDIR");
+        Environment.SetEnvironmentVariable("TMPDIR", temporary);
         _ = Directory.CreateSymbolicLink(theirs, _directory);
         try
         {
@@ -79,6 +84,7 @@ public sealed class NodeSocketsTests
         }
         finally
         {
+            Environment.SetEnvironmentVariable("TMPDIR", before);
             Directory.Delete(theirs);
         }
     }

@@ -147,15 +147,24 @@ public sealed class ProgramTests
         using var service = Run("--service", "--config", Configuration);
         int first = await FindNodeAsync(except: 0, cancellationToken);
         using (var node = Process.GetProcessById(first))
+        {
             node.Kill();
+            await node.WaitForExitAsync(cancellationToken);
+        }
+
         _ = await FindNodeAsync(except: first, cancellationToken);
         await File.WriteAllTextAsync(Path.Combine(MountPoint, "a"), "kept", cancellationToken);
+
+        // The other node may be slower, and its failure is not logged once the service stops.
+        string logPath = Path.Combine(_directory, "service.log");
+        while (!(await File.ReadAllTextAsync(logPath, cancellationToken)).Contains("late is not mounted"))
+            await Task.Delay(100, cancellationToken);
         using (var kill = Process.Start("kill", [service.Id.ToString(CultureInfo.InvariantCulture)]))
             await kill.WaitForExitAsync(cancellationToken);
         await service.WaitForExitAsync(cancellationToken);
         Assert.That(service.ExitCode, Is.Zero);
         Assert.That(Directory.GetFileSystemEntries(MountPoint), Is.Empty, "it is not mounted any more");
-        string log = await File.ReadAllTextAsync(Path.Combine(_directory, "service.log"), cancellationToken);
+        string log = await File.ReadAllTextAsync(logPath, cancellationToken);
         Assert.That(log, Does.Contain("late is not mounted").And.Contain("good exited with code 0"));
     }
 

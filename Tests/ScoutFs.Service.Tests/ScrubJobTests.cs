@@ -74,7 +74,7 @@ public sealed class ScrubJobTests
     public async Task Run_WithAScheduleAndAnUnreadableStateFile_StartsOneScrubAndPlansTheNext()
     {
         await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "0000000000000001-test.json"), "{ \"state");
-        var job = NewJob(_volume.Meta, "scrub_interval_days=7");
+        var job = NewJob(new HangingDevice(_volume.Meta), "scrub_interval_days=7");
         using var unmount = new CancellationTokenSource();
         var run = job.RunAsync(unmount.Token);
         _ = job.Control(new ScrubRequest { Action = ScrubAction.Cancel });
@@ -110,6 +110,17 @@ public sealed class ScrubJobTests
         };
         var store = new ScrubStore(() => _folder.FullName, 1, plan.Name, NullLogger.Instance);
         return new ScrubJob(meta, _volume.Data, store, plan, TimeProvider.System, NullLogger.Instance);
+    }
+
+    // Keeps a scrub from completing before the test cancels it.
+    private sealed class HangingDevice(IBlockDevice device) : PassingDevice(device)
+    {
+        public override async ValueTask<FsError> ReadAsync(
+            long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken)
+        {
+            await Task.Delay(Timeout.Infinite, cancellationToken);
+            return FsError.Io;
+        }
     }
 
     private sealed class StoppingDevice(IBlockDevice device, int reads, CancellationTokenSource stop)

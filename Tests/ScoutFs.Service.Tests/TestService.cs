@@ -65,8 +65,12 @@ internal sealed class TestService : IAsyncDisposable
     /// <param name="timeout">How long users may take to end.</param>
     /// <param name="time">Clock of the node; null: the real one.</param>
     /// <param name="volume">Devices of a volume that exists; null: a new one.</param>
+    /// <param name="adminTime">Clock of the admin server; null: the real one.</param>
     public static async Task<TestService> ListenAsync(
-        TimeSpan? timeout = null, TimeProvider? time = null, (IBlockDevice Meta, IBlockDevice Data)? volume = null)
+        TimeSpan? timeout = null,
+        TimeProvider? time = null,
+        (IBlockDevice Meta, IBlockDevice Data)? volume = null,
+        TimeProvider? adminTime = null)
     {
         var (meta, data) = volume ?? await TestNode.FormatAsync();
         var service = new TestService(
@@ -76,7 +80,11 @@ internal sealed class TestService : IAsyncDisposable
             timeout ?? TimeSpan.FromMinutes(1),
             time ?? TimeProvider.System);
         service.Host = await AdminServer.StartAsync(
-            service.Plan, service.Node, TimeProvider.System, NullLoggerProvider.Instance, CancellationToken.None);
+            service.Plan,
+            service.Node,
+            adminTime ?? TimeProvider.System,
+            NullLoggerProvider.Instance,
+            CancellationToken.None);
         return service;
     }
 
@@ -117,6 +125,10 @@ internal sealed class TestService : IAsyncDisposable
         Client.Dispose();
         if (Host is not null)
             await Host.DisposeAsync();
+
+        // Disposing of the node would wake its serving loop, and run concurrently with the unmount.
+        await _force.CancelAsync();
+        _ = await ExitCode;
         await Node.DisposeAsync();
         await Meta.DisposeAsync();
         await Data.DisposeAsync();

@@ -75,7 +75,9 @@ internal sealed class ClusterRestartTests
         _options = $"fence=program,fence_program={Program},fence_boot_wait_s=600";
         await FormatAsync(3);
         var before = await Task.WhenAll(MountAsync(0), MountAsync(1), MountAsync(2), MountAsync(3));
-        int leader = Array.FindIndex(before, static node => node.ClusterStatus!.IsLeading);
+        int leader = Array.IndexOf(before, await Elections.SettleAsync(
+            before[..3], static node => node.ClusterStatus!.IsLeading, static node => node.Mount!.Counters)
+            .WaitAsync(Limit));
         await CrashAllAsync();
         var mounts = Enumerable.Range(0, 4).Where(host => host != leader).Select(host => MountAsync(host)).ToList();
         await UntilAsync(() => _log.Lines.Any(static line => line.Contains("for its host to boot")));
@@ -106,7 +108,10 @@ internal sealed class ClusterRestartTests
 
         // This node has no slot, and never leads.
         var client = _nodes[1];
-        await UntilAsync(() => client.ClusterStatus?.Fences.Count > 0);
+
+        // It learns of the fences from its first report, shortly before it can take a confirmation.
+        await UntilAsync(() => client.ClusterStatus?.Fences.Count > 0
+            && client.Condition.Message.StartsWith("The ", StringComparison.Ordinal));
         var fences = client.ClusterStatus!.Fences;
         Assert.That(fences.Select(static fence => fence.Rid), Is.EquivalentTo(rids));
         foreach (ulong rid in rids)
@@ -151,6 +156,7 @@ internal sealed class ClusterRestartTests
         await FormatAsync(1);
         await using var leader = await StartWithoutReportsAsync("");
         var nodes = await Task.WhenAll(MountAsync(1), MountAsync(2));
+        await UntilAsync(() => nodes[0].ClusterStatus!.Leader.Length > 0);
         var refusal = await Assert.ThrowsAsync<NodeException>(
             () => nodes[0].ConfirmFenceAsync(nodes[1].Mount!.Transaction.Rid, None));
         Assert.That(refusal!.Message, Does.Contain("Only the leader can tell"));

@@ -21,6 +21,7 @@ internal sealed class FenceCoordinatorTests
         0x123, new InetAddress { Family = 1, Addr = 0x0a000102, Port = 5000 }, FenceReason.FormerLeader);
 
     private readonly ListLog _log = new();
+    private readonly AdjustableTime _time = new();
     private DirectoryInfo _folder = null!;
 
     [SetUp]
@@ -36,7 +37,12 @@ internal sealed class FenceCoordinatorTests
         await using var fences = Create(agent);
         var fencing = fences.FenceAsync(Request, cancellationToken).AsTask();
         agent.Answer.SetResult(new FenceResult(false, "The outlet is unknown."));
-        Assert.That(() => fences.Waits[0].TryCount, Is.GreaterThan(2).After(20_000, 10));
+        while (fences.Waits[0].TryCount <= 2)
+        {
+            _time.Advance(TimeSpan.FromSeconds(1));
+            await Task.Delay(10, cancellationToken);
+        }
+
         var status = ClusterStatusText.Of(null, fences, "/mnt/a").Fences[0];
         using (Assert.EnterMultipleScope())
         {
@@ -53,6 +59,7 @@ internal sealed class FenceCoordinatorTests
 
         agent.Answer = new TaskCompletionSource<FenceResult>();
         agent.Answer.SetResult(new FenceResult(true, "Off."));
+        _time.Advance(TimeSpan.FromSeconds(2));
         Assert.That(await fencing, Is.True);
         Assert.That(fences.Waits, Is.Empty);
         Assert.That(fences.FencedCount, Is.EqualTo(1));
@@ -165,5 +172,5 @@ internal sealed class FenceCoordinatorTests
     }
 
     private FenceCoordinator Create(IFenceAgent agent) => new(
-        new LocalMountRegistry(_folder.FullName, "boot"), areLocalImages: false, agent, TimeProvider.System, _log);
+        new LocalMountRegistry(_folder.FullName, "boot"), areLocalImages: false, agent, _time, _log);
 }

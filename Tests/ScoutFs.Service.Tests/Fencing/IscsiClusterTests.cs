@@ -151,11 +151,14 @@ internal sealed class IscsiClusterTests
 
         var watch = Stopwatch.StartNew();
         leader.CutNetwork();
+        await Elections.SkipTimeoutAsync(others.Select(static node => node.Time));
         _ = await others[0].CreateAsync("after");
         await TestContext.Out.WriteLineAsync($"{watch.Elapsed.TotalSeconds:0.0} s until the others went on");
 
         // It believes that it leads, and has the file's lock.
-        Assert.That(await leader.WriteAsync(ino, 4096), Is.EqualTo(FsError.Isolated));
+        var writing = leader.WriteAsync(ino, 4096);
+        leader.Time.Advance(Elections.Timing.Reconnect);
+        Assert.That(await writing, Is.EqualTo(FsError.Isolated));
         Assert.That(leader.Node.IsolationReason, Does.Contain("refuses this node"), () => Describe(nodes));
         long commands = leader.Meta.CountCommands + leader.Data.CountCommands;
         Assert.That(await leader.WriteAsync(ino, 8192), Is.EqualTo(FsError.Isolated));
@@ -208,6 +211,8 @@ internal sealed class IscsiClusterTests
         var nodes = await Task.WhenAll(Enumerable.Range(0, Slots).Select(
             slot => IscsiNode.MountAsync(_target, slots, slot, fsid, _folder, _log, detectsExits)));
         _nodes.AddRange(nodes);
+        _ = await Elections.SettleAsync(
+            nodes, static node => node.Node.IsLeading, static node => node.Node.Mount.Counters);
         return nodes;
     }
 

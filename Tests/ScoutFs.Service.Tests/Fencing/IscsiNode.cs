@@ -42,6 +42,8 @@ internal sealed class IscsiNode : IAsyncDisposable
 
     public ClusterNode Node { get; }
 
+    public required AdjustableTime Time { get; init; }
+
     /// <summary>Mounts on a machine.</summary>
     /// <param name="target">Where its disks are.</param>
     /// <param name="slots">Quorum slots of the volume.</param>
@@ -50,7 +52,7 @@ internal sealed class IscsiNode : IAsyncDisposable
     /// <param name="folder">For records of mounts.</param>
     /// <param name="log">Log.</param>
     /// <param name="detectsExits">True: the node finds a dead one by probing its port, and its timeouts are longer than
-    /// a test. False: it has only timeouts, which are short.</param>
+    /// a test. False: it has only timeouts, which expire when the test advances its clock.</param>
     public static async Task<IscsiNode> MountAsync(
         IscsiTarget target, LoopbackSlots slots, int slot, ulong fsid, DirectoryInfo folder, ListLog log,
         bool detectsExits)
@@ -77,12 +79,13 @@ internal sealed class IscsiNode : IAsyncDisposable
             Joining = joining => exchange?.Start(joining, fault => log.Add($"{machine}: {fault}")),
             Timing = detectsExits
                 ? new NodeTiming { Heartbeat = minute, Reconnect = minute, Recovery = minute }
-                : new NodeTiming { Heartbeat = TimeSpan.FromSeconds(2), Reconnect = TimeSpan.FromSeconds(4) },
+                : Elections.Timing,
         };
+        var time = new AdjustableTime();
         var (error, node, message) = await ClusterNode.StartAsync(
-            meta, data, options, network, fences, TimeProvider.System, new Prng(rid), GrpcCluster.Token);
+            meta, data, options, network, fences, time, new Prng(rid), GrpcCluster.Token);
         Assert.That(error, Is.EqualTo(FsError.None), () => message + "\n" + string.Join('\n', log.Lines));
-        return new IscsiNode(meta, data, fences, network, exchange, node!);
+        return new IscsiNode(meta, data, fences, network, exchange, node!) { Time = time };
     }
 
     /// <summary>The network of this machine fails; its disks do not.</summary>

@@ -3,12 +3,11 @@ using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Linq;
-using System.Net;
-using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Devices;
+using ScoutFs.Service.Tests.Network;
 
 namespace ScoutFs.Service.Tests.Fencing;
 
@@ -20,19 +19,11 @@ internal sealed class IscsiTarget : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("scoutfs-iscsi-");
     private readonly string _control = Random.Shared.Next(1000, 30_000).ToString(CultureInfo.InvariantCulture);
-    private readonly string _portal;
+    private readonly string _portal = LoopbackSlots.FindEndPoint().ToString();
     private readonly Process _process;
 
-    private IscsiTarget()
-    {
-        using (var listener = new TcpListener(IPAddress.Loopback, 0))
-        {
-            listener.Start();
-            _portal = listener.LocalEndpoint.ToString()!;
-        }
-
+    private IscsiTarget() =>
         _process = Start("timeout", "300", "tgtd", "-f", "-C", _control, "--iscsi", "portal=" + _portal);
-    }
 
     /// <summary>Why there can be none here; null: there can.</summary>
     public static string? FindFault()

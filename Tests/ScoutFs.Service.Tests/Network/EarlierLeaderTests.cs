@@ -18,6 +18,7 @@ internal sealed class EarlierLeaderTests
     {
         await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
+        _ = await GrpcCluster.SettleAsync(nodes);
         var earlier = await cluster.MountAsync(2, features: LinkFeatures.None);
         Assert.That(await nodes[0].ClaimAsync(1), Is.EqualTo(FsError.None));
         Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.WouldBlock));
@@ -89,12 +90,8 @@ internal sealed class EarlierLeaderTests
     // On a slow machine another one may win the election.
     private static async Task MoveLeaderAsync(int slot, params GrpcMember[] nodes)
     {
-        while (!nodes[slot].Node.IsLeading)
-        {
-            foreach (var node in nodes)
-                _ = await node.Node.HandOverAsync(slot, GrpcCluster.Token);
-            await Task.Delay(10, GrpcCluster.Token);
-        }
+        while (await GrpcCluster.SettleAsync(nodes) is var leader && leader != nodes[slot])
+            _ = await leader.Node.HandOverAsync(slot, GrpcCluster.Token);
 
         // Each has to ask the new leader for the directory.
         for (int i = 0; i < nodes.Length; i++)

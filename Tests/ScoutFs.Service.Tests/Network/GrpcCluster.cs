@@ -30,9 +30,12 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
     private readonly MemoryBlockDevice _meta = new("meta", 400_000L * FormatConstants.LargeBlockBytes);
     private readonly MemoryBlockDevice _data = new("data", 3_000_000L * FormatConstants.SmallBlockBytes);
     private readonly List<GrpcMember> _members = [];
+    private readonly NodeTiming _timing;
     private int _mounts;
+    private ulong _deadRid;
+    private int _favorsCandidate;
 
-    private GrpcCluster(int slots) => Slots = new LoopbackSlots(slots);
+    private GrpcCluster(int slots, NodeTiming timing) => (Slots, _timing) = (new LoopbackSlots(slots), timing);
 
     /// <summary>Ends what hangs.</summary>
     public static CancellationToken Token => TestContext.CurrentContext.CancellationToken;
@@ -45,12 +48,39 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
 
     public ListLog Log { get; } = new();
 
-    public static async Task<GrpcCluster> CreateAsync(int slots)
+    public static async Task<GrpcCluster> CreateAsync(int slots, NodeTiming? timing = null)
     {
-        var cluster = new GrpcCluster(slots);
+        var cluster = new GrpcCluster(slots, timing ?? Elections.Timing);
         cluster.Fsid = await TestNode.FormatAsync(
             cluster._meta, cluster._data, [.. cluster.Slots.All], new Prng(0));
         return cluster;
+    }
+
+    /// <summary>Waits until the election among all these voters is over, and returns the leader.</summary>
+    public static Task<GrpcMember> SettleAsync(params GrpcMember[] voters) => Elections.SettleAsync(
+        voters, static voter => voter.Node.IsLeading, static voter => voter.Node.Mount.Counters);
+
+    /// <summary>Stops the leader without notice, and lets the others time out.</summary>
+    public async Task FailAsync(GrpcMember leader)
+    {
+        leader.Node.Isolate("The test wants it so.");
+        await leader.Network.DisposeAsync();
+        await Elections.SkipTimeoutAsync(Clocks());
+    }
+
+    /// <summary>Spares the next leader the wait for a former one to step down.</summary>
+    public void ConfirmDead(GrpcMember member) => Volatile.Write(ref _deadRid, member.Node.Rid);
+
+    /// <summary>Transfers leadership. Once a node stands for election, the clocks of the others pause, so that they do
+    /// not time out and stand too if its messages are slow.</summary>
+    public async Task<(QuorumLeader? Leader, string Obstacle)> HandOverAsync(GrpcMember leader, int slot)
+    {
+        Volatile.Write(ref _favorsCandidate, 1);
+        var result = await leader.Node.HandOverAsync(slot, Token);
+        Volatile.Write(ref _favorsCandidate, 0);
+        foreach (var clock in Clocks())
+            clock.Resume();
+        return result;
     }
 
     /// <summary>Mounts on one more node.</summary>
@@ -93,11 +123,13 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
     private async Task<(FsError Error, GrpcMember? Member, string Message)> TryMountAsync(
         IBlockDevice meta, INodeNetwork network, int? slot)
     {
+        var time = new AdjustableTime();
         var options = new ClusterNodeOptions
         {
             Slot = slot,
             Waiting = text => Log.Add($"node {slot} waits: {text}"),
-            Timing = new NodeTiming { Heartbeat = TimeSpan.FromSeconds(2), Reconnect = TimeSpan.FromSeconds(4) },
+            Report = change => OnEvent(slot, time, change),
+            Timing = _timing,
         };
         var (error, node, message) = await ClusterNode.StartAsync(
             meta,
@@ -105,12 +137,12 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
             options,
             network,
             this,
-            TimeProvider.System,
+            time,
             new Prng((ulong)Interlocked.Increment(ref _mounts)),
             Token);
         if (node is null)
             return (error, null, message);
-        var member = new GrpcMember(network, node);
+        var member = new GrpcMember(network, node, time);
         lock (_members)
             _members.Add(member);
         return (error, member, message);
@@ -142,11 +174,30 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
         Slots.Dispose();
     }
 
+    private AdjustableTime[] Clocks()
+    {
+        lock (_members)
+            return [.. _members.Select(static member => member.Time)];
+    }
+
+    private void OnEvent(int? slot, AdjustableTime own, ClusterEvent change)
+    {
+        Log.Add($"node {slot}: {change}");
+        if (change.Kind != ClusterEventKind.Candidate || Interlocked.Exchange(ref _favorsCandidate, 0) == 0)
+            return;
+        foreach (var clock in Clocks().Where(clock => clock != own))
+            clock.Pause();
+    }
+
     private string Describe(IEnumerable<GrpcMember> members) => string.Join('\n', members
         .Select(static member => member.Node)
         .Select(static node =>
             $"{node.Rid:x16}, {node.Role}: {node.IsolationReason} {node.LeaderFault} {node.UnmountStep}")
         .Concat(Log.Lines));
+
+    bool IFencing.IsDead(ulong rid) => rid == Volatile.Read(ref _deadRid);
+
+    bool IFencing.IsProvenDead(ulong rid) => false;
 
     // All nodes live in this process, so that whoever is to be cut off can do it himself.
     ValueTask<bool> IFencing.FenceAsync(FenceRequest request, CancellationToken cancellationToken)
@@ -158,7 +209,7 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
 }
 
 /// <summary>One node of the cluster.</summary>
-internal sealed record GrpcMember(INodeNetwork Network, ClusterNode Node)
+internal sealed record GrpcMember(INodeNetwork Network, ClusterNode Node, AdjustableTime Time)
 {
     public async Task<ulong> CreateAsync(string name)
     {

@@ -45,14 +45,15 @@ internal sealed class GrpcClusterTests
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1), cluster.MountAsync(2));
         ulong ino = await nodes[0].CreateAsync("before");
         Assert.That(await nodes[1].LookUpAsync("before"), Is.EqualTo(ino));
-        var leader = nodes.Single(node => node.Node.IsLeading);
+        var leader = await GrpcCluster.SettleAsync(nodes);
         if (isClean)
             _ = await leader.Node.UnmountAsync().AsTask().WaitAsync(GrpcCluster.Token);
         else
-            leader.Node.Isolate("The test wants it so.");
+            await cluster.FailAsync(leader);
         var others = nodes.Where(node => node != leader).ToArray();
         ino = await others[0].CreateAsync("after");
         Assert.That(await others[1].LookUpAsync("after"), Is.EqualTo(ino));
+        _ = await GrpcCluster.SettleAsync(others);
         Assert.That(others.Count(node => node.Node.IsLeading), Is.EqualTo(1));
         await cluster.UnmountAsync();
     }
@@ -64,32 +65,46 @@ internal sealed class GrpcClusterTests
         for (int nr = 0; nr < 3; nr++)
             cluster.Slots.Free(nr);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1), cluster.MountAsync(2));
-        await Task.Delay(TimeSpan.FromSeconds(1));
-        var follower = nodes.First(static node => !node.Node.IsLeading).Node;
-        ulong term = follower.Term;
-        long heard = 0;
+        var leader = await GrpcCluster.SettleAsync(nodes);
 
-        // Longer than a silent leader is trusted. The pool adds threads far more slowly than they are taken here.
-        await Task.Factory.StartNew(
+        // Datagrams count only after the leader has had a response to a protected message.
+        await Task.Delay(TimeSpan.FromSeconds(1));
+        var followers = nodes.Where(node => node != leader).Select(static node => node.Node).ToArray();
+        _ = await nodes[0].CreateAsync("before");
+        ulong term = nodes[0].Node.Term;
+
+        // The pool adds threads far more slowly than they are taken here.
+        bool areHeard = await Task.Factory.StartNew(
             () =>
             {
                 var freed = new TaskCompletionSource();
                 for (int i = 0; i < 200; i++)
-                    _ = ThreadPool.QueueUserWorkItem(_ => SpinWait.SpinUntil(() => freed.Task.IsCompleted));
+                    _ = ThreadPool.QueueUserWorkItem(_ => SleepUntil(() => freed.Task.IsCompleted, 60));
                 Thread.Sleep(500);
-                heard -= follower.Mount.Counters[Counter.QuorumRecvHeartbeat];
-                Thread.Sleep(2100);
-                heard += follower.Mount.Counters[Counter.QuorumRecvHeartbeat];
+                long[] before = Heard();
+                bool goOn = SleepUntil(() => Heard().Zip(before).All(static one => one.First > one.Second + 10), 15);
                 freed.SetResult();
+                return goOn;
             },
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
 
-        Assert.That(heard, Is.GreaterThan(5));
+        Assert.That(areHeard, Is.True, "Both followers must receive heartbeats.");
         ulong ino = await nodes[0].CreateAsync("after");
-        Assert.That((await nodes[1].LookUpAsync("after"), follower.Term), Is.EqualTo((ino, term)));
+        Assert.That((await nodes[1].LookUpAsync("after"), nodes[1].Node.Term), Is.EqualTo((ino, term)));
         await cluster.UnmountAsync();
+
+        long[] Heard() => [.. followers.Select(static node => node.Mount.Counters[Counter.QuorumRecvHeartbeat])];
+
+        // Unlike a wait for a task, this does not make the pool add a thread.
+        static bool SleepUntil(Func<bool> condition, int seconds)
+        {
+            var watch = Stopwatch.StartNew();
+            while (!condition() && watch.Elapsed.TotalSeconds < seconds)
+                Thread.Sleep(20);
+            return condition();
+        }
     }
 
     [Test]
@@ -99,14 +114,15 @@ internal sealed class GrpcClusterTests
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1), cluster.MountAsync(2));
         for (int turn = 0; turn < 3; turn++)
         {
-            int old = Array.FindIndex(nodes, static node => node.Node.IsLeading);
+            int old = Array.IndexOf(nodes, await GrpcCluster.SettleAsync(nodes));
             int next = (old + 1) % nodes.Length;
-            var (leader, obstacle) = await nodes[old].Node.HandOverAsync(next, GrpcCluster.Token);
+            var (leader, obstacle) = await cluster.HandOverAsync(nodes[old], next);
             Assert.That((leader?.Slot.Nr, obstacle), Is.EqualTo(((int?)next, "")));
             ulong ino = await nodes[old].CreateAsync("f" + turn);
             Assert.That(await nodes[(old + 2) % nodes.Length].LookUpAsync("f" + turn), Is.EqualTo(ino));
         }
 
+        _ = await GrpcCluster.SettleAsync(nodes);
         var members = await nodes[0].Node.ListMembersAsync(GrpcCluster.Token);
         Assert.That(members!.Select(static member => member.Rid), Is.EquivalentTo(nodes.Select(node => node.Node.Rid)));
         Assert.That(members!.Single(static member => member.IsLeading).Rid, Is.EqualTo(

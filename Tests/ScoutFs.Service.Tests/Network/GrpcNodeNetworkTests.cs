@@ -32,7 +32,7 @@ internal sealed class GrpcNodeNetworkTests
         await using var sender = await TestPeer.StartAsync(slots.All[0]);
         for (ulong term = 1; term <= 20; term++)
             sender.Network.Send(slots.All[1], new QuorumMessage(QuorumMessageKind.Heartbeat, 0, term));
-        await Task.Delay(300);
+        await sender.Network.DrainAsync().WaitAsync(TimeSpan.FromSeconds(30));
         await using var receiver = await TestPeer.StartAsync(slots.All[1]);
         await TestPeer.UntilAsync(
             () =>
@@ -103,8 +103,8 @@ internal sealed class GrpcNodeNetworkTests
         // An idle connection stays, however long.
         await Task.Delay(TimeSpan.FromSeconds(7));
         Assert.That((node.Disconnects, end!.Disconnects), Is.EqualTo((0, 0)));
-        relay.Cut();
         var watch = Stopwatch.StartNew();
+        relay.Cut();
         await TestPeer.UntilAsync(() => node.Disconnects == 1 && end.Disconnects == 1, "the end of both");
         Assert.That(watch.Elapsed, Is.InRange(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(12)));
         await TestContext.Out.WriteLineAsync($"ended after {watch.Elapsed.TotalSeconds:0.0} s");
@@ -142,12 +142,17 @@ internal sealed class GrpcNodeNetworkTests
         Assert.That(await call.ResponseStream.MoveNext(None), Is.True);
         Assert.That(call.ResponseStream.Current.Hello.Version, Is.EqualTo(1));
         byte[] garbage = [.. Enumerable.Repeat((byte)0xff, lengthBytes)];
-        _ = await Assert.CatchAsync(async () =>
+        try
         {
             await call.RequestStream.WriteAsync(new SessionMessage { Frames = ByteString.CopyFrom(garbage) });
-            while (await call.ResponseStream.MoveNext(None))
-                Assert.Fail("Nothing was asked.");
-        });
+            Assert.That(await call.ResponseStream.MoveNext(GrpcCluster.Token), Is.False, "Nothing was asked.");
+        }
+        catch (Exception exception) when (exception is not AssertionException)
+        {
+            // The node resets the stream, unless its handler returns first and so ends it normally.
+            GrpcCluster.Token.ThrowIfCancellationRequested();
+        }
+
         await node.UntilLoggedAsync(expected);
         Assert.That(node.Counters[Counter.NetRecvInvalidMessage], Is.EqualTo(1));
         Assert.That(node.Accepted.Single().Frames, Is.Empty);

@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -17,16 +18,18 @@ internal sealed class LinuxLeaderTests
         for (int nr = 0; nr < 3; nr++)
             cluster.Slots.Free(nr);
         var ours = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
+        _ = await GrpcCluster.SettleAsync(ours);
         await ours[0].AllowLinuxAsync(cluster.Slots.All);
         var third = await cluster.MountLinuxAsync(2);
         _ = await third.CreateAsync("linux, led by ours");
         Assert.That(third.Node.IsLeading, Is.False);
 
         // Ours leave one after the other, and Linux goes on; then one of ours is back, and led.
-        await LeaveAsync(ours[1]);
+        await LeaveAsync(ours[1], ours[0], third);
         GrpcMember[] linux = [await cluster.MountLinuxAsync(1), third];
-        await LeaveAsync(ours[0]);
+        await LeaveAsync(ours[0], linux);
         _ = await linux[0].CreateAsync("linux, alone");
+        var leader = await GrpcCluster.SettleAsync(linux);
         var second = await cluster.MountAsync(0);
         Assert.That(second.Node.IsLeading, Is.False);
         Assert.That(await second.LookUpAsync("linux, alone"), Is.Not.Zero);
@@ -39,9 +42,8 @@ internal sealed class LinuxLeaderTests
         }
 
         // The Linux leader dies: the next one is of either kind.
-        var leader = linux.Single(static node => node.Node.IsLeading);
-        leader.Node.Isolate("The test wants it so.");
-        await leader.Network.DisposeAsync();
+        Assert.That(leader.Node.IsLeading, Is.True);
+        await cluster.FailAsync(leader);
         _ = await second.CreateAsync("after");
         var rest = linux.Single(node => node != leader);
         Assert.That(await rest.LookUpAsync("after"), Is.Not.Zero);
@@ -49,8 +51,11 @@ internal sealed class LinuxLeaderTests
         await cluster.UnmountAsync();
     }
 
-    private static async Task LeaveAsync(GrpcMember node)
+    private static async Task LeaveAsync(GrpcMember node, params GrpcMember[] others)
     {
+        // A leader rereads the slots once a second. Until then, a new Linux member would miss its resignation.
+        node.Time.Advance(TimeSpan.FromSeconds(1));
+        _ = await GrpcCluster.SettleAsync([node, .. others]);
         Assert.That(await node.Node.UnmountAsync(), Is.EqualTo(FsError.None));
         await node.Network.DisposeAsync();
     }

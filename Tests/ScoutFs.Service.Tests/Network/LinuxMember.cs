@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Linq;
 using System.Net;
 using System.Threading;
@@ -14,7 +15,7 @@ namespace ScoutFs.Service.Tests.Network;
 /// <summary>Simulates a quorum member that runs the Linux kernel module.</summary>
 /// <remarks>
 /// <para>It follows the leader whose heartbeats arrive by UDP, votes for the first candidate that asks, and starts an
-/// election when there is no leader.</para>
+/// election when the test says so.</para>
 /// <para>It encodes and decodes datagrams itself, so that both sides cannot share a bug.</para>
 /// </remarks>
 internal sealed class LinuxMember : IAsyncDisposable
@@ -27,10 +28,10 @@ internal sealed class LinuxMember : IAsyncDisposable
     private readonly LoopbackSlots _slots;
     private readonly int _nr;
     private readonly ulong _fsid;
-    private readonly TimeSpan _timeout;
     private readonly CancellationTokenSource _end = new();
     private readonly Task _life;
-    private int _countElections;
+    private readonly ConcurrentQueue<(ulong Terms, TaskCompletionSource Done)> _elections = new();
+    private int _countHeartbeats;
     private ulong _term;
     private ulong _votedIn;
 
@@ -40,18 +41,37 @@ internal sealed class LinuxMember : IAsyncDisposable
     /// <param name="nr">Its slot.</param>
     /// <param name="fsid">Volume.</param>
     /// <param name="term">Greatest term of the volume's quorum blocks.</param>
-    /// <param name="timeout">How long it trusts a silent leader.</param>
-    public LinuxMember(IBlockDevice meta, LoopbackSlots slots, int nr, ulong fsid, ulong term, TimeSpan timeout)
+    public LinuxMember(IBlockDevice meta, LoopbackSlots slots, int nr, ulong fsid, ulong term)
     {
-        (_meta, _slots, _nr, _fsid, _term, _timeout) = (meta, slots, nr, fsid, term, timeout);
+        (_meta, _slots, _nr, _fsid, _term) = (meta, slots, nr, fsid, term);
         _life = Task.Run(LiveAsync);
     }
 
-    /// <summary>How often it stood for election.</summary>
-    public int CountElections => Volatile.Read(ref _countElections);
-
     /// <summary>Its term.</summary>
     public ulong Term => Volatile.Read(ref _term);
+
+    /// <summary>Waits for the heartbeats that keep it from starting an election: valid ones of its term.</summary>
+    public Task FollowAsync(int heartbeats)
+    {
+        // Those that have queued up do not show that more are coming.
+        int? first = null;
+        return TestPeer.UntilAsync(
+            () =>
+            {
+                int count = Volatile.Read(ref _countHeartbeats);
+                first ??= _slots.SocketOf(_nr).Available == 0 ? count : null;
+                return count >= first + heartbeats;
+            },
+            "heartbeats");
+    }
+
+    /// <summary>Stands for election, so many terms ahead of its own.</summary>
+    public Task StandAsync(ulong terms)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _elections.Enqueue((terms, done));
+        return done.Task.WaitAsync(GrpcCluster.Token);
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -65,11 +85,9 @@ internal sealed class LinuxMember : IAsyncDisposable
     private async Task LiveAsync()
     {
         await LinuxRecords.WriteAsync(_meta, _nr, Rid, QuorumEventKind.Begin, _term);
-        long deadline = Environment.TickCount64 + (long)_timeout.TotalMilliseconds;
         var socket = _slots.SocketOf(_nr);
         while (!_end.IsCancellationRequested)
         {
-            // What waits goes before a deadline that has passed.
             if (socket.Available > 0)
             {
                 byte[] datagram = new byte[100];
@@ -86,18 +104,17 @@ internal sealed class LinuxMember : IAsyncDisposable
                 }
 
                 if (datagram[KindAt] == Heartbeat)
-                    deadline = Environment.TickCount64 + (long)_timeout.TotalMilliseconds;
+                    _ = Interlocked.Increment(ref _countHeartbeats);
                 continue;
             }
 
-            if (Environment.TickCount64 > deadline)
+            if (_elections.TryDequeue(out var election))
             {
-                _ = Interlocked.Increment(ref _countElections);
-                await AdoptAsync(_term + 1);
+                await AdoptAsync(_term + election.Terms);
                 _votedIn = _term;
                 foreach (var slot in _slots.All.Where(slot => slot.Nr != _nr))
                     Send(RequestVote, slot.Nr);
-                deadline = Environment.TickCount64 + 250 + Random.Shared.Next(100);
+                election.Done.SetResult();
             }
 
             await Task.Delay(5);

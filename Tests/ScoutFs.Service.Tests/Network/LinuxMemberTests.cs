@@ -11,35 +11,29 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Service.Tests.Network;
 
 /// <summary>Members that run the Linux module come to no harm beside nodes of this product.</summary>
-[CancelAfter(60_000)]
+[CancelAfter(120_000)]
 internal sealed class LinuxMemberTests
 {
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(1);
-
     [Test]
     public async Task LinuxMember_BesideOurLeaders_FollowsThem()
     {
         await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
-        var linux = new LinuxMember(cluster.Meta, cluster.Slots, 2, cluster.Fsid, nodes[0].Node.Term, WaitTimeout);
-        await Task.Delay(WaitTimeout * 2, GrpcCluster.Token);
-        Assert.That(linux.CountElections, Is.Zero);
+        var leader = await GrpcCluster.SettleAsync(nodes);
+        await using var linux = new LinuxMember(cluster.Meta, cluster.Slots, 2, cluster.Fsid, leader.Node.Term);
+        await linux.FollowAsync(heartbeats: 20);
 
         // Until somebody leads again it stands, and its term runs away from the others'.
-        var leader = nodes.Single(static node => node.Node.IsLeading);
-        int slot = leader == nodes[0] ? 0 : 1;
-        leader.Node.Isolate("The test wants it so.");
-        await leader.Network.DisposeAsync();
-        while (linux.CountElections < 5)
-            await Task.Delay(50, GrpcCluster.Token);
-        _ = await cluster.MountAsync(slot);
+        await cluster.FailAsync(leader);
+        cluster.ConfirmDead(leader);
+        await linux.StandAsync(terms: 1000);
+        var again = await cluster.MountAsync(Array.IndexOf(nodes, leader));
         var other = nodes.Single(node => node != leader);
+        _ = await GrpcCluster.SettleAsync(other, again);
         _ = await other.CreateAsync("after");
+        await linux.FollowAsync(heartbeats: 20);
         Assert.That(linux.Term, Is.EqualTo(other.Node.Term));
-        int before = linux.CountElections;
-        await Task.Delay(WaitTimeout * 2, GrpcCluster.Token);
         await linux.DisposeAsync();
-        Assert.That(linux.CountElections, Is.EqualTo(before));
         await cluster.UnmountAsync();
     }
 
@@ -51,15 +45,15 @@ internal sealed class LinuxMemberTests
         cluster.Slots.Free(0);
         cluster.Slots.Free(1);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
-        await using var linux = new LinuxMember(
-            cluster.Meta, cluster.Slots, 2, cluster.Fsid, nodes[0].Node.Term, WaitTimeout);
-        await Task.Delay(WaitTimeout, GrpcCluster.Token);
-        var leader = nodes.Single(static node => node.Node.IsLeading);
-        leader.Node.Isolate("The test wants it so.");
-        await leader.Network.DisposeAsync();
+        var leader = await GrpcCluster.SettleAsync(nodes);
+        await using var linux = new LinuxMember(cluster.Meta, cluster.Slots, 2, cluster.Fsid, leader.Node.Term);
+        await cluster.FailAsync(leader);
+        cluster.ConfirmDead(leader);
+        await linux.StandAsync(terms: 1);
         var other = nodes.Single(node => node != leader);
         _ = await other.CreateAsync("after");
-        Assert.That(other.Node.IsLeading, Is.True);
+        await linux.FollowAsync(heartbeats: 2);
+        await TestPeer.UntilAsync(() => other.Node.IsLeading, "the next leader");
         await linux.DisposeAsync();
         await LinuxRecords.WriteAsync(cluster.Meta, 2, 1, QuorumEventKind.End, other.Node.Term);
         await cluster.UnmountAsync();

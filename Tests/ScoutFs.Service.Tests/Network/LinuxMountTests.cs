@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -36,6 +37,7 @@ internal sealed class LinuxMountTests
     {
         await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1), cluster.MountAsync(2));
+        var leader = await GrpcCluster.SettleAsync(nodes);
         await nodes[0].AllowLinuxAsync();
         await using var linux = new LinuxMachine(cluster.Meta, new LinuxMount(cluster.Fsid, Rid, isMember: false));
         var mount = linux.Mount;
@@ -60,9 +62,7 @@ internal sealed class LinuxMountTests
 
         // The next one asks for its locks, and lets it go on.
         await mount.LockAsync(Root, 2);
-        var leader = nodes.Single(static node => node.Node.IsLeading);
-        leader.Node.Isolate("The test wants it so.");
-        await leader.Network.DisposeAsync();
+        await cluster.FailAsync(leader);
         opened = await mount.CommitAsync(opened);
         Assert.That(mount.CountRecoveries, Is.GreaterThanOrEqualTo(2));
         _ = await nodes.First(node => node != leader).CreateAsync("after");
@@ -75,7 +75,8 @@ internal sealed class LinuxMountTests
     [Test]
     public async Task LinuxMount_ThatVanishes_IsCutOffAndHoldsNobodyUp()
     {
-        await using var cluster = await GrpcCluster.CreateAsync(slots: 1);
+        await using var cluster = await GrpcCluster.CreateAsync(
+            slots: 1, Elections.Timing with { Reconnect = TimeSpan.FromSeconds(4) });
         var node = await cluster.MountAsync(0);
         await node.AllowLinuxAsync();
         var linux = new LinuxMachine(cluster.Meta, new LinuxMount(cluster.Fsid, Rid, isMember: false));

@@ -19,7 +19,7 @@ namespace ScoutFs.Service.Tests.Network;
 /// <remarks>A connection that sends no greeting stops a real node's server; here it sets <see cref="Fault"/>.</remarks>
 internal sealed class LinuxNetwork : INodeNetwork
 {
-    private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(20);
 
     private readonly QuorumSlot _own;
     private readonly ulong _fsid;

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Network;
@@ -23,6 +24,14 @@ internal sealed class LoopbackSlots : IDisposable
     }
 
     public IReadOnlyList<QuorumSlot> All { get; }
+
+    /// <summary>An address for any other server. Unlike a free port of 127.0.0.1, it stays free until it is used.
+    /// </summary>
+    public static IPEndPoint FindEndPoint()
+    {
+        using var slots = new LoopbackSlots(1);
+        return PeerAddresses.EndPointOf(slots.All[0]);
+    }
 
     /// <summary>The socket of a member that runs the Linux module.</summary>
     public Socket SocketOf(int nr) => _members[nr];

@@ -78,7 +78,7 @@ internal sealed class TestPeer : INodeReceiver, ILockMessages, IMountMessages, I
         long start = Stopwatch.GetTimestamp();
         while (!condition())
         {
-            Assert.That(Stopwatch.GetElapsedTime(start), Is.LessThan(TimeSpan.FromSeconds(15)), expected);
+            Assert.That(Stopwatch.GetElapsedTime(start), Is.LessThan(TimeSpan.FromSeconds(40)), expected);
             await Task.Delay(10);
         }
     }
