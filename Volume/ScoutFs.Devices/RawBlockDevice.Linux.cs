@@ -84,6 +84,8 @@ public sealed partial class RawBlockDevice
                 return LinuxFailure(path, options, status, Marshal.GetLastPInvokeError());
         }
 
+        if (options is { Exclusive: false, Access: DeviceAccess.ReadWrite })
+            LinuxSharedWriters.Add(handle);
         return DeviceOpenResult.Of(
             new RawBlockDevice(
                 path,

@@ -91,6 +91,10 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     /// Thread-safe.</summary>
     public bool WasDiskFull => _wasDiskFull;
 
+    /// <summary>Whether another handle on this host writes to the device without exclusion, as a cluster node does.
+    /// Only on Linux can an exclusive open succeed in that case.</summary>
+    public bool HasSharedWriter => OperatingSystem.IsLinux() && LinuxSharedWriters.Any(_handle);
+
     /// <summary>Like <c>LastIoError</c>, but reset to null by a successful flush. Thread-safe.</summary>
     public string? Trouble => _trouble;
 

@@ -147,6 +147,7 @@ internal static class MkfsCommand
             RequireEmpty(data, dataHeld);
         }
 
+        CliDevices.RequireNoClusterNode(meta, data);
         var plan = Plan(request, meta, data, console.Time);
         if (plan.TotalMetaBlocks < MetaReserve.MinTotalBlocks)
         {

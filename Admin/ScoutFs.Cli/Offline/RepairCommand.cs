@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -143,6 +144,10 @@ internal static class RepairCommand
         var writing = options.IsDryRun ? reading : DeviceOpenOptions.ForWriting;
         await using var meta = Open(request.Meta, reading with { Exclusive = !options.IsDryRun });
         await using var data = Open(request.Data, writing);
+        if (!options.IsDryRun)
+            CliDevices.RequireNoClusterNode(meta, data);
+        if (options is { TakeOver: true, IsDryRun: false })
+            await RequireNoRunningNodeAsync(meta, data, cancellationToken);
         await RequireNoOtherUseAsync(data, options.Force, cancellationToken);
         using var created = new MkfsImages();
         bool isCreated = request is { CreateBytes: not null, Target: not null } && !Path.Exists(request.Target);
@@ -152,7 +157,11 @@ internal static class RepairCommand
             ? null
             : Open(request.Target, writing);
         if (target is not null)
+        {
+            CliDevices.RequireNoClusterNode(target);
             await RequireNoForeignDataAsync(console, target, options.Force, cancellationToken);
+        }
+
         await using var scratch = new RepairScratch(request.Scratch ?? Path.GetTempPath(), (ulong)meta.SizeBytes);
         options = options with
         {
@@ -221,6 +230,18 @@ internal static class RepairCommand
             opened.Error == FsError.DeviceBusy
                 ? $"{opened.Message} A repair needs an unmounted volume, and three different devices."
                 : opened.Message);
+    }
+
+    private static async Task RequireNoRunningNodeAsync(
+        RawBlockDevice meta, RawBlockDevice data, CancellationToken cancellationToken)
+    {
+        if (await RunningNodes.FindAsync(LocalMountRegistry.ForHost(), meta, data, cancellationToken) is { } sign)
+        {
+            throw new VolumeException(
+                FsError.VolumeInUse,
+                $"--take-over is refused: {sign}. Nothing was changed. Unmount the volume on all nodes first. If both "
+                + $"devices are snapshots or copies of the volume, set {DeadMountProof.CopyVariable}=1.");
+        }
     }
 
     // Without its super block, nothing vouches for the data device, and the last step would write to it. The blocks

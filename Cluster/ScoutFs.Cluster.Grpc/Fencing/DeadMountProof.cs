@@ -47,9 +47,8 @@ public sealed class DeadMountProof(
     {
         if (records.IsDead(rid, areLocalImages))
             return await EvaluateAsync(rid, cancellationToken);
-        string sign = Environment.GetEnvironmentVariable(CopyVariable) == "1" ? ""
-            : records.IsRunning(rid) ? $"the process of mount {rid:x16} is still running on this host"
-            : _liveNode ??= await FindLiveNodeAsync(cancellationToken);
+        string sign = RunningNodes.IsCopy ? ""
+            : RunningNodes.FindProcess(records, rid) ?? (_liveNode ??= await FindLiveNodeAsync(cancellationToken));
         if (sign.Length == 0)
             return new(true, "as declared with --take-over");
         TakeOverRefusal = $"--take-over is refused: {sign}. Nothing was changed. Unmount the volume there, or mount "
@@ -86,8 +85,7 @@ public sealed class DeadMountProof(
 
     private async Task<string> FindLiveNodeAsync(CancellationToken cancellationToken) =>
         await StandaloneOwnership.InspectAsync(meta, cancellationToken) is { Use: { } use }
-        && await LiveNodeProbe.FindAsync(use.Quorum, cancellationToken) is { } slot
-            ? $"the cluster node in slot {slot.Nr} is running: {slot.AddressText}:{slot.Port} accepts connections"
+            ? await RunningNodes.FindListenerAsync(use.Quorum, cancellationToken) ?? ""
             : "";
 
     // Empty if the volume stayed unchanged.

@@ -69,6 +69,9 @@ public static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
     public static partial int ControlFile(SafeFileHandle file, int command, int value);
 
+    [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
+    public static partial int ControlLock(SafeFileHandle file, int command, void* range);
+
     [LibraryImport(Library, EntryPoint = "fdatasync", SetLastError = true)]
     public static partial int SyncContents(SafeFileHandle file);
 

@@ -1,0 +1,97 @@
+using System.Diagnostics;
+using System.IO;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Cli.Mounts;
+using ScoutFs.Testing;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Integration.Tests;
+
+/// <summary>Offline commands that an administrator forces while a cluster node, which shares its devices, is
+/// running.</summary>
+[Platform("Linux")]
+internal sealed class RunningClusterTests
+{
+    private const string InUse = "is in use: a cluster node on this host";
+    private const string Refused = "--take-over is refused";
+
+    private CliImages _images = null!;
+    private CliImages _others = null!;
+    private string _directory = null!;
+
+    [OneTimeSetUp]
+    public async Task MountAsync()
+    {
+        if (FuseSupport.FindFault() is { } fault)
+            Assert.Ignore(fault);
+        _others = await CliImages.FormattedAsync();
+        _images = CliImages.Empty(24L << 30, 24L << 30);
+        _directory = Directory.CreateDirectory(_images.InDirectory("node")).FullName;
+        string slot = $"0,127.0.0.1,{LoopbackPorts.Reserve(1)[0]}";
+        _ = (await CliRun.RunAsync("mkfs", "-A", "-Q", slot, _images.Meta, _images.Data)).Expect(0);
+        _ = (await CliRun.RunAsync("mount", "-o", "cluster,quorum_slot_nr=0", _images.Meta, _images.Data, _directory))
+            .Expect(0);
+    }
+
+    [OneTimeTearDown]
+    public async Task UnmountAsync()
+    {
+        using var images = _images;
+        using var others = _others;
+        _ = (await CliRun.RunAsync("umount", _directory)).Expect(0);
+        CliSession.DeleteLog(_directory);
+        _ = (await CliRun.RunAsync("check", _images.Meta, _images.Data)).Expect(0);
+    }
+
+    [Test]
+    public async Task Repair_ItsDevices_IsRefusedExceptAsADryRun()
+    {
+        Assert.That((await RepairAsync(_images.Meta, _images.Data)).Expect(2).Error, Does.Contain(InUse));
+        Assert.That((await CliRun.RunAsync("repair", _images.Meta, _images.Data, "--dry-run")).Error,
+            Does.Not.Contain(InUse));
+    }
+
+    [Test]
+    public async Task Repair_ToOneOfItsDevices_IsRefused([Values] bool isMeta)
+    {
+        string target = isMeta ? _images.Meta : _images.Data;
+        var run = await CliRun.RunAsync("repair", _others.Meta, _others.Data, "--to", target, "--force");
+        Assert.That(run.Expect(2).Error, Does.Contain($"{target} {InUse}"));
+    }
+
+    // No lock covers a copy, as none covers the disks of a node on another host.
+    [Test]
+    public async Task Repair_DevicesThatRecordIt_IsRefused([Values] bool isSuperLost)
+    {
+        (string meta, string data) = (await CopyAsync(_images.Meta), await CopyAsync(_images.Data));
+        if (isSuperLost)
+        {
+            using var file = File.OpenHandle(meta, System.IO.FileMode.Open, FileAccess.Write);
+            const int Bytes = FormatConstants.SmallBlockBytes;
+            await RandomAccess.WriteAsync(file, new byte[Bytes], (long)FormatConstants.SuperBlkno * Bytes);
+        }
+
+        Assert.That((await RepairAsync(meta, data)).Expect(2).Error, Does.Contain(Refused));
+        Assert.That(File.Exists(_images.InDirectory("new.img")), Is.False);
+    }
+
+    [Test]
+    public async Task Mkfs_OneOfItsDevices_IsRefusedDespiteForce([Values] bool isMeta)
+    {
+        string[] devices = isMeta ? [_images.Meta, _others.Data] : [_others.Meta, _images.Data];
+        var run = await CliRun.RunAsync(["mkfs", "-A", "--force", "-Q", "0,127.0.0.1,1", .. devices]);
+        Assert.That(run.Expect(1).Error, Does.Contain(InUse));
+    }
+
+    private static async Task<string> CopyAsync(string path)
+    {
+        using var copy = Process.Start("cp", ["--sparse=always", path, path + ".copy"]);
+        await copy.WaitForExitAsync();
+        Assert.That(copy.ExitCode, Is.Zero);
+        return path + ".copy";
+    }
+
+    private Task<CliRun> RepairAsync(string meta, string data) => CliRun.RunAsync(
+        "repair", meta, data, "--take-over", "--to", _images.InDirectory("new.img"), "--create", "8G");
+}
