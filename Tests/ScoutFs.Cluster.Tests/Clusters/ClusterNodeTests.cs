@@ -404,6 +404,25 @@ internal sealed class ClusterNodeTests
         });
     }
 
+    // Each elects itself. On a loaded host, the first connection between them takes seconds.
+    [Test]
+    public void Nodes_OfTwoSlotsThatHearEachOtherLate_CutNobodyOff([Range(1, 8)] int seed)
+    {
+        var cluster = new SimCluster((ulong)seed, slots: 2) { Network = { LossPerMille = 1000 } };
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var mounting = Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
+            await Task.Delay(TimeSpan.FromSeconds(6), cluster.Time);
+            Assert.That(cluster.Fences, Is.Empty);
+            cluster.Network.LossPerMille = 0;
+            foreach (var (index, node) in (await mounting).Index())
+                _ = await node.CreateAsync($"f{index}");
+            await cluster.UnmountAsync();
+            Assert.That(cluster.Fences, Is.Empty);
+        });
+    }
+
     [Test]
     public void Leader_ThatLeaves_IsReplacedAtOnce()
     {
