@@ -37,11 +37,17 @@ internal sealed class RunningClusterTests
     [OneTimeTearDown]
     public async Task UnmountAsync()
     {
-        using var images = _images;
-        using var others = _others;
-        _ = (await CliRun.RunAsync("umount", _directory)).Expect(0);
-        CliSession.DeleteLog(_directory);
-        _ = (await CliRun.RunAsync("check", _images.Meta, _images.Data)).Expect(0);
+        try
+        {
+            _ = (await CliRun.RunAsync("umount", _directory)).Expect(0);
+            CliSession.DeleteLog(_directory);
+            _ = (await CliRun.RunAsync("check", _images.Meta, _images.Data)).Expect(0);
+        }
+        finally
+        {
+            _images?.Dispose();
+            _others?.Dispose();
+        }
     }
 
     [Test]
