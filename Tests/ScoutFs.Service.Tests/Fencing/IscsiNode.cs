@@ -76,6 +76,7 @@ internal sealed class IscsiNode : IAsyncDisposable
             Rid = rid,
             Slot = slot,
             Waiting = text => log.Add($"{machine} waits: {text}"),
+            Report = change => log.Add($"{machine}: {change.Kind} in term {change.Term}: {change.Detail}"),
             Joining = joining => exchange?.Start(joining, fault => log.Add($"{machine}: {fault}")),
             Timing = detectsExits
                 ? new NodeTiming { Heartbeat = minute, Reconnect = minute, Recovery = minute }
