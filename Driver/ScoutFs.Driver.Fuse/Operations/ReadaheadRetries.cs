@@ -19,9 +19,9 @@ internal sealed class ReadaheadRetries(TimeProvider time)
     // Bounds the entries that exited threads leave behind.
     private const int MaxThreads = 1 << 16;
 
-    // The kernel retries as soon as the caller runs again, which can take seconds under load. A later read is a new
-    // attempt by the application.
-    private const int SameReadMs = 10_000;
+    // The kernel retries as soon as the caller runs again. A later read is a new attempt by the application, which must
+    // request a recall.
+    private const int SameReadMs = 500;
 
     private readonly Lock _mutex = new();
     private readonly Dictionary<uint, (ulong Ino, ulong Offset, ulong End)> _byThread = [];

@@ -201,18 +201,18 @@ internal sealed class FuseWaitingTests : MountedFixture
         Assert.That((await reading).Errno, Is.Zero);
     }
 
-    [TestCase(5, false, 5)]
-    [TestCase(5, true, 0)]
-    [TestCase(60, false, 6)]
+    [TestCase(400, false, 5)]
+    [TestCase(400, true, 0)]
+    [TestCase(1000, false, 6)]
     public async Task Read_AfterAFailedRecall_RepeatsTheErrorOnlyIfRecentAndStillOffline(
-        int seconds, bool isStaged, int errno)
+        int delayMs, bool isStaged, int errno)
     {
         var read = new FuseReadIn { Offset = 3 * Block, Length = 4096 };
         var reading = AskAsync(FuseOpcode.Read, _ino, read);
         _ = await WaitersAsync(1);
         _ = Fs.FailWaiting(_ino, 0, 9, DataWaitOp.Read, FsError.AgentError + 5);
         Assert.That((await reading).Errno, Is.EqualTo(5));
-        _time.Advance(TimeSpan.FromSeconds(seconds));
+        _time.Advance(TimeSpan.FromMilliseconds(delayMs));
         if (isStaged)
             await StageAsync();
 
