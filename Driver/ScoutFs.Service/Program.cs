@@ -159,6 +159,8 @@ internal static class Program
         plan = await StoredOptions.ApplyAsync(plan, stop.Token);
         await using var meta = Open(plan.Meta, plan.Options);
         await using var data = Open(plan.Data, plan.Options);
+        if (!plan.Options.IsCluster && ClusterNodeUse.FindUnrecorded(meta, data, RunningNodes.IsCopy) is { } use)
+            throw new NodeException(use);
         await using var node = new VolumeNode(plan, LocalMountRegistry.ForHost(), TimeProvider.System, logger)
         {
             ScrubDirectory = static () => StateDirectory.Prepare("scrub"),

@@ -1,8 +1,10 @@
+using System;
 using System.Diagnostics;
 using System.IO;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
 
@@ -19,6 +21,7 @@ internal sealed class RunningClusterTests
     private CliImages _images = null!;
     private CliImages _others = null!;
     private string _directory = null!;
+    private string _cleanMeta = null!;
 
     [OneTimeSetUp]
     public async Task MountAsync()
@@ -30,6 +33,8 @@ internal sealed class RunningClusterTests
         _directory = Directory.CreateDirectory(_images.InDirectory("node")).FullName;
         string slot = $"0,127.0.0.1,{LoopbackPorts.Reserve(1)[0]}";
         _ = (await CliRun.RunAsync("mkfs", "-A", "-Q", slot, _images.Meta, _images.Data)).Expect(0);
+        _cleanMeta = await CopyAsync(_images.Meta, ".clean");
+        _ = Directory.CreateDirectory(_images.InDirectory("second"));
         _ = (await CliRun.RunAsync("mount", "-o", "cluster,quorum_slot_nr=0", _images.Meta, _images.Data, _directory))
             .Expect(0);
     }
@@ -41,6 +46,7 @@ internal sealed class RunningClusterTests
         {
             _ = (await CliRun.RunAsync("umount", _directory)).Expect(0);
             CliSession.DeleteLog(_directory);
+            CliSession.DeleteLog(_images.InDirectory("second"));
             _ = (await CliRun.RunAsync("check", _images.Meta, _images.Data)).Expect(0);
         }
         finally
@@ -90,12 +96,41 @@ internal sealed class RunningClusterTests
         Assert.That(run.Expect(1).Error, Does.Contain(InUse));
     }
 
-    private static async Task<string> CopyAsync(string path)
+    [Test]
+    public async Task Command_ItsDataWithACleanCopyOfTheMetadata_IsRefused(
+        [Values("volume", "change-format-version", "mount")] string command)
     {
-        using var copy = Process.Start("cp", ["--sparse=always", path, path + ".copy"]);
+        string[] arguments = command switch
+        {
+            "volume" => ["volume", "mkdir", _cleanMeta, _images.Data, "/new"],
+            "mount" => ["mount", _cleanMeta, _images.Data, _images.InDirectory("second")],
+            _ => [command, "--format-version", "2", "--offline", _cleanMeta, _images.Data],
+        };
+        Assert.That((await CliRun.RunAsync(arguments)).Expect(1).Error, Does.Contain($"{_images.Data} {InUse}"));
+    }
+
+    [Test]
+    [NonParallelizable]
+    public async Task TakeOver_ItsDevicesDeclaredACopy_IsRefused()
+    {
+        Environment.SetEnvironmentVariable(DeadMountProof.CopyVariable, "1");
+        try
+        {
+            var run = await CliRun.RunAsync("volume", "mkdir", "--take-over", _images.Meta, _images.Data, "/new");
+            Assert.That(run.Expect(1).Error, Does.Contain(InUse));
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable(DeadMountProof.CopyVariable, null);
+        }
+    }
+
+    private static async Task<string> CopyAsync(string path, string suffix = ".copy")
+    {
+        using var copy = Process.Start("cp", ["--sparse=always", path, path + suffix]);
         await copy.WaitForExitAsync();
         Assert.That(copy.ExitCode, Is.Zero);
-        return path + ".copy";
+        return path + suffix;
     }
 
     private Task<CliRun> RepairAsync(string meta, string data) => CliRun.RunAsync(

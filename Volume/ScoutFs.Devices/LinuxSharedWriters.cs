@@ -15,8 +15,8 @@ internal static unsafe class LinuxSharedWriters
     private const short ReadLock = 0;
     private const short WriteLock = 1;
 
-    // Other programs, such as QEMU, lock bytes near the start of an image.
-    private const long LockedByte = 0x73_636f_7574;
+    // Beyond the end of any device, because SMB enforces locks on reads and writes.
+    private const long LockedByte = 1L << 62;
 
     /// <summary>Registers a writer until its handle is closed.</summary>
     public static void Add(SafeFileHandle handle)

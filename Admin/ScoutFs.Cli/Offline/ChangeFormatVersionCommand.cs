@@ -84,6 +84,7 @@ internal static class ChangeFormatVersionCommand
         {
             await using var meta = await CliDevices.OpenForWritingAsync(metaPath, cancellationToken);
             await using var data = await CliDevices.OpenForWritingAsync(dataPath, cancellationToken);
+            CliDevices.RequireNoUnrecordedNode(meta, data);
             return await VolumeEdits.ChangeFormatVersionAsync(meta, data, version, cancellationToken);
         }
     }

@@ -1,6 +1,6 @@
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
@@ -20,18 +20,19 @@ internal static class CliDevices
     public static Task<IBlockDevice> OpenForWritingAsync(string path, CancellationToken cancellationToken) =>
         OpenAsync(path, DeviceOpenOptions.ForWriting, cancellationToken);
 
-    /// <summary>For commands that overwrite a volume although it is marked as mounted. An exclusive open does not
-    /// detect cluster nodes, because they share their devices.</summary>
+    /// <summary>See <see cref="ClusterNodeUse.Find"/>.</summary>
     /// <exception cref="VolumeException">A cluster node on this host has one of the devices open.</exception>
-    public static void RequireNoClusterNode(params IBlockDevice?[] devices)
+    public static void RequireNoClusterNode(params IBlockDevice?[] devices) => Refuse(ClusterNodeUse.Find(devices));
+
+    /// <summary>See <see cref="ClusterNodeUse.FindUnrecorded"/>.</summary>
+    /// <exception cref="VolumeException">A cluster node on this host has one of the devices open.</exception>
+    public static void RequireNoUnrecordedNode(IBlockDevice meta, IBlockDevice data) =>
+        Refuse(ClusterNodeUse.FindUnrecorded(meta, data, RunningNodes.IsCopy));
+
+    private static void Refuse(string? use)
     {
-        if (devices.FirstOrDefault(static device => device is RawBlockDevice { HasSharedWriter: true }) is { } used)
-        {
-            throw new VolumeException(
-                FsError.DeviceBusy,
-                $"{used.Name} is in use: a cluster node on this host has it open. Nothing was changed. Check the path, "
-                + "or unmount that volume first; \"scoutfs status\" lists the mounts.");
-        }
+        if (use is not null)
+            throw new VolumeException(FsError.DeviceBusy, use);
     }
 
     private static Task<IBlockDevice> OpenAsync(

@@ -21,7 +21,7 @@ public static class RunningNodes
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Whether the administrator declares that the recorded mounts write to other devices.</summary>
-    internal static bool IsCopy => Environment.GetEnvironmentVariable(DeadMountProof.CopyVariable) == "1";
+    public static bool IsCopy => Environment.GetEnvironmentVariable(DeadMountProof.CopyVariable) == "1";
 
     /// <summary>Checks all holders that are still readable on a volume that may be corrupt.</summary>
     /// <param name="records">Mounts of this host.</param>

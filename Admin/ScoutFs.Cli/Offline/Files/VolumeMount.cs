@@ -50,6 +50,7 @@ internal sealed class VolumeMount : IPathNodes
     {
         await using var meta = await CliDevices.OpenForWritingAsync(operands.Meta, cancellationToken);
         await using var data = await CliDevices.OpenForWritingAsync(operands.Data, cancellationToken);
+        CliDevices.RequireNoUnrecordedNode(meta, data);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         using var record = new VolumeMountRecord(console, operands, meta);
         var options = new StandaloneNodeOptions { Rid = record.Rid, Fencing = record.IsDeadAsync };
