@@ -37,12 +37,12 @@ internal sealed class VolumeEpoch
     /// <summary>The number at the time of the snapshot, if the volume was rolled back and not archived since.</summary>
     public required ulong? Earlier { get; init; }
 
-    /// <summary>A message that reports the rollback; null if there was none.</summary>
+    /// <summary>A message that reports the rollback and ends with <see cref="Number"/>; null if there was none.
+    /// </summary>
     public string? Notice => Earlier is null
         ? null
-        : "The volume was rolled back to an earlier state. The archive keeps its existing copies, and records the "
-            + $"volume from now on as {Number:x16}. To restore what it recorded before, use "
-            + $"--from {unchecked(Number - 1):x16}.";
+        : "The volume was rolled back to an earlier state. The archive keeps its existing copies (restore them with "
+            + $"--from {unchecked(Number - 1):x16}), and records the volume from now on as {Number:x16}.";
 
     /// <summary>Determines the epoch of a mount without changing anything.</summary>
     public static async Task<VolumeEpoch> FindAsync(
