@@ -85,10 +85,7 @@ public sealed class NodeAdminTests
             time: new HastyTime { Spared = TimeSpan.FromSeconds(3) });
         _ = await WriteToASilentDeviceAsync(service, cancellationToken);
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
-        string message;
-        do
-            message = (await service.Client.GetStatusAsync(cancellationToken)).Message;
-        while (!message.Contains("Changes are being committed.", StringComparison.Ordinal));
+        await AwaitFinalCommitAsync(service, cancellationToken);
         Assert.That(unmounting.IsCompleted, Is.False);
 
         var failure = await Assert.ThrowsAsync<NodeAdminException>(
@@ -96,6 +93,25 @@ public sealed class NodeAdminTests
         Assert.That(
             failure!.Message, Does.Contain("was not unmounted cleanly").And.Contain("Changes are being committed."));
         Assert.That(await service.ExitCode, Is.EqualTo(ExitCodes.NotClean));
+        _ = await Assert.ThrowsAsync<NodeAdminException>(() => unmounting);
+    }
+
+    [Test]
+    public async Task Unmount_StuckAfterACommitTimedOut_NamesTheCommit(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.ListenAsync(
+            time: new HastyTime { Spared = TimeSpan.FromSeconds(3) });
+        var device = await WriteToASilentDeviceAsync(service, cancellationToken);
+        service.Node.Mount!.AddLoop(static _ => new TaskCompletionSource().Task);
+        _ = service.FrontEnd.Fs.SyncAsync(CancellationToken.None).AsTask();
+        await device.Hung.WaitAsync(cancellationToken);
+        var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
+        await AwaitFinalCommitAsync(service, cancellationToken);
+
+        var failure = await Assert.ThrowsAsync<NodeAdminException>(
+            () => service.Client.UnmountAsync(isForced: true, cancellationToken));
+
+        Assert.That(failure!.Message, Does.Contain("did not stop").And.Contain("Changes are being committed."));
         _ = await Assert.ThrowsAsync<NodeAdminException>(() => unmounting);
     }
 
@@ -371,6 +387,14 @@ public sealed class NodeAdminTests
         var failure = await Assert.ThrowsAsync<NodeAdminException>(() => client.GetStatusAsync(CancellationToken.None));
         Assert.That(failure!.Code, Is.EqualTo(StatusCode.Unavailable));
         Assert.That(failure.Message, Does.Contain("/run/no-such-node.sock"));
+    }
+
+    private static async Task AwaitFinalCommitAsync(TestService service, CancellationToken cancellationToken)
+    {
+        string message;
+        do
+            message = (await service.Client.GetStatusAsync(cancellationToken)).Message;
+        while (!message.Contains("Changes are being committed.", StringComparison.Ordinal));
     }
 
     private static async Task<SilentDevice> WriteToASilentDeviceAsync(

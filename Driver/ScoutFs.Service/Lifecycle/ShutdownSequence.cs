@@ -160,10 +160,10 @@ internal sealed class ShutdownSequence(
                 log.StillLeaving(step);
         }
 
-        if (!leaving.IsCompleted && !await TryExpediteAsync(node, leaving))
+        if (!leaving.IsCompleted && await ExpediteAsync(node, leaving) is { } hungStep)
         {
             IsStuck = true;
-            return NotCleanly($"A task did not stop after the forced unmount. {node.UnmountStep}");
+            return NotCleanly($"A task did not stop after the forced unmount. {hungStep}");
         }
 
         var error = await leaving;
@@ -230,15 +230,15 @@ internal sealed class ShutdownSequence(
         return FsError.Isolated;
     }
 
-    // Abandons pending deletions, which the next mount resumes, so that written data commits in time. Returns false if
-    // the unmount still hangs.
-    private async Task<bool> TryExpediteAsync(IMountedNode node, Task leaving)
+    // Abandons pending deletions, which the next mount resumes, so that written data commits in time. If the unmount
+    // still hangs, returns the step that timed out. The step after isolation is only a consequence of that one.
+    private async Task<string?> ExpediteAsync(IMountedNode node, Task leaving)
     {
         _ = Task.Run(node.Mount.Deletion.Abandon);
         if (await HasEndedAsync(leaving, CommitTimeout, CancellationToken.None))
-            return true;
+            return null;
         string step = node.UnmountStep;
         _ = Task.Run(() => node.Mount.Isolate("The forced unmount timed out. " + step));
-        return await HasEndedAsync(leaving, EndTimeout, CancellationToken.None);
+        return await HasEndedAsync(leaving, EndTimeout, CancellationToken.None) ? null : step;
     }
 }
