@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Permissions;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 using ScoutFs.Platform.Windows;
 
@@ -29,8 +30,8 @@ internal static class Program
         if (parse.Errors.Count > 0)
         {
             foreach (string message in parse.Errors.Select(error => error.Message).Distinct())
-                await Console.Error.WriteLineAsync(NameText.Escape($"scoutfs-archiver: {message}"));
-            await Console.Error.WriteLineAsync("Try `scoutfs-archiver --help' for more information.");
+                await MarkedErrors.WriteAsync(NameText.Escape($"scoutfs-archiver: {message}"));
+            await MarkedErrors.WriteAsync("Try `scoutfs-archiver --help' for more information.");
             return ExitCodes.Usage;
         }
 
@@ -66,7 +67,7 @@ internal static class Program
     {
         // Only messages about usage and configuration have several lines; they have no names from the volume.
         bool isOwn = exception is NodeException or UntrustedPathException;
-        await Console.Error.WriteLineAsync(
+        await MarkedErrors.WriteAsync(
             isOwn ? NameText.EscapeLines(exception.Message) : NameText.Escape(exception.Message));
         return exitCode;
     }

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
@@ -53,7 +54,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
                 () => "Searching the catalogue", async _ => found = await search.FindAsync(path, cancellationToken));
             if (found.History is null)
             {
-                await Console.Error.WriteLineAsync(NameText.Escape($"{path}: {found.Failure}"));
+                await MarkedErrors.WriteAsync(NameText.Escape($"{path}: {found.Failure}"));
                 isComplete = false;
                 continue;
             }
@@ -71,7 +72,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
         }
 
         foreach (string damage in search.Catalogue.Damage)
-            await Console.Error.WriteLineAsync(NameText.Escape(damage));
+            await MarkedErrors.WriteAsync(NameText.Escape(damage));
         return isComplete && search.Catalogue.Damage.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 

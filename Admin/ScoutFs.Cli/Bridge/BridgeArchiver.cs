@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.ComponentModel;
 using System.Diagnostics;
@@ -9,6 +8,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Cli.Bridge;
 
@@ -17,32 +17,40 @@ internal static class BridgeArchiver
 {
     private const int ExitUsage = 64;
 
-    /// <summary>Runs one command with --json. Its messages become notes, or the error if it fails after them.</summary>
+    /// <summary>Returns the path of the archiver, or the expected one if it is not installed.</summary>
+    public static string Find()
+    {
+        string name = OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver";
+        string? searchPath = Environment.GetEnvironmentVariable("PATH");
+        return DaemonPath.ListPlaces(AppContext.BaseDirectory, "ScoutFs.Archiver", name, searchPath)
+            .FirstOrDefault(File.Exists) ?? Path.Combine(AppContext.BaseDirectory, name);
+    }
+
+    /// <summary>Runs one command with --json. Its warnings become notes immediately, and its errors the failure.
+    /// </summary>
+    /// <param name="program">The path of the archiver.</param>
     /// <param name="words">Its arguments.</param>
     /// <param name="output">Receives notes and the failure.</param>
     /// <param name="answer">Receives each line of JSON.</param>
     /// <param name="cancellationToken">Kills the archiver, which is safe at any point.</param>
     /// <returns>False if a failure was written.</returns>
     public static async Task<bool> RunAsync(
-        IEnumerable<string> words, BridgeOutput output, Action<string> answer, CancellationToken cancellationToken)
+        string program,
+        IEnumerable<string> words,
+        BridgeOutput output,
+        Action<string> answer,
+        CancellationToken cancellationToken)
     {
-        using var process = Start(words, output);
+        using var process = Start(program, words, output);
         if (process is null)
             return false;
-        var messages = new ConcurrentQueue<string>();
-        process.ErrorDataReceived += (_, line) =>
-        {
-            if (!string.IsNullOrEmpty(line.Data))
-                messages.Enqueue(line.Data);
-        };
-        process.BeginErrorReadLine();
+        var readingErrors = ReadErrorsAsync(process.StandardError, output);
         process.StandardInput.Close();
         bool hasAnswered = false;
         await using (cancellationToken.Register(process.Kill))
         {
             while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
             {
-                WriteNotes();
                 answer(line);
                 hasAnswered = true;
             }
@@ -50,44 +58,48 @@ internal static class BridgeArchiver
             await process.WaitForExitAsync(CancellationToken.None);
         }
 
+        var errors = await readingErrors;
         cancellationToken.ThrowIfCancellationRequested();
 
         // Per-file failures and an unhealthy status are reported in the JSON output.
-        if (process.ExitCode == 0 || (process.ExitCode == 1 && hasAnswered && messages.IsEmpty))
-        {
-            WriteNotes();
+        if (process.ExitCode == 0 || (process.ExitCode == 1 && hasAnswered && errors.Count == 0))
             return true;
-        }
-
         output.Fail(
             process.ExitCode == ExitUsage ? "Invalid" : "Failed",
-            messages.IsEmpty ? $"scoutfs-archiver exited with status {process.ExitCode}." : string.Join(' ', messages));
+            errors.Count == 0 ? $"scoutfs-archiver exited with status {process.ExitCode}." : string.Join(' ', errors));
         return false;
-
-        void WriteNotes()
-        {
-            while (messages.TryDequeue(out string? message))
-                output.Note(message);
-        }
     }
 
-    private static Process? Start(IEnumerable<string> words, BridgeOutput output)
+    // Warnings are forwarded as they arrive, because they may say what the archiver is waiting for.
+    private static async Task<List<string>> ReadErrorsAsync(StreamReader standardError, BridgeOutput output)
     {
-        string name = OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver";
-        string? searchPath = Environment.GetEnvironmentVariable("PATH");
-        string program = DaemonPath.ListPlaces(AppContext.BaseDirectory, "ScoutFs.Archiver", name, searchPath)
-            .FirstOrDefault(File.Exists) ?? Path.Combine(AppContext.BaseDirectory, name);
+        var errors = new List<string>();
+        while (await standardError.ReadLineAsync(CancellationToken.None) is { } line)
+        {
+            if (line is [MarkedErrors.Mark, _, ..])
+                errors.Add(line[1..]);
+            else if (line is [not MarkedErrors.Mark, ..])
+                output.Note(line);
+        }
+
+        return errors;
+    }
+
+    private static Process? Start(string program, IEnumerable<string> words, BridgeOutput output)
+    {
+        var start = new ProcessStartInfo(program, words)
+        {
+            CreateNoWindow = true,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
+        };
+        MarkedErrors.Request(start);
         try
         {
-            return Process.Start(new ProcessStartInfo(program, words)
-            {
-                CreateNoWindow = true,
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                StandardOutputEncoding = Encoding.UTF8,
-                StandardErrorEncoding = Encoding.UTF8,
-            });
+            return Process.Start(start);
         }
         catch (Win32Exception exception)
         {

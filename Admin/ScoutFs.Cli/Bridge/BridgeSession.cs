@@ -153,7 +153,7 @@ internal sealed class BridgeSession : IDisposable
     private async Task RunArchiverAsync(IEnumerable<string> words, CancellationToken cancellationToken)
     {
         long count = 0;
-        if (await BridgeArchiver.RunAsync(words, _output, Forward, cancellationToken))
+        if (await BridgeArchiver.RunAsync(BridgeArchiver.Find(), words, _output, Forward, cancellationToken))
             End();
 
         void Forward(string json)

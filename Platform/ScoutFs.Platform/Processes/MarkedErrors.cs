@@ -1,0 +1,27 @@
+using System;
+using System.Diagnostics;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Platform.Processes;
+
+/// <summary>Lets a parent process tell a child's errors from its warnings, which both go to standard error.</summary>
+/// <remarks>Their position cannot tell them apart, because standard output and standard error are separate pipes that
+/// the parent reads in any order.</remarks>
+public static class MarkedErrors
+{
+    /// <summary>Starts each line of an error. Messages escape control characters, so no warning starts with it.
+    /// </summary>
+    public const char Mark = '\u0015';
+
+    private const string Variable = "SCOUTFS_MARK_ERRORS";
+
+    /// <summary>Makes a child process mark its errors.</summary>
+    public static void Request(ProcessStartInfo child) => child.Environment[Variable] = "1";
+
+    /// <summary>Writes the reason for a nonzero exit code to standard error.</summary>
+    public static Task WriteAsync(string message)
+    {
+        bool isRequested = Environment.GetEnvironmentVariable(Variable) is not null;
+        return Console.Error.WriteLineAsync(isRequested ? Mark + message.ReplaceLineEndings($"\n{Mark}") : message);
+    }
+}
