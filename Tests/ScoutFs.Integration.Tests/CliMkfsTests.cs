@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Devices;
+using ScoutFs.Integration.Tests.Devices;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -12,6 +13,30 @@ namespace ScoutFs.Integration.Tests;
 internal sealed partial class CliMkfsTests
 {
     private const string Slot = "0,10.0.0.1,5000";
+
+    [Test]
+    [Platform("Linux")]
+    public async Task Mkfs_DiskFillsUp_SaysSoAndLeavesNoImages()
+    {
+        TestDisk.RequireRoot();
+        using var images = new CliImages();
+        string small = Directory.CreateDirectory(images.InDirectory("small")).FullName;
+        string meta = Path.Combine(small, "meta.img");
+        Assert.That(TestDisk.TryRun("mount", out string text, "-t", "tmpfs", "-o", "size=64k", "none", small), text);
+        try
+        {
+            var run = (await CliRun.RunAsync(["mkfs", "--create", "64G", "-Q", Slot, meta, images.Data])).Expect(1);
+
+            Assert.That(run.Error, Does.Contain($"{meta} is full").And.Not.Contain("input/output").IgnoreCase);
+            Assert.That(Directory.GetFiles(small), Is.Empty);
+            Assert.That(File.Exists(images.Data), Is.False);
+        }
+        finally
+        {
+            // Lazily, because a process that another test is starting may hold inherited descriptors.
+            Assert.That(TestDisk.TryRun("umount", out text, "--lazy", small), text);
+        }
+    }
 
     [Test]
     public async Task Mkfs_Create_MakesImagesOnceAndNeverOverwrites()

@@ -172,7 +172,13 @@ internal static class MkfsCommand
         }
         catch (VolumeException failure) when (failure.Error == FsError.Io)
         {
-            throw new VolumeException(FsError.Io, failure.Message + RawBlockDevice.ReasonOf(meta, data));
+            // A device reports a full disk below its image file as an I/O error.
+            throw Array.Find([meta, data], static device => device is RawBlockDevice { WasDiskFull: true }) is { } full
+                ? new VolumeException(
+                    FsError.NoSpace,
+                    $"The disk that holds {full.Name} is full, so no volume was created. Free some space on it, or "
+                    + "use another path.")
+                : new VolumeException(FsError.Io, failure.Message + RawBlockDevice.ReasonOf(meta, data));
         }
 
         images.Keep();
