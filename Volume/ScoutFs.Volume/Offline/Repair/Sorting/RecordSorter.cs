@@ -12,11 +12,12 @@ namespace ScoutFs.Volume.Offline.Repair.Sorting;
 internal sealed class RecordSorter(ScratchSpace scratch) : IDisposable
 {
     private const int MinFanIn = 4;
-    private const int SlackBytes = 128 << 10;
 
     private readonly List<RecordRun> _runs = [];
+
+    // Chunks of the scratch space, so that the same memory later serves to merge the runs.
+    private readonly List<Memory<byte>> _values = [];
     private SortKey[] _keys = [];
-    private byte[] _values = [];
     private int _count;
     private int _valueBytes;
     private bool _isSorted = true;
@@ -46,7 +47,7 @@ internal sealed class RecordSorter(ScratchSpace scratch) : IDisposable
     public async ValueTask<IReadOnlyList<RecordRun>> FinishAsync()
     {
         await WriteRunAsync();
-        (_keys, _values) = ([], []);
+        ReturnKeys();
         int fanIn = Math.Max(MinFanIn, scratch.SorterBytes / ScratchSpace.ChunkBytes);
         for (int at = 0; _runs.Count > fanIn; at++)
         {
@@ -66,31 +67,46 @@ internal sealed class RecordSorter(ScratchSpace scratch) : IDisposable
     {
         _runs.ForEach(static run => run.Free());
         _runs.Clear();
-    }
-
-    // Small volumes stay small, and large ones reach the final size without leaving much garbage.
-    private static void Grow<T>(ref T[] array, int used, int needed, int limit)
-    {
-        long length = array.Length == 0 ? limit / 128 : array.Length < limit ? limit : array.Length * 3L / 2;
-        var larger = GC.AllocateUninitializedArray<T>((int)Math.Clamp(length, needed, Array.MaxLength));
-        array.AsSpan(0, used).CopyTo(larger);
-        array = larger;
+        ClearRecords();
+        ReturnKeys();
     }
 
     private Span<byte> Reserve(in ItemKey key, int length)
     {
-        int end = _valueBytes + sizeof(ushort) + length;
-        if (end > _values.Length)
-            Grow(ref _values, _valueBytes, end, scratch.SorterBytes + SlackBytes);
+        if (_valueBytes + sizeof(ushort) + length > _values.Count * ScratchSpace.ChunkBytes)
+        {
+            _valueBytes = _values.Count * ScratchSpace.ChunkBytes;
+            _values.Add(scratch.Rent());
+        }
+
         if (_count == _keys.Length)
-            Grow(ref _keys, _count, _count + 1, (scratch.SorterBytes + SlackBytes) / SortKey.Bytes);
+            _keys = scratch.GrowKeys(_keys);
         var packed = new SortKey(key, _valueBytes);
         _isSorted = _isSorted && (_count == 0 || _keys[_count - 1].IsBefore(packed));
         _keys[_count++] = packed;
         Count++;
-        Disk.Ref<ushort>(_values.AsSpan(), _valueBytes) = (ushort)length;
-        _valueBytes = end;
-        return _values.AsSpan(end - length, length);
+        var stored = ValueAt(_valueBytes);
+        Disk.Ref<ushort>(stored) = (ushort)length;
+        _valueBytes = checked(_valueBytes + sizeof(ushort) + length);
+        return stored.Slice(sizeof(ushort), length);
+    }
+
+    // A value is preceded by its length, and never crosses the end of a chunk.
+    private Span<byte> ValueAt(int offset) =>
+        _values[offset / ScratchSpace.ChunkBytes].Span[(offset % ScratchSpace.ChunkBytes)..];
+
+    private void ClearRecords()
+    {
+        foreach (var chunk in _values)
+            scratch.Return(chunk);
+        _values.Clear();
+        (_count, _valueBytes, _isSorted) = (0, 0, true);
+    }
+
+    private void ReturnKeys()
+    {
+        scratch.ReturnKeys(_keys);
+        _keys = [];
     }
 
     private async ValueTask WriteRunAsync()
@@ -111,16 +127,15 @@ internal sealed class RecordSorter(ScratchSpace scratch) : IDisposable
         }
 
         _lastSpilled = new SortKey(_keys[_count - 1], 0);
-        (_count, _valueBytes, _isSorted) = (0, 0, true);
+        ClearRecords();
     }
 
     private int Fill(RecordRun run, int next)
     {
-        ReadOnlySpan<byte> values = _values;
         for (; next < _count; next++)
         {
-            int offset = _keys[next].Tag;
-            if (!run.TryAppend(_keys[next], values.Slice(offset + sizeof(ushort), Disk.Ref<ushort>(values, offset))))
+            var stored = ValueAt(_keys[next].Tag);
+            if (!run.TryAppend(_keys[next], stored.Slice(sizeof(ushort), Disk.Ref<ushort>(stored))))
                 break;
         }
 

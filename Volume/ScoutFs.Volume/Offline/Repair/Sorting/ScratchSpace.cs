@@ -20,6 +20,9 @@ internal sealed class ScratchSpace
     // Sorters that fill or are read at the same time, with a margin for their growth.
     private const int SorterShares = 24;
 
+    // A sorter is spilled only after every few records.
+    private const int SlackBytes = 128 << 10;
+
     private readonly RepairContext _context;
     private readonly Func<IBlockDevice?> _openDevice;
     private readonly int _memorySlots;
@@ -27,6 +30,7 @@ internal sealed class ScratchSpace
     private readonly Stack<int> _freeInMemory = new();
     private readonly Stack<int> _freeOnDevice = new();
     private readonly Stack<Memory<byte>> _buffers = new();
+    private readonly Stack<SortKey[]> _keyArrays = new();
     private IBlockDevice? _device;
     private Func<long, long>? _offsetOf;
 
@@ -48,6 +52,8 @@ internal sealed class ScratchSpace
     /// <summary>The greatest number of chunks that were on the device at once.</summary>
     public int DeviceChunks { get; private set; }
 
+    private int KeysPerSorter => (SorterBytes + SlackBytes) / SortKey.Bytes;
+
     /// <summary>Opens the device now, so that a failure comes before the long work.</summary>
     public void OpenDevice() => _device ??= _openDevice()?.Blocking;
 
@@ -66,6 +72,26 @@ internal sealed class ScratchSpace
 
     /// <summary>Takes back a buffer.</summary>
     public void Return(Memory<byte> buffer) => _buffers.Push(buffer);
+
+    /// <summary>Replaces the full key array of a sorter with a larger copy.</summary>
+    /// <remarks>Small volumes stay small, and large ones reach the final size without leaving much garbage.</remarks>
+    public SortKey[] GrowKeys(SortKey[] keys)
+    {
+        int length = keys.Length == 0 ? (KeysPerSorter / 128) + 1
+            : keys.Length < KeysPerSorter ? KeysPerSorter
+            : keys.Length / 2 * 3;
+        if (length != KeysPerSorter || !_keyArrays.TryPop(out var larger))
+            larger = GC.AllocateUninitializedArray<SortKey>(length);
+        keys.CopyTo(larger, 0);
+        return larger;
+    }
+
+    /// <summary>Takes back a key array.</summary>
+    public void ReturnKeys(SortKey[] keys)
+    {
+        if (keys.Length == KeysPerSorter)
+            _keyArrays.Push(keys);
+    }
 
     /// <summary>Stores a chunk.</summary>
     /// <returns>Its slot.</returns>
