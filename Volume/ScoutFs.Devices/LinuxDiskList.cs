@@ -22,7 +22,7 @@ internal static class LinuxDiskList
     {
         var links = FindLinks(Path.Combine(deviceFolder, "disk", "by-id"));
         var disks = new List<MachineDisk>();
-        foreach (string folder in Try(() => Directory.GetDirectories(blockFolder)) ?? [])
+        foreach (string folder in KernelFiles.Folders(blockFolder))
         {
             string name = Path.GetFileName(folder);
             bool hasSize = long.TryParse(
@@ -53,10 +53,10 @@ internal static class LinuxDiskList
 
     /// <summary>Returns the links to each device, preferred first, keyed by kernel name.</summary>
     private static ILookup<string, string> FindLinks(string folder) =>
-        (Try(() => Directory.GetFileSystemEntries(folder)) ?? [])
+        KernelFiles.Entries(folder)
             .OrderBy(RankOf)
             .ThenBy(link => link, StringComparer.Ordinal)
-            .ToLookup(link => Path.GetFileName(Try(() => new FileInfo(link).LinkTarget)) ?? "");
+            .ToLookup(link => Path.GetFileName(KernelFiles.LinkTarget(link)) ?? "");
 
     private static int RankOf(string link)
     {
@@ -65,20 +65,5 @@ internal static class LinuxDiskList
         return rank < 0 ? BestLinks.Length : rank;
     }
 
-    private static string Read(string folder, string file) =>
-        Try(() => File.ReadAllText(Path.Combine(folder, file)))?.Trim() ?? "";
-
-    /// <summary>Ignores I/O errors, because these files disappear when their device does.</summary>
-    private static T? Try<T>(Func<T?> read)
-        where T : class
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static string Read(string folder, string file) => KernelFiles.FirstLine(Path.Combine(folder, file)) ?? "";
 }

@@ -1,17 +1,14 @@
 using System;
-using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Text;
 using ScoutFs.Platform.Linux;
-using ScoutFs.Platform.Text;
+using static ScoutFs.Devices.KernelFiles;
 
 namespace ScoutFs.Devices;
 
 /// <summary>Finds what is using a device, from /proc and /sys.</summary>
 /// <remarks>
-/// Mainly used for messages after the kernel has reported a device as busy. Loop devices on an image file and write
-/// protection are detected only here.
+/// Mainly used for messages after the kernel has reported a device as busy. Write protection is detected only here.
 /// </remarks>
 internal static class LinuxHolders
 {
@@ -59,20 +56,6 @@ internal static class LinuxHolders
         return Unknown;
     }
 
-    /// <summary>Describes the loop device that is backed by a file; null if there is none.</summary>
-    public static string? LoopDeviceOf(string path)
-    {
-        string full = Path.GetFullPath(path);
-        foreach (string folder in Folders("/sys/block"))
-        {
-            string? file = FirstLine(Path.Combine(folder, "loop", "backing_file"), Encoding.Latin1);
-            if (file is not null && NameText.Decode(Encoding.Latin1.GetBytes(file)) == full)
-                return $"it is set up as /dev/{Path.GetFileName(folder)}";
-        }
-
-        return null;
-    }
-
     private static string? OfNumber(string number, string subject)
     {
         if (Lines("/proc/self/mountinfo").Select(MountLine.TryParse).FirstOrDefault(line => line?.Device == number)
@@ -92,29 +75,5 @@ internal static class LinuxHolders
             line => line.StartsWith($"/dev/{kernelName} ", StringComparison.Ordinal)
                 || line.StartsWith($"/dev/{kernelName}\t", StringComparison.Ordinal));
         return isSwap ? $"{subject} is used for swapping" : null;
-    }
-
-    private static string? LinkTarget(string path) => Try(() => new DirectoryInfo(path).LinkTarget, null);
-
-    private static IReadOnlyList<string> Folders(string path) =>
-        Try<IReadOnlyList<string>>(() => Directory.GetDirectories(path), []);
-
-    private static IReadOnlyList<string> Lines(string path, Encoding? encoding = null) =>
-        Try<IReadOnlyList<string>>(() => File.ReadAllLines(path, encoding ?? Encoding.UTF8), []);
-
-    private static string? FirstLine(string path, Encoding? encoding = null) =>
-        Lines(path, encoding) is [var line, ..] ? line.Trim() : null;
-
-    /// <summary>Ignores I/O errors, because these files disappear when their device or process does.</summary>
-    private static T Try<T>(Func<T> read, T otherwise)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return otherwise;
-        }
     }
 }

@@ -36,6 +36,7 @@ internal static unsafe partial class LinuxNative
     public const int OpenWriteThrough = 0x1000;
     public const int OpenCloseOnExec = 0x80000;
 
+    public const int LockSharedNow = 1 | 4; // LOCK_SH | LOCK_NB
     public const int LockExclusiveNow = 2 | 4; // LOCK_EX | LOCK_NB
 
     public const int SeekEnd = 2;
@@ -203,6 +204,9 @@ internal static unsafe partial class LinuxNative
 
         /// <summary>Inode number on its filesystem.</summary>
         public ulong Ino => fields.Ino;
+
+        /// <summary>Number of hard links.</summary>
+        public uint LinkCount => fields.Nlink;
 
         /// <summary>Size of a file.</summary>
         public long SizeBytes => (long)fields.Size;

@@ -78,12 +78,14 @@ public sealed partial class RawBlockDevice
         if (options.Exclusive && status.IsFile)
         {
             // A loop device on top of the file is another writer that takes no lock.
-            if (LinuxHolders.LoopDeviceOf(path) is { } holder)
-                return Busy(path, holder);
+            if (LinuxLoopAliases.Of(handle) is [var loop, ..])
+                return Busy(path, $"it is set up as {loop}");
             if (!LinuxNative.TryLock(handle, LinuxNative.LockExclusiveNow))
                 return LinuxFailure(path, options, status, Marshal.GetLastPInvokeError());
         }
 
+        if (options.Exclusive && status.IsBlockDevice && LinuxLoopAliases.FindHolder(handle) is { } holder)
+            return Busy(path, holder);
         if (options is { Exclusive: false, Access: DeviceAccess.ReadWrite })
             LinuxSharedWriters.Add(handle);
         return DeviceOpenResult.Of(

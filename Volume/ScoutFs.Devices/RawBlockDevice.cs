@@ -93,7 +93,8 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 
     /// <summary>Whether another handle on this host writes to the device without exclusion, as a cluster node does.
     /// Only on Linux can an exclusive open succeed in that case.</summary>
-    public bool HasSharedWriter => OperatingSystem.IsLinux() && LinuxSharedWriters.Any(_handle);
+    public bool HasSharedWriter =>
+        OperatingSystem.IsLinux() && (LinuxSharedWriters.Any(_handle) || LinuxLoopAliases.HaveSharedWriter(_handle));
 
     /// <summary>Like <c>LastIoError</c>, but reset to null by a successful flush. Thread-safe.</summary>
     public string? Trouble => _trouble;

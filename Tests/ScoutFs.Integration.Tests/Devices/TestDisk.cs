@@ -75,6 +75,14 @@ internal sealed class TestDisk : IAsyncDisposable
         return new TestDisk(kind, sizeBytes, folder, path, loop);
     }
 
+    /// <summary>Sets up another loop device on a path to this disk's image. Dispose of it before this disk.</summary>
+    public TestDisk AddLoop(string image, params string[] losetupArguments)
+    {
+        RequireRoot();
+        Assert.That(TryRun("losetup", out string loop, ["--find", "--show", .. losetupArguments, image]), loop);
+        return new TestDisk(DiskKind.Loop, SizeBytes, null, image, loop);
+    }
+
     public static void RequireRoot()
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
