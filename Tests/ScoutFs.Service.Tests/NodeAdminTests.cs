@@ -11,6 +11,7 @@ using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Admin;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Inodes;
 using FileMode = ScoutFs.Volume.Format.FileMode;
 
@@ -75,6 +76,22 @@ public sealed class NodeAdminTests
 
         await service.Client.UnmountAsync(isForced: true, cancellationToken);
         Assert.That(await service.ExitCode, Is.Zero);
+    }
+
+    [Test]
+    public async Task Unmount_MetadataOverwritten_SaysToCheckTheVolume(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        var fs = service.Node.Mount!.FileSystem;
+        _ = await fs.CreateAsync(
+            1, "f"u8.ToArray(), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), cancellationToken);
+        _ = await fs.SyncAsync(cancellationToken);
+        _ = await service.Meta.WriteAsync(0, AlignedBuffer.Create(1 << 20), cancellationToken);
+
+        var failure = await Assert.ThrowsAsync<NodeAdminException>(
+            () => service.Client.UnmountAsync(isForced: false, cancellationToken));
+
+        Assert.That(failure!.Message, Does.Contain("scoutfs check").And.Not.Contain("is intact"));
     }
 
     [Test]

@@ -173,7 +173,12 @@ internal sealed class ShutdownSequence(
             return "";
         }
 
-        return NotCleanly(node.IsolationReason.Length > 0 ? node.IsolationReason : FsErrorTable.TextOf(error));
+        if (node.IsolationReason.Length > 0)
+            return NotCleanly(node.IsolationReason);
+        return error == FsError.Corrupt
+            ? $"The volume on {plan.Meta} was not unmounted cleanly, because its metadata is corrupt. Run "
+                + "\"scoutfs check\" before you mount it again."
+            : NotCleanly($"{FsErrorTable.TextOf(error)}.");
     }
 
     // Processes in other mount namespaces can still use the mount, so the volume is not released until they stop.
