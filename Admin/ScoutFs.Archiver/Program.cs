@@ -35,6 +35,9 @@ internal static class Program
             return ExitCodes.Usage;
         }
 
+        // These two commands wait by design, and say so themselves.
+        bool explainsWaits = parse.CommandResult.Command.Name is "run" or "upgrade";
+        using var stalls = explainsWaits ? null : ProgressLine.WatchForStalls();
         try
         {
             var configuration = new InvocationConfiguration

@@ -52,11 +52,15 @@ internal sealed class FileOutput
         try
         {
             // A progress line would garble JSON on the same terminal.
-            await (_isJson && !Console.IsOutputRedirected ? work() : ProgressLine.RunAsync(DescribeProgress, report =>
-            {
-                _report = report;
-                return work();
-            }));
+            await ProgressLine.RunAsync(
+                DescribeProgress,
+                report =>
+                {
+                    _report = report;
+                    return work();
+                },
+                CountBytes,
+                isHidden: _isJson && !Console.IsOutputRedirected);
         }
         finally
         {
@@ -100,9 +104,11 @@ internal sealed class FileOutput
 
     private long CountOf(FileOutcome outcome) => Volatile.Read(ref _counts[(int)outcome]);
 
+    private long CountBytes() => Report.BytesCopied + Report.BytesRecalled;
+
     private string DescribeProgress()
     {
-        long bytes = Report.BytesCopied + Report.BytesRecalled;
+        long bytes = CountBytes();
         return Phase is { } phase ? $"{Summarize()}; {phase}"
             : bytes > 0 ? $"{Summarize()}; {ByteText.Of(bytes)} transferred"
             : Summarize();

@@ -17,8 +17,6 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary><c>status</c>: how far the archive is behind the volume, and whether that is healthy.</summary>
 internal static class StatusCommand
 {
-    private static readonly TimeSpan NoticeDelay = TimeSpan.FromSeconds(15);
-
     /// <summary>The command.</summary>
     public static Command Create()
     {
@@ -38,12 +36,6 @@ internal static class StatusCommand
 
     private static async Task<int> RunAsync(string? config, bool isJson, CancellationToken cancellationToken)
     {
-        await using var slow = TimeProvider.System.CreateTimer(
-            _ => Console.Error.WriteLine(
-                "Still waiting for the volume or the store. \"scoutfs status\" shows whether the volume is blocked."),
-            null,
-            NoticeDelay,
-            Timeout.InfiniteTimeSpan);
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         session.WarnOfPaths();
         var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
