@@ -36,6 +36,20 @@ internal sealed class ArchiveTests
         _shell?.Dispose();
     }
 
+    [TestCase("Get-ChildItem $mount -Filter 'back?slash' | Get-ScoutFsFile", 3)]
+    [TestCase(@"Get-ScoutFsFile -LiteralPath $mount/back\slash | Get-ScoutFsFile", 3)]
+    [TestCase(@"Get-ScoutFsFile 'back\slash'", 3)]
+    [TestCase(@"Get-ScoutFsFile 'back\separator'", 7)]
+    public void GetFile_PathWithABackslash_PrefersTheFileOfThatName(string script, int length)
+    {
+        _ = Directory.CreateDirectory(Path.Combine(_volume.MountPoint, "back"));
+        _ = Write(@"back\slash", 3);
+        _ = Write("back/slash", 5);
+        _ = Write("back/separator", 7);
+
+        Assert.That(_shell.Run($"({script}).Length").Single().BaseObject, Is.EqualTo(length));
+    }
+
     [Test]
     public void GetFile_FromGetChildItem_ShowsEach()
     {

@@ -21,7 +21,7 @@ public sealed class ExportQuotaRuleCommand : VolumeCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        string path = GetUnresolvedProviderPathFromPSPath(Path);
+        string path = Resolve(Path);
         if (!ShouldProcess(path, "Write the quota rules"))
             return;
         LocalFiles.Write(path, string.Concat(QuotaRule.ListOf(this).Select(rule => $"{rule}\n")));

@@ -49,8 +49,7 @@ public abstract class FileCmdlet : ScoutFsCmdlet
     protected abstract void Run(FileTarget file);
 
     /// <summary>The file that an element of <see cref="LiteralPath"/> stands for.</summary>
-    protected virtual FileTarget TargetOf(string literalPath) =>
-        new(GetUnresolvedProviderPathFromPSPath(literalPath), null, 0);
+    protected virtual FileTarget TargetOf(string literalPath) => new(Resolve(literalPath), null, 0);
 
     /// <inheritdoc/>
     protected sealed override void Run()

@@ -45,7 +45,7 @@ public sealed class FindNameConflictCommand : ScoutFsCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        var waiting = new Stack<string>([GetUnresolvedProviderPathFromPSPath(Path)]);
+        var waiting = new Stack<string>([Resolve(Path)]);
         while (waiting.Count > 0 && !_isStopped)
         {
             string directory = waiting.Pop();

@@ -20,7 +20,7 @@ public sealed class ImportQuotaRuleCommand : VolumeCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        var rules = LocalFiles.ReadLines(GetUnresolvedProviderPathFromPSPath(Path))
+        var rules = LocalFiles.ReadLines(Resolve(Path))
             .Where(line => line.Trim().Length > 0)
             .Select(line => (Line: line.Trim(), Request: QuotaRule.RequestOf(line)))
             .ToList();

@@ -27,7 +27,7 @@ public sealed class InvokeStageCommand : FileVersionCmdlet
     /// <inheritdoc/>
     protected override void Run(FileTarget file)
     {
-        string source = GetUnresolvedProviderPathFromPSPath(ArchivePath);
+        string source = Resolve(ArchivePath);
         if (!ShouldProcess(file.ToString(), $"Stage data from {source}"))
             return;
         _ = CallFor("Stage", file, ("dataVersion", DataVersion), ("offset", Offset), ("source", source)).ToList();

@@ -31,7 +31,7 @@ public sealed class MoveBlockCommand : FileCmdlet
     /// <inheritdoc/>
     protected override void Run(FileTarget file)
     {
-        string path = GetUnresolvedProviderPathFromPSPath(Destination);
+        string path = Resolve(Destination);
         if (!ShouldProcess(file.ToString(), $"Move {Length} bytes at offset {Offset} to {path}"))
             return;
         ulong from = CallFor("GetFile", file).Single()["answer"]["ino"].Number;

@@ -25,8 +25,8 @@ public sealed class NewLinkCommand : ScoutFsCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        string name = GetUnresolvedProviderPathFromPSPath(Path);
-        string file = GetUnresolvedProviderPathFromPSPath(Target);
+        string name = Resolve(Path);
+        string file = Resolve(Target);
         if (!ShouldProcess(file, $"Create the hard link {name}"))
             return;
         _ = RunCommand("link", "--", file, name);

@@ -36,5 +36,5 @@ public abstract class ArchiverCmdlet : ScoutFsCmdlet
     internal static string[] Option(string name, string? value) => value is null ? [] : [name, value];
 
     /// <summary>A path as typed, for a process with another working directory.</summary>
-    internal string? FullPathOf(string? path) => path is null ? null : GetUnresolvedProviderPathFromPSPath(path);
+    internal string? FullPathOf(string? path) => path is null ? null : Resolve(path);
 }

@@ -28,7 +28,7 @@ public sealed class NewAuthorityCommand : ScoutFsCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        string folder = GetUnresolvedProviderPathFromPSPath(Folder);
+        string folder = Resolve(Folder);
         if (!ShouldProcess(folder, $"Create the certificate authority of the volume on {MetaDevice}"))
             return;
         WriteObject(new NodeCertificate(RunCommand(

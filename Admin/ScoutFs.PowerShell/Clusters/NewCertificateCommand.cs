@@ -37,7 +37,7 @@ public sealed class NewCertificateCommand : ScoutFsCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        string folder = GetUnresolvedProviderPathFromPSPath(Folder);
+        string folder = Resolve(Folder);
         if (!ShouldProcess(folder, $"Create the certificate of node {Name}"))
             return;
         WriteObject(new NodeCertificate(RunCommand(

@@ -57,12 +57,12 @@ public sealed class TestClusterCommand : ScoutFsCmdlet
             ResolveDevice(DataDevice));
         var findings = answer.Items.Select(static finding => new ClusterFinding(finding)).ToList();
         if (ReportPath is not null)
-            LocalFiles.Write(GetUnresolvedProviderPathFromPSPath(ReportPath), PageOf(findings));
+            LocalFiles.Write(Resolve(ReportPath), PageOf(findings));
         WriteObject(findings, enumerateCollection: true);
     }
 
     private string? FileOption(string name, string? path) =>
-        path is null ? null : $"{name}={GetUnresolvedProviderPathFromPSPath(path)}";
+        path is null ? null : $"{name}={Resolve(path)}";
 
     private string PageOf(IEnumerable<ClusterFinding> findings)
     {

@@ -33,7 +33,7 @@ public sealed class ExportMetadataCommand : ScoutFsCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        string path = GetUnresolvedProviderPathFromPSPath(Path);
+        string path = Resolve(Path);
         if (!ShouldProcess(path, "Write the metadata of the volume"))
             return;
         string? obfuscate = Obfuscate ? "--obfuscate" : null;

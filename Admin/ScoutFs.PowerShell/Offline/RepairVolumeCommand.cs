@@ -77,8 +77,8 @@ public sealed class RepairVolumeCommand : ScoutFsCmdlet
             Force ? "--force" : null,
             FromReplaced ? "--from-replaced" : null,
             KeepUnproven ? "--keep-unproven" : null,
-            ReportPath is null ? null : $"--report={GetUnresolvedProviderPathFromPSPath(ReportPath)}",
-            ScratchPath is null ? null : $"--scratch={GetUnresolvedProviderPathFromPSPath(ScratchPath)}",
+            ReportPath is null ? null : $"--report={Resolve(ReportPath)}",
+            ScratchPath is null ? null : $"--scratch={Resolve(ScratchPath)}",
             "--",
             ResolveDevice(MetaDevice),
             ResolveDevice(DataDevice))));

@@ -75,9 +75,14 @@ public abstract class ScoutFsCmdlet : PSCmdlet
         return isDrive ? mountPoint : Resolve(mountPoint);
     }
 
+    /// <summary>The full path for one without wildcards, which need not exist.</summary>
+    internal string Resolve(string path) => FindWithBackslash(path) ?? GetUnresolvedProviderPathFromPSPath(path);
+
     /// <summary>The paths that match one with wildcards.</summary>
     internal List<string> Expand(string path)
     {
+        if (FindWithBackslash(path) is { } exact)
+            return [exact];
         try
         {
             return [.. GetResolvedProviderPathFromPSPath(path, out _)];
@@ -154,7 +159,14 @@ public abstract class ScoutFsCmdlet : PSCmdlet
         };
     }
 
-    private string Resolve(string path) => GetUnresolvedProviderPathFromPSPath(path);
+    // On Linux a name can contain a backslash, which PowerShell turns into a slash. That may name another file.
+    private string? FindWithBackslash(string path)
+    {
+        if (Path.DirectorySeparatorChar == '\\' || path.IndexOf('\\') < 0)
+            return null;
+        string full = Path.Combine(SessionState.Path.CurrentFileSystemLocation.ProviderPath, path);
+        return File.Exists(full) || Directory.Exists(full) ? Path.GetFullPath(full) : null;
+    }
 
     private Bridge Start(string program)
     {

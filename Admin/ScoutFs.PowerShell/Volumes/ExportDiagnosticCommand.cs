@@ -31,7 +31,7 @@ public sealed class ExportDiagnosticCommand : VolumeCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        string path = GetUnresolvedProviderPathFromPSPath(Path);
+        string path = Resolve(Path);
         if (!ShouldProcess(path, "Write state and counters of the volume"))
             return;
         var answers = Sections.Select(section =>
