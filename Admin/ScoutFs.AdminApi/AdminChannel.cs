@@ -149,7 +149,7 @@ internal sealed class AdminChannel : IDisposable
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
             if (!NodeSockets.IsTrusted(socket, path))
                 throw new UnauthorizedAccessException($"{path} belongs to another user.");
-            return new NetworkStream(socket, ownsSocket: true);
+            return new NodeSocketStream(socket);
         }
         catch
         {
