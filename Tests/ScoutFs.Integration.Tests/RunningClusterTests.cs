@@ -4,7 +4,7 @@ using System.IO;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
 

@@ -1,6 +1,6 @@
 using System.IO;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Liveness;
 
 namespace ScoutFs.Service.Tests;
 

@@ -4,7 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using ScoutFs.AdminApi;
-using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Service.Admin;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Lifecycle;

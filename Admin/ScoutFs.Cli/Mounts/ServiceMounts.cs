@@ -3,7 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Liveness;
 
 namespace ScoutFs.Cli.Mounts;
 

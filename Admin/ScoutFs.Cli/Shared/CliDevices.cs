@@ -1,6 +1,6 @@
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;

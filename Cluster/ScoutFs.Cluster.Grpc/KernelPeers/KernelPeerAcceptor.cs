@@ -4,7 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
-using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;

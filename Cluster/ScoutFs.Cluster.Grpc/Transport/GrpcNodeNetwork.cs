@@ -11,6 +11,7 @@ using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.KernelPeers;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Grpc.Quorum;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Grpc.Wire;

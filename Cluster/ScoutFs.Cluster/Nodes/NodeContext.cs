@@ -1,5 +1,6 @@
 using System;
 using ScoutFs.Cluster.Leader;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;

@@ -2,6 +2,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Fencing;

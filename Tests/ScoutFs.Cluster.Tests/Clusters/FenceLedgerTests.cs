@@ -1,5 +1,6 @@
 using System;
 using NUnit.Framework;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Cluster.Tests.Clusters;

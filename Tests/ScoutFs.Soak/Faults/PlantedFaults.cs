@@ -24,7 +24,7 @@ internal static class PlantedFaults
     private const string Errors = "Cluster/ScoutFs.Cluster/Sessions/WireErrors.cs";
     private const string OpenMap = "Cluster/ScoutFs.Cluster/Leader/OpenMapService.cs";
     private const string Srch = "Cluster/ScoutFs.Cluster/Leader/SrchCoordinator.cs";
-    private const string Ledger = "Cluster/ScoutFs.Cluster/Nodes/FenceLedger.cs";
+    private const string Ledger = "Cluster/ScoutFs.Cluster/Liveness/FenceLedger.cs";
     private const string Freeing = "Cluster/ScoutFs.Cluster/Leader/LogTreeFreer.cs";
 
     /// <summary>All, by their numbers.</summary>

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Testing.Nodes;

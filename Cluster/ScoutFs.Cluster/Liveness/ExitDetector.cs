@@ -3,11 +3,12 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Cluster.Nodes;
+namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>Detects that the process of a missing mount has exited, so that no timeout has to expire first.</summary>
 /// <remarks>

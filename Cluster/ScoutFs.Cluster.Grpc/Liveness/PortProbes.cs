@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 
-namespace ScoutFs.Cluster.Grpc.Fencing;
+namespace ScoutFs.Cluster.Grpc.Liveness;
 
 /// <summary>The ports at which the hosts of other mounts accept connections for as long as their processes run
 /// (docs/internals/protocol.md). Thread-safe.</summary>

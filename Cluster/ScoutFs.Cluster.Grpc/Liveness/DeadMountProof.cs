@@ -7,7 +7,7 @@ using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Cluster.Grpc.Fencing;
+namespace ScoutFs.Cluster.Grpc.Liveness;
 
 /// <summary>Decides whether the holders of a volume are dead, so that it can be recovered without confirmation.
 /// </summary>

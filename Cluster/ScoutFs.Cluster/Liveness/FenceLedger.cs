@@ -2,8 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
+using ScoutFs.Cluster.Nodes;
 
-namespace ScoutFs.Cluster.Nodes;
+namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>Reconciles claims that mounts are dead, from this node or others, with their signs of life.</summary>
 /// <remarks>Thread-safe. A node announces only its own claims, and repeats them until it withdraws them.

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Cluster.Grpc.Fencing;
+namespace ScoutFs.Cluster.Grpc.Liveness;
 
 /// <summary>Finds running nodes of a volume, for a process that is not a cluster node itself. Each result is a clause
 /// that gives the evidence, or null.</summary>

@@ -8,7 +8,7 @@ using System.Threading;
 using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Hosts;
 
-namespace ScoutFs.Cluster.Grpc.Fencing;
+namespace ScoutFs.Cluster.Grpc.Liveness;
 
 /// <summary>Records the mounts of this host and proves which of them are dead, so that a volume recovers automatically
 /// after a node was killed.</summary>

@@ -2,11 +2,12 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Cluster.Nodes;
+namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>Turns election messages, which name only a quorum slot, into signs of life of mounts. Thread-safe.
 /// </summary>

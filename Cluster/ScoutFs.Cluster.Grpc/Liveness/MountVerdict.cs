@@ -1,4 +1,4 @@
-namespace ScoutFs.Cluster.Grpc.Fencing;
+namespace ScoutFs.Cluster.Grpc.Liveness;
 
 /// <summary>Whether a mount is proven dead.</summary>
 /// <param name="IsDead">The mount can never write again.</param>
