@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.IO;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
@@ -52,6 +53,12 @@ public sealed partial class FuseMount : IAsyncDisposable
     /// <summary>Human-readable description of the transport.</summary>
     public string Transport { get; private set; } = "";
 
+    /// <summary>The version of the FUSE protocol that the kernel has offered, such as "7.38".</summary>
+    public string Protocol => string.Create(CultureInfo.InvariantCulture, $"7.{_operations.Kernel.Minor}");
+
+    /// <summary>Human-readable limitations of the kernel and of the daemon's environment.</summary>
+    public IReadOnlyList<string> Limits { get; private set; } = [];
+
     /// <summary>Controls the page cache. Calls after <see cref="Completion"/> have no effect.</summary>
     public IPageCacheControl Caches => _operations.Caches;
 
@@ -93,6 +100,9 @@ public sealed partial class FuseMount : IAsyncDisposable
         point.RaiseReadAhead();
         mount._utabEntry?.Leave();
         mount.LogRequestLimit(log);
+        mount.Limits = [.. mount._operations.KernelLimits, .. ListProcessLimits(options)];
+        foreach (string limit in mount.Limits)
+            LogLimited(log, limit);
         return mount;
     }
 
@@ -121,6 +131,18 @@ public sealed partial class FuseMount : IAsyncDisposable
         await Completion;
         _utabEntry?.Remove();
         DisposeParts();
+    }
+
+    private static IEnumerable<string> ListProcessLimits(FuseOptions options)
+    {
+        // The kernel gives the first PID namespace this fixed number.
+        const string hostNamespace = "pid:[4026531836]";
+        if (options.IsShared && new FileInfo("/proc/self/ns/pid").LinkTarget is not (null or hostNamespace))
+        {
+            yield return "The daemon runs in its own PID namespace, and cannot identify processes outside it. Their "
+                + "large appends may be split, a write at the former end of a file may fail with ESTALE, and any "
+                + "signal ends their wait for a recall. Run the daemon in the host's PID namespace.";
+        }
     }
 
     // Holds a reference, so that Completion also waits until the refresher has stopped using the filesystem.
@@ -188,4 +210,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         + "/bin/sh and fusectl: run \"mount -t fusectl fusectl /sys/fs/fuse/connections\" and mount "
         + "again.")]
     private static partial void LogUnwatched(ILogger log);
+
+    [LoggerMessage(12, LogLevel.Warning, "This mount is limited. {Limit}")]
+    private static partial void LogLimited(ILogger log, string limit);
 }

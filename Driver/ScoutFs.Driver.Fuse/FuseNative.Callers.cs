@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Platform.Linux;
 
@@ -16,6 +17,28 @@ internal static unsafe partial class FuseNative
     {
         fixed (byte* start = target)
             return (int)Libc.ReadAt(handle, start, target.Length, 0);
+    }
+
+    /// <summary>Reads part of a file; returns false unless all bytes were read.</summary>
+    public static bool TryReadAt(int handle, Span<byte> target, long offset)
+    {
+        using var file = new SafeFileHandle(handle, ownsHandle: false);
+        fixed (byte* start = target)
+            return Libc.ReadAt(file, start, target.Length, offset) == target.Length;
+    }
+
+    /// <summary>Takes or releases a shared OFD lock on one byte, without waiting.</summary>
+    public static void SetByteLock(SafeFileHandle handle, long offset, bool isLocked)
+    {
+        const int setLock = 37;
+        _ = ControlByteLock(handle, setLock, isLocked ? ByteLock.Read : ByteLock.Unlock, offset);
+    }
+
+    /// <summary>Whether another open file has a lock on one byte.</summary>
+    public static bool IsByteLocked(SafeFileHandle handle, long offset)
+    {
+        const int getLock = 36;
+        return ControlByteLock(handle, getLock, ByteLock.Write, offset) != ByteLock.Unlock;
     }
 
     /// <summary>Copies from or to another process; returns false unless all bytes were copied.</summary>
@@ -45,5 +68,27 @@ internal static unsafe partial class FuseNative
             System.Globalization.CultureInfo.InvariantCulture, $"{status.FsMajor}:{status.FsMinor}");
         ino = status.Ino;
         return isFound;
+    }
+
+    private static short ControlByteLock(SafeFileHandle handle, int command, short type, long offset)
+    {
+        var range = new ByteLock { Type = type, Start = offset, Length = 1 };
+        _ = Libc.ControlLock(handle, command, &range);
+        return range.Type;
+    }
+
+    // struct flock
+    [StructLayout(LayoutKind.Sequential)]
+    private struct ByteLock
+    {
+        public const short Read = 0;
+        public const short Write = 1;
+        public const short Unlock = 2;
+
+        public short Type;
+        public short Whence;
+        public long Start;
+        public long Length;
+        public int Pid;
     }
 }

@@ -104,6 +104,10 @@ internal static unsafe partial class FuseNative
             && (status.FsMajor, status.FsMinor) == device;
     }
 
+    /// <summary>Whether an open file has the given inode number.</summary>
+    public static bool Is(int handle, ulong ino) =>
+        Libc.GetStatus(handle, "\0"u8, DontSync | EmptyPath, WantsIno, out var status) == 0 && status.Ino == ino;
+
     /// <summary>Returns the size that the kernel has cached for an open file, or null.</summary>
     /// <param name="handle">The file.</param>
     /// <param name="refreshes">Makes the kernel request the attributes first. It may discard the reply.</param>

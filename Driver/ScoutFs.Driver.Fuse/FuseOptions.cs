@@ -9,6 +9,9 @@ public sealed record FuseOptions
     /// <summary>The default of <see cref="CacheDelayMs"/>.</summary>
     public const int DefaultCacheDelayMs = 2000;
 
+    /// <summary>The default of <see cref="MaxProtocolMinor"/>, which hides nothing.</summary>
+    public const int AnyProtocolMinor = 99;
+
     /// <summary>Directory to mount on, absolute; it must exist.</summary>
     public required string MountPoint { get; init; }
 
@@ -70,6 +73,9 @@ public sealed record FuseOptions
 
     /// <summary>Uses FUSE over io_uring; null: if the kernel offers it.</summary>
     public bool? UsesIoUring { get; init; }
+
+    /// <summary>Features of FUSE versions after 7.N are not used, as if the kernel lacked them.</summary>
+    public int MaxProtocolMinor { get; init; } = AnyProtocolMinor;
 
     private bool HasGeneral(string name) => Array.IndexOf(GeneralOptions.Split(','), name) >= 0;
 }

@@ -12,6 +12,18 @@ namespace ScoutFs.Integration.Tests;
 internal sealed class NodeStatusTextTests
 {
     [Test]
+    public void Limits_OfTheKernel_AreShownToPeopleAndScripts()
+    {
+        var status = new NodeStatus { Kernel = new KernelStatus { FuseProtocol = "7.38", Limits = { "Less." } } };
+        Assert.That(NodeStatusText.RowsOf(status, null, DateTimeOffset.UnixEpoch), Has.Member(("kernel", "Less.")));
+        var bytes = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(bytes))
+            NodeStatusText.Write(writer, status);
+        var kernel = JsonNode.Parse(bytes.WrittenSpan)!["kernel"]!;
+        Assert.That(((string)kernel["fuse_protocol"]!, (string)kernel["limits"]![0]!), Is.EqualTo(("7.38", "Less.")));
+    }
+
+    [Test]
     public void Limits_OfALeader_AreShownToPeopleAndScripts()
     {
         var status = new NodeStatus { Cluster = new ClusterStatus { ShareModes = "node", Limits = { "Less." } } };

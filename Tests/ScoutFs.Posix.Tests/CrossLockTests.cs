@@ -146,6 +146,18 @@ public sealed class CrossLockTests : ClusterFixture
 
     // The kernel gives the next open file the same owner ID, and may deliver its request before the RELEASE.
     [Test]
+    public void Flock_RightAfterACloseOnAnotherNode_IsGranted()
+    {
+        for (int round = 0; round < 150; round++)
+        {
+            using OpenFile next = Roots[round % 2].Open(_name, O_CREAT | O_RDWR);
+            using (OpenFile holder = Roots[2].Open(_name))
+                holder.Flock(Locking.Exclusive).Ok();
+            next.Flock(ExclusiveNow).Ok($"round {round}");
+        }
+    }
+
+    [Test]
     public void Locks_OfAFileThatIsReopenedAtOnce_BelongToTheNewOne()
     {
         using OpenFile other = Open(0);

@@ -261,6 +261,38 @@ public sealed class CrossMappingTests : ClusterFixture
         static int PlaceOf(int thread, int page) => (page * Page) + (thread * sizeof(int));
     }
 
+    /// <summary>A direct read pins the pages of its buffer, and the handoff drops them.</summary>
+    [Test]
+    public async Task Read_IntoAMappingWhoseLockMoves_ReachesTheFile([Values(0, 1)] int sourceNode, [Values] bool seeks)
+    {
+        const int bytes = (1 << 20) + (3 * Page), start = 100;
+        byte[] data = new byte[bytes];
+        new Prng(1).Fill(data);
+        string name = $"pinned{sourceNode}{seeks}";
+        using OpenFile source = Roots[sourceNode].Open($"{name}.source", O_CREAT | O_RDWR);
+        using OpenFile target = Roots[0].Open(name, O_CREAT | O_RDWR);
+        source.WriteAt(0, data).Ok();
+        target.Truncate(bytes).Ok();
+        using Mapping mapping = Mapping.Of(target, bytes);
+
+        // The last part of the source is offline, so the second request of the call waits with its pages pinned.
+        using OpenFile agent = Roots[2].Open($"{name}.source", O_RDWR);
+        agent.Release(bytes - Page, Page, agent.StatMore().Version).Ok();
+        source.Seek(start).Ok();
+        Task read = RunTogetherAsync(1, _ => Assert.That(
+            (seeks ? source.Read(mapping.Memory[start..]) : source.ReadAt(start, mapping.Memory[start..])).Ok(),
+            Is.EqualTo(bytes - start)));
+        ulong ino = agent.Stat().Ino;
+        using OpenFile watcher = Roots[sourceNode].Open($"{name}.source");
+        Assert.That(SpinWait.SpinUntil(() => watcher.Waiting(ino).Count > 0, 60_000), Is.True);
+        _ = Roots[2].Stat(name);
+        agent.Stage(bytes - Page, data[^Page..], agent.StatMore().Version).Ok();
+        await read;
+
+        using OpenFile result = Roots[2].Open(name);
+        Assert.That(result.ReadToEnd().AsSpan(start).SequenceEqual(data.AsSpan(start)), Is.True);
+    }
+
     /// <summary>The node has the kernel write out a page, and is killed before it has answered.</summary>
     [Test]
     public async Task Node_KilledWhileItTakesPagesBack_EndsAndLeavesNobodyWaiting()

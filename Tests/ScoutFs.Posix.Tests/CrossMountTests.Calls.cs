@@ -210,6 +210,26 @@ public sealed partial class CrossMountTests
     });
 
     [Test]
+    public void OpenDirectory_MovedWhileABindMountHidesTheRoot_HasItsNewParent()
+    {
+        const int bind = 0x1000, detach = 2;
+        foreach (string name in new[] { "bound", "bound/p", "bound/p/d", "bound/q" })
+            Roots[0].Mkdir(name).Ok();
+        using Folder open = Roots[1].Enter("bound/p/d");
+        string place = Cluster.PlaceOf(1);
+        Result.Of(Libc.Mount($"{place}/bound", place, "", bind, 0)).Ok();
+        try
+        {
+            Roots[0].Rename("bound/p/d", "bound/q/d").Ok();
+            Assert.That(open.Stat("..").Ino, Is.EqualTo(Roots[0].Stat("bound/q").Ino));
+        }
+        finally
+        {
+            Result.Of(Libc.Umount2(place, detach)).Ok();
+        }
+    }
+
+    [Test]
     public void Limit_AsyncAppendFlagAtAnOldEnd_FailsInsteadOfOverwriting() => OnTwo((here, there) =>
     {
         using OpenFile file = here.Open("file", O_WRONLY | O_CREAT);

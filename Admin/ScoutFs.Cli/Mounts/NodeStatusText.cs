@@ -80,6 +80,8 @@ internal static class NodeStatusText
                 yield return ("refused", $"{refused.Address}. {refused.Reason}");
         }
 
+        foreach (string limit in status.Kernel?.Limits ?? [])
+            yield return ("kernel", limit);
         if (status.Scrub is { } scrub)
             yield return ("scrub", ScrubText.LineOf(scrub));
         if (activity.WaitingForData > 0)
@@ -166,6 +168,8 @@ internal static class NodeStatusText
         foreach (var (name, value) in status.Options)
             writer.WriteString(name, value);
         writer.WriteEndObject();
+        if (status.Kernel is { } kernel)
+            Write(writer, kernel);
         if (status.Cluster is { } cluster)
             Write(writer, cluster);
         if (status.Scrub is { } scrub)
@@ -174,6 +178,17 @@ internal static class NodeStatusText
             ScrubText.Write(writer, scrub, hasFindings: false);
         }
 
+        writer.WriteEndObject();
+    }
+
+    private static void Write(Utf8JsonWriter writer, KernelStatus kernel)
+    {
+        writer.WriteStartObject("kernel");
+        writer.WriteString("fuse_protocol", kernel.FuseProtocol);
+        writer.WriteStartArray("limits");
+        foreach (string limit in kernel.Limits)
+            writer.WriteStringValue(limit);
+        writer.WriteEndArray();
         writer.WriteEndObject();
     }
 

@@ -99,6 +99,12 @@ internal sealed class CallerFiles(string device)
         return on == device ? FsError.None : FsError.OtherVolume;
     }
 
+    /// <summary>Returns the file position of a descriptor, or null if it is not available.</summary>
+    public static ulong? FindPosition(uint process, uint descriptor) => ulong.TryParse(
+        ReadLabel(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/fdinfo/{descriptor}"), "pos:"),
+        CultureInfo.InvariantCulture,
+        out ulong position) ? position : null;
+
     private static string FolderOf(uint process) => string.Create(CultureInfo.InvariantCulture, $"/proc/{process}");
 
     private static bool IsOpen(uint process, string descriptor, out string on, out ulong ino) =>

@@ -64,6 +64,9 @@ internal sealed class SystemCalls
         return call;
     }
 
+    /// <summary>Whether the daemon may trace a thread, and so can read its calls.</summary>
+    public bool CanRead(uint thread) => !TryRead(thread, static (line, _) => line.Length, out int bytes) || bytes > 0;
+
     /// <summary>Reads a thread's call without waiting; returns false if the thread is running.</summary>
     public bool TryRead<T>(uint thread, Func<ReadOnlySpan<byte>, Architecture, T> parse, out T call)
     {

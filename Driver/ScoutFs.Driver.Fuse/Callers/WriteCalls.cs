@@ -35,14 +35,15 @@ internal sealed class WriteCalls
     /// <param name="thread">The caller.</param>
     /// <param name="call">Its call.</param>
     /// <param name="requestBytes">Length of the first request.</param>
-    public async ValueTask<ulong> MeasureAsync(uint thread, WriteCall call, int requestBytes)
+    /// <param name="isBuffered">The call uses the page cache, so it may be split after any page.</param>
+    public async ValueTask<ulong> MeasureAsync(uint thread, WriteCall call, int requestBytes, bool isBuffered)
     {
         ulong bytes = call.Count;
         if (call.IsVectored)
         {
             // Each buffer may begin and end in the middle of a page.
             bool mayBeSplit = call.Count <= MaxVectors
-                && (2 * (int)call.Count) + (requestBytes / FormatConstants.SmallBlockBytes) >= MaxPages;
+                && (isBuffered || (2 * (int)call.Count) + (requestBytes / FormatConstants.SmallBlockBytes) >= MaxPages);
             bytes = mayBeSplit ? await SumVectorsAsync(thread, call) : 0;
         }
 

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Locks;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Volume.Mounting;
 
@@ -29,6 +30,9 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
 
     // Interlocked: renames that wait for their notice while the kernel holds their directory locks.
     private int _moveCount;
+
+    /// <summary>The owners of this node's file locks; null if they do not apply between nodes.</summary>
+    public LockOwners? LockOwners { get; init; }
 
     /// <summary>This node has created a file.</summary>
     /// <param name="ino">Inode number.</param>
@@ -67,6 +71,10 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
         _ = Interlocked.Decrement(ref _moveCount);
     }
 
+    /// <summary>Another node's lock has refused a call; returns when the other nodes have released the locks of open
+    /// files that were closed before.</summary>
+    public ValueTask OnLockRefusedAsync(ulong ino) => SendAsync(new ChangeNotice(NoticeKind.LockRefused, ino));
+
     /// <summary>Handles another node's notice; returns whether the file is open for reading here.</summary>
     public async Task<bool> ReceiveAsync(ChangeNotice notice)
     {
@@ -78,6 +86,8 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
                 _ = await Task.WhenAny(followed, Task.Delay(LookupRetryMs));
         }
 
+        if (notice.Kind == NoticeKind.LockRefused && LockOwners is not null)
+            await LockOwners.AwaitReleasesAsync(notice.Ino);
         if (notice.Kind is not (NoticeKind.Extended or NoticeKind.Truncated)
             || pages.Files.FindOpen(notice.Ino) is not { ReaderCount: > 0 })
         {
@@ -100,7 +110,7 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
 
     private async ValueTask SendAsync(ChangeNotice notice)
     {
-        ulong grant = notice.Kind == NoticeKind.Moved ? 0 : fs.WriteGrantOf(notice.Ino);
+        ulong grant = notice.Kind is NoticeKind.Extended or NoticeKind.Truncated ? fs.WriteGrantOf(notice.Ino) : 0;
         if (fs.Notices is not { } notices || !_overdue.IsCompleted || IsUnwatched(notice.Ino, grant))
             return;
         var sent = notices.SendAsync(notice);

@@ -24,6 +24,11 @@ internal sealed class OpenFileState(ulong ino)
 
     private volatile LockMode _lent;
     private SplitAppend? _append;
+    private BufferedWrites? _buffered;
+
+    // Interlocked.
+    private int _writebacksBegun;
+    private int _writebacksEnded;
 
     /// <summary>Inode number.</summary>
     public ulong Ino { get; } = ino;
@@ -45,6 +50,20 @@ internal sealed class OpenFileState(ulong ino)
 
     /// <summary>Number of opens for which read(2) uses the page cache; same guard.</summary>
     public int CachedReaderCount { get; set; }
+
+    /// <summary>It is counted in <see cref="WritablePages"/>; same guard.</summary>
+    public bool HasWritablePages { get; set; }
+
+    /// <summary>Null until it is opened for writes through the page cache; set under the same guard.</summary>
+    public BufferedWrites? Buffered
+    {
+        get => Volatile.Read(ref _buffered);
+        set => Volatile.Write(ref _buffered, value);
+    }
+
+    /// <summary>Number of writeback requests so far; null while one is pending.</summary>
+    public int? WritebackCount =>
+        Volatile.Read(ref _writebacksEnded) is var ended && ended == Volatile.Read(ref _writebacksBegun) ? ended : null;
 
     /// <summary>A process has it open with O_RDWR or O_WRONLY, or the daemon has it open.</summary>
     public bool MayBeOpenForWriting => WriterCount > 0 || OpenCount > ReaderCount;
@@ -91,6 +110,12 @@ internal sealed class OpenFileState(ulong ino)
         return (from / PageBytes * PageBytes, (to + PageBytes - 1) / PageBytes * PageBytes);
     }
 
+    /// <summary>Records the arrival of a writeback request.</summary>
+    public void OnWritebackBegun() => Interlocked.Increment(ref _writebacksBegun);
+
+    /// <summary>Records the end of a writeback request.</summary>
+    public void OnWritebackEnded() => Interlocked.Increment(ref _writebacksEnded);
+
     /// <summary>Records that pages were read under a lease.</summary>
     public void OnLeased(LockMode mode)
     {
@@ -116,12 +141,16 @@ internal sealed class OpenFileState(ulong ino)
     }
 
     /// <summary>Returns the parts of a range that have no pending READ, in ascending order.</summary>
-    public List<(ulong From, ulong To)> ListIdleRanges((ulong From, ulong To) pages)
+    /// <param name="pages">The range.</param>
+    /// <param name="skipped">Further pages to leave out.</param>
+    public List<(ulong From, ulong To)> ListIdleRanges(
+        (ulong From, ulong To) pages, (ulong From, ulong To) skipped = default)
     {
         var parts = new List<(ulong From, ulong To)>();
         ulong at = pages.From;
         lock (_mutex)
         {
+            _unanswered.Add(skipped);
             _unanswered.Sort();
             foreach (var (from, to) in _unanswered)
             {
@@ -129,6 +158,8 @@ internal sealed class OpenFileState(ulong ino)
                     parts.Add((at, Math.Min(from, pages.To)));
                 at = Math.Max(at, to);
             }
+
+            _ = _unanswered.Remove(skipped);
         }
 
         if (at < pages.To)

@@ -7,9 +7,11 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <summary>In cluster mode, the files that are open or have cached pages.</summary>
 /// <remarks>Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
-internal sealed class OpenFileTable(FileSystem fs)
+/// <param name="writable">Counts the files whose pages may be mapped writable.</param>
+internal sealed class OpenFileTable(FileSystem fs, WritablePages writable)
 {
     private const int FewFiles = 1024;
+    private const SharedAccess BufferedWriter = SharedAccess.ChangesPages | SharedAccess.UsesPageCache;
 
     // The dictionary is the lock for itself and for the limit.
     private readonly Dictionary<ulong, OpenFileState> _files = [];
@@ -28,6 +30,10 @@ internal sealed class OpenFileTable(FileSystem fs)
             file.WriterCount += (access & SharedAccess.ChangesPages) != 0 ? 1 : 0;
             file.ReaderCount += (access & SharedAccess.Reads) != 0 ? 1 : 0;
             file.CachedReaderCount += (access & SharedAccess.UsesPageCache) != 0 ? 1 : 0;
+            if ((access & BufferedWriter) == BufferedWriter)
+                file.Buffered ??= new BufferedWrites();
+            if (file.HasPages)
+                OnSupplying(file);
             if (_files.Count >= _limit)
                 Prune();
             return file;
@@ -43,8 +49,26 @@ internal sealed class OpenFileTable(FileSystem fs)
             file.WriterCount -= (access & SharedAccess.ChangesPages) != 0 ? 1 : 0;
             file.ReaderCount -= (access & SharedAccess.Reads) != 0 ? 1 : 0;
             file.CachedReaderCount -= (access & SharedAccess.UsesPageCache) != 0 ? 1 : 0;
+            if (file is { WriterCount: 0, HasWritablePages: true })
+            {
+                file.HasWritablePages = false;
+                writable.Add(-1);
+            }
+
             if (--file.OpenCount == 0 && !file.HasPages)
                 _ = _files.Remove(ino);
+        }
+    }
+
+    /// <summary>Records that the kernel gets pages of a file, which its writers can map.</summary>
+    public void OnSupplying(OpenFileState file)
+    {
+        lock (_files)
+        {
+            if (file.WriterCount == 0 || file.HasWritablePages)
+                return;
+            file.HasWritablePages = true;
+            writable.Add(1);
         }
     }
 

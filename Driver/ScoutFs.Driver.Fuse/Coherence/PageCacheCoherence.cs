@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Data;
@@ -19,10 +20,13 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <param name="fs">The filesystem.</param>
 /// <param name="notifier">Sends notifications to the kernel.</param>
 /// <param name="files">Opens files of this mount.</param>
-internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, SelfMountFiles files)
+/// <param name="writable">Counts the files whose pages may be mapped writable.</param>
+internal sealed class PageCacheCoherence(
+    FileSystem fs, FuseNotifier notifier, SelfMountFiles files, WritablePages writable)
     : IPageCacheLeaseHolder
 {
     private const int PollMs = 1;
+    private const int BlockedPollMs = 10;
 
     // The daemon may be unable to open the file, or the kernel may ignore sizes while a local call changes them.
     private const int MaxSizeChecks = 10;
@@ -32,10 +36,13 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     private const WriteFlags UntilAllIsThere = WriteFlags.IsWriteBack | WriteFlags.OnlyWaits;
 
     /// <summary>Files that are open or have pages.</summary>
-    public OpenFileTable Files { get; } = new(fs);
+    public OpenFileTable Files { get; } = new(fs, writable);
 
     /// <summary>Keeps the kernel's file sizes current.</summary>
     public InodeSizeSync Sizes { get; } = new(fs, notifier, files);
+
+    /// <summary>The kernel ignores the page cache in direct reads and writes; valid after INIT.</summary>
+    public bool IsIgnoredByDirectIo { get; set; }
 
     /// <summary>Handles an open. The file can be mapped as soon as the reply is sent.</summary>
     /// <param name="ino">Inode number.</param>
@@ -45,7 +52,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     public async ValueTask<FsError> OpenAsync(ulong ino, SharedAccess access, CancellationToken interrupted)
     {
         var file = Files.Open(ino, access);
-        if (access.HasFlag(SharedAccess.UsesPageCache) && file.OpenCount == 1)
+        if (access.HasFlag(SharedAccess.IsQuiet) && file.OpenCount == 1)
             Sizes.OnFirstOpen(file);
         await Sizes.SettleAsync(file, interrupted);
         bool changesPages = access.HasFlag(SharedAccess.ChangesPages);
@@ -83,8 +90,11 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
             var (error, read) = await FetchAsync(file, offset, target, isAccess, checksSize, interrupted);
             if (error == FsError.None)
                 return (error, read);
-            if (error == FsError.Stale && checksSize)
+            if ((error == FsError.Stale && checksSize)
+                || (error == FsError.Cancelled && !interrupted.IsCancellationRequested))
+            {
                 continue;
+            }
 
             // Wait without a lease, because the agent that stages the file needs the lock.
             if (error == FsError.Offline && waits)
@@ -120,6 +130,24 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         }
     }
 
+    /// <summary>Has the kernel write back and drop a byte range of a file, if it may have pages.</summary>
+    /// <returns>None or Cancelled.</returns>
+    public async ValueTask<FsError> DropRangeAsync(
+        ulong ino, ulong offset, ulong length, CancellationToken interrupted)
+    {
+        var file = Files.Open(ino, SharedAccess.None);
+        var error = await file.PageLock.EnterAsync(interrupted);
+        if (error == FsError.None)
+        {
+            if (file.HasPages)
+                await DropAsync(file, OpenFileState.PagesOf(offset, length));
+            file.PageLock.Leave();
+        }
+
+        Files.Close(ino, SharedAccess.None);
+        return error;
+    }
+
     /// <summary>Returns how many bytes of a writeback lie before EOF. The kernel may not know yet that another node has
     /// truncated the file.</summary>
     public async ValueTask<int> CountWithinAsync(ulong ino, ulong offset, int bytes)
@@ -149,19 +177,55 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     /// <summary>Has the kernel write back and drop pages, while no read of the file's pages can succeed.</summary>
     /// <remarks>The kernel would block on a page with a pending READ, so those are skipped. If a new READ arrives, the
     /// notification may already be blocked on its page, so another thread repeats it without that page.</remarks>
-    public async Task DropAsync(OpenFileState file, (ulong From, ulong To) pages)
+    /// <param name="file">The file.</param>
+    /// <param name="pages">The range to drop.</param>
+    /// <param name="skipped">A page to leave out, because a buffered WRITE may have locked it.</param>
+    public async Task DropAsync(
+        OpenFileState file, (ulong From, ulong To) pages, (ulong From, ulong To) skipped = default)
     {
+        if (pages == skipped)
+            return;
         int asked = file.ReadsBegun;
         var dropped = DropAnsweredAsync();
         while (await Task.WhenAny(dropped, Task.Delay(PollMs)) != dropped)
         {
-            if (asked == file.ReadsBegun)
+            // That WRITE may be waiting for this call.
+            if (file.Buffered?.PartialPage is { To: > 0 } partial && partial != skipped
+                && !await TryDropPartialPageAsync(file, partial))
+            {
+                skipped = partial;
+            }
+            else if (asked == file.ReadsBegun)
+            {
                 continue;
+            }
+
             asked = file.ReadsBegun;
             dropped = DropAnsweredAsync();
         }
 
-        Task DropAnsweredAsync() => notifier.DropPagesAsync(file.Ino, file.ListIdleRanges(pages));
+        Task DropAnsweredAsync() => notifier.DropPagesAsync(file.Ino, file.ListIdleRanges(pages, skipped));
+    }
+
+    /// <summary>Drops the last page of a buffered WRITE, unless it is locked and holds no valid data.</summary>
+    /// <remarks>A notification that stays blocked although no writeback arrives is waiting for the writer.</remarks>
+    /// <returns>False if the page is locked.</returns>
+    public async Task<bool> TryDropPartialPageAsync(OpenFileState file, (ulong From, ulong To) page)
+    {
+        var (dropped, isBlocked) = notifier.BeginDrop(file.Ino, page);
+        int? writebacks = file.WritebackCount;
+
+        // Count polls, not time: while the daemon is not running, it cannot see a writeback either.
+        for (int polls = 0; await Task.WhenAny(dropped, Task.Delay(BlockedPollMs)) != dropped; polls++)
+        {
+            int? current = file.WritebackCount;
+            if (current is null || current != writebacks || !isBlocked())
+                (polls, writebacks) = (0, current);
+            if (polls * BlockedPollMs >= DentryLeases.ReplyMarginMs || file.ListIdleRanges(page).Count == 0)
+                return false;
+        }
+
+        return true;
     }
 
     // Stale: the kernel's size is too large, so read(2) would return the zeros that fill a short reply.
@@ -176,7 +240,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         if (await file.PageLock.EnterSharedAsync(interrupted) != FsError.None)
             return (FsError.Cancelled, 0);
         var mode = file.WriterCount > 0 ? LockMode.Write : LockMode.Read;
-        var (error, lease) = await fs.BorrowAsync(file.Ino, mode, this, interrupted);
+        var (error, lease) = await BorrowAsync(file, mode, interrupted);
         int read = 0;
         try
         {
@@ -190,8 +254,12 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
             await Sizes.SettleAsync(file, CancellationToken.None);
             if (checksSize && read < target.Length && !await Sizes.TryLowerAsync(file))
                 return (FsError.Stale, 0);
+            var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
             file.OnLeased(mode);
-            file.OnReadReady(OpenFileState.PagesOf(offset, (ulong)target.Length));
+            file.Buffered?.OnSupplied(pages);
+            if (mode == LockMode.Write)
+                Files.OnSupplying(file);
+            file.OnReadReady(pages);
             return (error, read);
         }
         finally
@@ -202,6 +270,17 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         }
     }
 
+    // A handoff that this call waits for may be blocked on the page of a buffered WRITE, which needs the page lock. So
+    // the READ gives way to it, and starts again.
+    private async ValueTask<(FsError Error, PageCacheLease? Lease)> BorrowAsync(
+        OpenFileState file, LockMode mode, CancellationToken interrupted)
+    {
+        if (file.Buffered is not { } buffered)
+            return await fs.BorrowAsync(file.Ino, mode, this, interrupted);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(interrupted, buffered.Arrival);
+        return await fs.BorrowAsync(file.Ino, mode, this, either.Token);
+    }
+
     private async Task DropAllAsync(OpenFileState file)
     {
         file.DropStartedMs = Environment.TickCount64;
@@ -209,5 +288,6 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         file.DropStartedMs = 0;
         file.LeasedMode = LockMode.Null;
         file.HasStalePages = false;
+        file.Buffered?.ForgetSupplied();
     }
 }

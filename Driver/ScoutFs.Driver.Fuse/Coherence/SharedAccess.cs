@@ -15,6 +15,9 @@ internal enum SharedAccess : ulong
     /// <summary>It can be read by calls that stop at the size that the kernel has cached.</summary>
     Reads = 2,
 
-    /// <summary>It is open only for reading, and read(2) uses the page cache.</summary>
+    /// <summary>read(2) and write(2) use the page cache.</summary>
     UsesPageCache = 4,
+
+    /// <summary>It is open only for reading, and no other node had used it recently.</summary>
+    IsQuiet = 8,
 }

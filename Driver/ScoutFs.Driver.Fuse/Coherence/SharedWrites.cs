@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -32,10 +33,33 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     public async ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes)
     {
         var file = pages.Files.FindOpen(request.Header.Node)!;
+        var wanted = request.Arguments<FuseWriteIn>();
+        var buffered = IsBuffered(wanted) ? file.Buffered : null;
+        buffered?.OnBegun(wanted);
         var outcome = await PlaceAsync(request, file, sizeBytes);
+        buffered?.OnEnded();
+
+        // Mappings still show the data of a failed write.
+        if (buffered is not null && outcome.Written < wanted.Length && file.HasPages)
+            _ = pages.DropRangeAsync(file.Ino, wanted.Offset, wanted.Length, default).AsTask();
         if (outcome.SizeBytes > sizeBytes && Volatile.Read(ref file.Append) is null)
             await notices.OnExtendedAsync(file.Ino, outcome.SizeBytes);
         return (outcome.Error, outcome.Written);
+    }
+
+    private static bool IsBuffered(in FuseWriteIn write) =>
+        ((SharedAccess)write.Handle & SharedAccess.UsesPageCache) != 0
+        && (write.WriteFlags & FuseWriteIn.HasOwner) == 0;
+
+    private static async ValueTask<bool> LockPagesAsync(FuseRequest request, OpenFileState file)
+    {
+        var entered = file.PageLock.EnterAsync(request.Interrupted);
+        if (entered.IsCompleted)
+            return await entered == FsError.None;
+        file.Buffered?.SetWaiting(true);
+        var error = await entered;
+        file.Buffered?.SetWaiting(false);
+        return error == FsError.None;
     }
 
     // For an append the kernel states the size that it has cached as the offset.
@@ -45,7 +69,11 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         uint thread = request.Header.Pid;
         bool hasAppendFlag = (wanted.FileFlags & FuseReadIn.Append) != 0;
         bool isAtEnd = wanted.Offset == sizeBytes;
-        bool isKnownToEnd = wanted.Length < WriteCalls.MaxPages;
+
+        // The kernel also splits a buffered call after a page that it had to keep locked.
+        bool isKnownToEnd = IsBuffered(wanted)
+            ? (wanted.Offset + wanted.Length) % FormatConstants.SmallBlockBytes != 0
+            : wanted.Length < WriteCalls.MaxPages;
         if (Volatile.Read(ref file.Append) is null)
         {
             if (!isAtEnd && !hasAppendFlag && !pages.Sizes.IsUnverified(file.Ino))
@@ -67,7 +95,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
 
         if (call.Appends ?? hasAppendFlag)
         {
-            ulong callBytes = await _calls.MeasureAsync(thread, call, (int)wanted.Length);
+            ulong callBytes = await _calls.MeasureAsync(thread, call, (int)wanted.Length, IsBuffered(wanted));
             return await AppendAsync(request, file, call, callBytes, lease: null);
         }
 
@@ -110,7 +138,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
 
     private async ValueTask<Outcome> PutAsync(FuseRequest request, OpenFileState file, WriteFlags flags)
     {
-        while (await file.PageLock.EnterAsync(request.Interrupted) == FsError.None)
+        while (await LockPagesAsync(request, file))
         {
             try
             {
@@ -135,7 +163,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     {
         var wanted = request.Arguments<FuseWriteIn>();
         bool needsLoan = remainingBytes > (ulong)Math.Min(wanted.Length, fs.MaxPieceBytes);
-        for (; lease is not null || await file.PageLock.EnterAsync(request.Interrupted) == FsError.None; lease = null)
+        for (; lease is not null || await LockPagesAsync(request, file); lease = null)
         {
             SplitAppend? split = null;
             try
@@ -172,19 +200,14 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return new Outcome(FsError.Cancelled);
     }
 
-    // The kernel has dropped the pages of the range, but it may have read one again and would write that back later.
+    // Cached pages of the range are dropped first, or the kernel would write them back later and undo the write.
     private async ValueTask<Outcome> PutLockedAsync(
         FuseRequest request, OpenFileState file, bool isAppend, WriteFlags flags)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         var bytes = request.Payload[..(int)wanted.Length];
         bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
-        if (file.HasPages && !pages.Files.TryMarkStale(file)
-            && await fs.GetAttributesAsync(file.Ino, default) is (FsError.None, var before))
-        {
-            await pages.DropAsync(file, OpenFileState.PagesOf(isAppend ? before.Size : wanted.Offset, wanted.Length));
-        }
-
+        await DropPagesAsync(file, wanted, isAppend);
         var outcome = default(Outcome);
         for (; outcome.Written < bytes.Length; flags = WriteFlags.None)
         {
@@ -201,7 +224,34 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
             outcome = new Outcome(FsError.None, outcome.Written + written, item.Size);
         }
 
+        // The kernel stores the data of the next write in its pages only after this reply.
+        if (!isAppend || outcome.SizeBytes == wanted.Offset + wanted.Length)
+            file.Buffered?.ForgetSupplied();
         return outcome;
+    }
+
+    private async ValueTask DropPagesAsync(OpenFileState file, FuseWriteIn wanted, bool isAppend)
+    {
+        var stated = OpenFileState.PagesOf(wanted.Offset, wanted.Length);
+        bool isBuffered = IsBuffered(wanted);
+        var partial = isBuffered ? file.Buffered!.PartialPage : default;
+
+        // A buffered write has put its data in pages at the offset that it states, and they have no lease.
+        if (isBuffered)
+            await pages.DropAsync(file, stated, partial);
+        if (!file.HasPages || pages.Files.TryMarkStale(file)
+            || await fs.GetAttributesAsync(file.Ino, default) is not (FsError.None, var before))
+        {
+            return;
+        }
+
+        var changed = isAppend ? OpenFileState.PagesOf(before.Size, wanted.Length) : stated;
+        if (!isBuffered || changed != stated)
+            await pages.DropAsync(file, changed, partial);
+
+        // If the partial page is cached, it has the new data, unless it was dropped and read again in the meantime.
+        if (isBuffered && file.Buffered!.WasSupplied(partial))
+            _ = await pages.TryDropPartialPageAsync(file, partial);
     }
 
     // Wait without the page lock and the lease, because the archive agent opens the file, perhaps on another node.

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
+using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Transport;
 using ScoutFs.Volume.Locking;
@@ -17,7 +18,9 @@ namespace ScoutFs.Driver.Fuse.Locks;
 /// <param name="locks">The mount's file locks.</param>
 /// <param name="deadline">The kernel's request timeout.</param>
 /// <param name="writers">Excludes writers on Windows nodes.</param>
-internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline, SingleWriterClaims writers)
+/// <param name="notices">Reaches the other nodes, and has the owners of this node's locks.</param>
+internal sealed class FuseFileLocks(
+    IFileLocks locks, RequestDeadline deadline, SingleWriterClaims writers, KernelNotices notices)
 {
     private const int Deadlock = 35;
     private const int NoLocks = 37;
@@ -25,7 +28,7 @@ internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline, 
     // Each attempt after the first follows the release of another open file's lock.
     private const int MaxAttempts = 64;
 
-    private readonly LockOwners _owners = new(locks);
+    private readonly LockOwners _owners = notices.LockOwners!;
     private readonly SystemCalls _calls = new();
 
     // Owners that were found to be processes, so that their next file needs no look at /proc.
@@ -110,8 +113,17 @@ internal sealed class FuseFileLocks(IFileLocks locks, RequestDeadline deadline, 
     }
 
     // A process that has closed a file must find its locks gone, although close(2) does not wait for RELEASE.
-    private ValueTask<bool> IsConflictGoneAsync(FileLockResult result, in FileLock holder, int attempt) =>
-        result == FileLockResult.Conflict && attempt < MaxAttempts ? _owners.AwaitReleaseAsync(holder) : default;
+    private async ValueTask<bool> IsConflictGoneAsync(FileLockResult result, FileLock holder, int attempt)
+    {
+        if (result != FileLockResult.Conflict || attempt >= MaxAttempts || holder.Kind == FileLockKind.Posix)
+            return false;
+        if (holder.Rid == locks.Rid)
+            return await _owners.AwaitReleaseAsync(holder);
+        if (attempt > 1)
+            return false;
+        await notices.OnLockRefusedAsync(holder.Ino);
+        return true;
+    }
 
     // An unknown byte-range owner is returned as a process. The handle names the owner of a flock, because the kernel
     // reuses its own ID before the RELEASE has arrived.

@@ -89,17 +89,36 @@ internal sealed class LockOwners(IFileLocks locks)
         }
     }
 
-    /// <summary>Waits for the RELEASE that may follow a recent close of a lock's open file.</summary>
+    /// <summary>Waits for the RELEASE that may follow a recent close of a local lock's open file.</summary>
     /// <returns>Whether the lock has been released.</returns>
     public async ValueTask<bool> AwaitReleaseAsync(FileLock holder)
     {
-        if (holder.Rid != locks.Rid || holder.Kind == FileLockKind.Posix)
-            return false;
+        Owner? owner;
+        lock (_mutex)
+            owner = Find(holder.Ino, holder.Owner, holder.Kind == FileLockKind.Flock);
+        return owner is null || await AwaitReleaseAsync(owner);
+    }
+
+    /// <summary>Waits for the RELEASE requests that may follow recent closes of a file.</summary>
+    public async Task AwaitReleasesAsync(ulong ino)
+    {
+        Owner[] owners;
+        lock (_mutex)
+            owners = _byInode.TryGetValue(ino, out var all) ? [.. all] : [];
+        foreach (var owner in owners)
+        {
+            if (owner.Kind != FileLockKind.Posix)
+                _ = await AwaitReleaseAsync(owner);
+        }
+    }
+
+    private async ValueTask<bool> AwaitReleaseAsync(Owner owner)
+    {
         Task released;
         long remainingMs;
         lock (_mutex)
         {
-            if (Find(holder.Ino, holder.Owner, holder.Kind == FileLockKind.Flock) is not { } owner)
+            if (owner.IsRemoved)
                 return true;
             remainingMs = owner.ReleaseDueMs - Environment.TickCount64;
             if (remainingMs <= 0)
@@ -133,6 +152,7 @@ internal sealed class LockOwners(IFileLocks locks)
             _ = _byInode.Remove(ino);
         var whole = new FileLock(ino, owner.Kind, FileLockMode.None, 0, FileLock.MaxOffset, owner.Id, Pid: 0);
         var unlocking = locks.UnlockAsync(whole).AsTask();
+        owner.IsRemoved = true;
         owner.Released?.SetResult();
         return unlocking;
     }
@@ -146,6 +166,8 @@ internal sealed class LockOwners(IFileLocks locks)
         public ulong Handle { get; set; }
 
         public long ReleaseDueMs { get; set; }
+
+        public bool IsRemoved { get; set; }
 
         public TaskCompletionSource? Released { get; set; }
     }

@@ -81,17 +81,20 @@ internal sealed partial class FuseOperations
     private ulong ValidSecOf(FuseRequest request, ulong ino, in InodeItem item)
     {
         if (!_options.IsShared)
-            return IsHole(item) ? 0 : _attributesValidSec;
+            return IsHole(item) ? 0 : StandaloneValidSec;
 
         // Valid attributes would let path walks use the stale dentries of an unverified directory.
         if (InodeAccess.IsDirectory(item) && _leases!.FindUnverifiedLoss(ino) != 0)
             return 0;
 
-        // The kernel checks only the replies to these requests against concurrent invalidations.
-        return request.Header.Opcode
-            is FuseOpcode.Lookup or FuseOpcode.GetAttr or FuseOpcode.Statx or FuseOpcode.ReadDirPlus
-            ? _attributesValidSec
-            : 0;
+        // The kernel checks only the replies to these requests against concurrent invalidations. The caller of a
+        // GETATTR holds the inode, so it cannot be evicted in the meantime.
+        return request.Header.Opcode switch
+        {
+            FuseOpcode.GetAttr or FuseOpcode.Statx => SharedValidSec,
+            FuseOpcode.Lookup or FuseOpcode.ReadDirPlus when _kernel.CountsEvictions => SharedValidSec,
+            _ => 0UL,
+        };
     }
 
     private async ValueTask StatxAsync(FuseRequest request)
@@ -188,6 +191,7 @@ internal sealed partial class FuseOperations
             : await _fs.TruncateAsync(ino, size, interrupted);
         if (_notices is not null && error == FsError.None)
             await _notices.OnTruncatedAsync(ino, size);
+        _pages?.Files.FindOpen(ino)?.Buffered?.ForgetSupplied();
         return (error, item);
     }
 

@@ -20,6 +20,9 @@ internal sealed partial class FuseOperations
     // A cluster mount whose kernel may cache dentries, listings and pages for read(2); valid after INIT.
     private bool _cachesUnderLocks;
 
+    // An invalidation that cannot merely expire a dentry would detach the mounts below it.
+    private bool CachesDentries => _cachesUnderLocks && _kernel.ExpiresDentries;
+
     // Returns the dentry's timeout in seconds.
     private ulong GrantDentry(FuseRequest request, ReadOnlySpan<byte> name, ulong ino, in InodeItem item)
     {
@@ -44,7 +47,7 @@ internal sealed partial class FuseOperations
         var reply = _syncsNames && source == DentrySource.Creation
             ? new DentryReply(ino, InodeAccess.IsDirectory(item), DentrySource.Lookup, DentryReply.NeverQuiet)
             : new DentryReply(ino, InodeAccess.IsDirectory(item), source, request.ReceivedMs);
-        return _cachesUnderLocks ? (ulong)_leases!.Grant(directory, name, reply) : 0;
+        return CachesDentries ? (ulong)_leases!.Grant(directory, name, reply) : 0;
     }
 
     private void OnUnlinked(FuseRequest request)
@@ -63,7 +66,7 @@ internal sealed partial class FuseOperations
         var name = request.Name.Span;
         var newName = request.SecondName.Span;
         _names?.Rename(from, name, to, newName, isExchange);
-        if (!_cachesUnderLocks || !_leases!.OnRenamed(from, name, to, newName, isExchange, request.ReceivedMs))
+        if (!CachesDentries || !_leases!.OnRenamed(from, name, to, newName, isExchange, request.ReceivedMs))
             return;
         _caches.DropAttributes(from);
         _caches.DropAttributes(to);

@@ -6,6 +6,7 @@ using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Operations;
@@ -38,7 +39,15 @@ internal sealed partial class FuseOperations
         var failure = FsError.None;
         bool hasFailed = !isAhead && _readaheadRetries.TakeFailure(thread, ino, wanted.Offset, out failure);
         var pages = isDirect ? null : _pages;
-        bool waits = !isAhead && !hasFailed && _recalls.IsForAll;
+        bool waits = !isAhead && !hasFailed && _recalls.IsForAll && thread != 0;
+        if (isDirect && _pages is { IsIgnoredByDirectIo: true }
+            && _pages.Files.FindOpen(ino) is { LeasedMode: LockMode.Write, WriterCount: > 0 }
+            && await _pages.DropRangeAsync(ino, wanted.Offset, wanted.Length, request.Interrupted) != FsError.None)
+        {
+            request.Reply(FsError.Cancelled);
+            return;
+        }
+
         FsError error;
         int read;
         PendingWrite[]? pending;
@@ -54,11 +63,14 @@ internal sealed partial class FuseOperations
 
             bool isWanted = error == FsError.Offline
                 && (!isAhead || _readaheadRetries.IsWanted(thread, ino, wanted.Offset, wanted.Length));
-            if (isWanted && MayRecall(thread, ino))
+            request.IsRecalling = isWanted && MayRecall(thread, ino);
+            if (request.IsRecalling)
                 (error, read) = await FetchAsync(waitsForStaging: true);
         }
         while (error == FsError.None && !_pendingWrites.TryShow(ino, pending, wanted.Offset, target.Span, ref read));
 
+        if (error == FsError.None && isDirect && read > 0 && _writablePages is { MayExist: true })
+            error = await _pinnedBuffers!.FillAsync(request, target[..read]);
         if (error != FsError.None)
         {
             if (!isAhead && !isLast && error >= FsError.AgentError)
@@ -85,6 +97,8 @@ internal sealed partial class FuseOperations
         // Direct writes bypass the page cache.
         bool isDirect = IsDirect(wanted.FileFlags) && !isOfPages;
         long change = isDirect ? 0 : _inFlight.Begin(ino, wanted.Offset, bytes, isOfPages);
+        var file = isOfPages ? _pages?.Files.FindOpen(ino) : null;
+        file?.OnWritebackBegun();
         FsError error;
         int written;
         try
@@ -97,6 +111,7 @@ internal sealed partial class FuseOperations
         {
             if (!isDirect)
                 _inFlight.End(ino, change);
+            file?.OnWritebackEnded();
         }
 
         if (error != FsError.None)
@@ -168,7 +183,7 @@ internal sealed partial class FuseOperations
         return error == FsError.None && item.OfflineBlocks != 0UL && !MayRecall(request.Header.Pid, ino);
     }
 
-    // Whether I/O bypasses the page cache.
+    // Whether I/O bypasses the page cache. In cluster mode SharedWrites handles the writes that do not.
     private bool IsDirect(uint fileFlags) => _options.IsShared || (fileFlags & FuseReadIn.Direct) != 0;
 
     // Writeback must not wait for a recall, because any close(2) of the file waits for this reply.
@@ -207,6 +222,7 @@ internal sealed partial class FuseOperations
             return;
         }
 
+        _pages?.Files.FindOpen(request.Header.Node)?.Buffered?.ForgetSupplied();
         bool keepsSize = (wanted.Mode & KeepSize) != 0;
         request.Reply((wanted.Mode & ~KeepSize) switch
         {

@@ -146,23 +146,25 @@ internal sealed partial class FuseOperations
         }
 
         uint mode = (wanted.Mode & FileMode.PermissionMask) | FileMode.Regular;
+        var access = _pages is null ? default : AccessOf(request);
         do
         {
             ulong grantCount = _notices is null ? 0 : _fs.GrantCount;
             await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
             if (request.Errno != 0)
                 continue;
-            _pages?.Files.Open(request.EntryNode, AccessOf(request)).IsLinkable = isUnnamed;
+            _pages?.Files.Open(request.EntryNode, access).IsLinkable = isUnnamed;
             _notices?.OnCreated(request.EntryNode, grantCount);
-            AddOpenOut(request);
+            AddOpenOut(request, access);
         }
         while (_pages is not null && request.Errno == ErrnoMap.Exists && (wanted.Flags & FuseCreateIn.Exclusive) == 0
-            && !await TryOpenExistingAsync(request, _pages));
+            && !await TryOpenExistingAsync(request, _pages, access));
     }
 
     // Another node created the name after the kernel's lookup. After ESTALE the kernel would retry only once, and could
     // lose the race again. Returns false if the name has been removed again.
-    private async ValueTask<bool> TryOpenExistingAsync(FuseRequest request, PageCacheCoherence pages)
+    private async ValueTask<bool> TryOpenExistingAsync(
+        FuseRequest request, PageCacheCoherence pages, SharedAccess access)
     {
         var (error, ino, item, _) =
             await _fs.FindNameAsync(request.Header.Node, request.Name, isOpening: true, request.Interrupted);
@@ -180,13 +182,13 @@ internal sealed partial class FuseOperations
         if (error == FsError.None && truncates)
             error = await RemoveCapabilityAsync(ino, item);
         if (error == FsError.None)
-            error = await pages.OpenAsync(ino, AccessOf(request), request.Interrupted);
+            error = await pages.OpenAsync(ino, access, request.Interrupted);
 
         // The kernel takes the size from this reply even if an invalidation crosses it.
         pages.Sizes.MarkStale(ino);
         ReplyEntry(request, error, ino, item);
         if (error == FsError.None)
-            AddOpenOut(request);
+            AddOpenOut(request, access);
         else
             _fs.Close(ino, hasNoLinks: false);
         return true;
@@ -217,11 +219,11 @@ internal sealed partial class FuseOperations
         return error is FsError.None or FsError.NoXattr && CallerCapabilities.Of(request.Header).May(item, acl, access);
     }
 
-    private void AddOpenOut(FuseRequest request)
+    private void AddOpenOut(FuseRequest request, SharedAccess access)
     {
         int entryBytes = request.ReplyBytes;
         int bytes = entryBytes + System.Runtime.CompilerServices.Unsafe.SizeOf<FuseOpenOut>();
-        var opened = _pages is null ? default : SharedFile(AccessOf(request));
+        var opened = _pages is null ? default : SharedFile(access);
         System.Runtime.InteropServices.MemoryMarshal.Write(request.GetBuffer(bytes).Span[entryBytes..bytes], opened);
         request.ReplyBuffered(bytes);
     }

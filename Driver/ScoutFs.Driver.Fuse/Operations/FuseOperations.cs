@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
@@ -40,12 +41,14 @@ internal sealed partial class FuseOperations
     private readonly DeferredWriteback _deferred;
     private readonly MtimeGuard _mtimeGuard;
     private readonly PageCacheCoherence? _pages;
+    private readonly WritablePages? _writablePages;
+    private readonly PinnedBuffers? _pinnedBuffers;
     private readonly KernelNames? _names;
     private readonly KernelNotices? _notices;
     private readonly SharedWrites? _writes;
     private readonly FuseFileLocks? _fileLocks;
     private volatile RecallRules _recalls;
-    private ulong _attributesValidSec;
+    private FuseKernel _kernel;
     private FuseFlags _flags;
 
     // Interlocked.
@@ -69,29 +72,33 @@ internal sealed partial class FuseOperations
         _options = options;
         _syncsNames = options.SyncsNames;
         _recalls = options.Recalls;
-
-        // In standalone mode the kernel sees every change of names and attributes, so it may cache them.
-        _attributesValidSec = options.IsShared ? 0 : StandaloneValidSec;
         _notifier = notifier;
         _callerFiles = new CallerFiles(device);
         var files = new SelfMountFiles(fs, options.MountPoint, device);
-        _pages = options.IsShared ? new PageCacheCoherence(fs, notifier, files) : null;
-        _names = options.IsShared ? new KernelNames(fs) : null;
-        if (_pages is not null)
+        if (options.IsShared)
         {
+            _writablePages = new WritablePages(notifier.Device);
+            _pinnedBuffers = new PinnedBuffers(_callerFiles);
+            _pages = new PageCacheCoherence(fs, notifier, files, _writablePages);
+            _names = new KernelNames(fs);
+
             // Without kernel stacks, a caller that has locked a directory may have to wait for a dentry's timeout.
             int leaseSec = CallerStack.IsAvailable ? SharedValidSec : 1;
             _leases = new DentryLeases(time, options.CacheDelayMs, leaseSec);
             _gate = new DirectoryGate(_leases, new DentryHost(fs, notifier), time);
             _listings = new CachedListings();
-            fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names!, _leases, _listings));
-            _notices = new KernelNotices(fs, _pages, files);
+            fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names, _leases, _listings));
+            var fileLocks = options.HasClusterFileLocks ? fs.FileLocks : null;
+            _notices = new KernelNotices(fs, _pages, files)
+            {
+                LockOwners = fileLocks is null ? null : new LockOwners(fileLocks),
+            };
+            if (fileLocks is not null)
+                _fileLocks = new FuseFileLocks(fileLocks, Deadline, new SingleWriterClaims(fs, fs.Shares!), _notices);
             _writes = new SharedWrites(fs, _pages, _notices);
             fs.Notices?.SetRecipient(_notices.ReceiveAsync);
         }
 
-        if (options.HasClusterFileLocks && fs.FileLocks is { } fileLocks)
-            _fileLocks = new FuseFileLocks(fileLocks, Deadline, new SingleWriterClaims(fs, fs.Shares!));
         _deferred = new DeferredWriteback(fs, files, _pendingWrites);
         _caches = new FuseFileCaches(fs, files, _deferred, notifier) { Pages = _pages, Leases = _leases };
         _mtimeGuard = new MtimeGuard(files);
@@ -131,6 +138,12 @@ internal sealed partial class FuseOperations
 
     /// <summary>The features negotiated with the kernel; valid after INIT.</summary>
     public FuseFlags Flags => _flags;
+
+    /// <summary>What the kernel has offered; valid after INIT.</summary>
+    public FuseKernel Kernel => _kernel;
+
+    /// <summary>The features that the kernel lacks, and their effects; valid after INIT.</summary>
+    public IReadOnlyList<string> KernelLimits { get; private set; } = [];
 
     /// <summary>Totals since the mount.</summary>
     public FuseCounts Counts => new(
@@ -307,15 +320,13 @@ internal sealed partial class FuseOperations
         if (_fileLocks is not null)
             wanted |= FuseFlags.PosixLocks | FuseFlags.FlockLocks;
 
+        _kernel = FuseKernel.Of(offer, (uint)_options.MaxProtocolMinor);
+
         // Cluster mode needs OPEN, whose reply decides whether read(2) uses the page cache.
         if (_options.IsShared)
         {
-            // Older kernels accept a stale reply if the inode was invalidated and evicted while it was in flight, so
-            // they may not cache attributes, on which the other caches depend.
-            const uint countsEvictions = 44;
-            if (offer.Minor >= countsEvictions)
-                _attributesValidSec = SharedValidSec;
-            _cachesUnderLocks = offer.Minor >= countsEvictions && _options.CachesUnderLocks;
+            _cachesUnderLocks = _options.CachesUnderLocks;
+            _pages!.IsIgnoredByDirectIo = !_kernel.MapsDirectFiles;
             wanted &= ~FuseFlags.NoOpenSupport;
             if (!_cachesUnderLocks)
             {
@@ -329,17 +340,17 @@ internal sealed partial class FuseOperations
 
         if (OffersIoUring)
             wanted |= FuseFlags.OverIoUring;
-        var offered = (FuseFlags)(offer.Flags | ((ulong)offer.Flags2 << 32));
-        int timeoutSec = (offered & FuseFlags.RequestTimeout) != 0
+        int timeoutSec = (_kernel.Flags & FuseFlags.RequestTimeout) != 0
             ? Deadline.Choose(_options.RequestTimeoutSec, RequestDeadline.ReadSystem)
             : 0;
         if (timeoutSec != 0)
             wanted |= FuseFlags.RequestTimeout;
-        _flags = wanted & offered;
+        _flags = wanted & _kernel.Flags;
+        KernelLimits = [.. _kernel.ListLimits(_options, wanted)];
         request.Reply(new FuseInitOut
         {
             Major = FuseWire.Major,
-            Minor = Math.Min(offer.Minor, FuseWire.Minor),
+            Minor = Math.Min(_kernel.Minor, FuseWire.Minor),
             MaxReadahead = offer.MaxReadahead,
             Flags = (uint)_flags,
             Flags2 = (uint)((ulong)_flags >> 32),
@@ -368,8 +379,8 @@ internal sealed partial class FuseOperations
     private async ValueTask OpenSharedAsync(FuseRequest request, PageCacheCoherence pages)
     {
         var access = AccessOf(request);
-        if (access == SharedAccess.Reads && ShouldUsePageCache(request, pages))
-            access |= SharedAccess.UsesPageCache;
+        if ((access & ~SharedAccess.UsesPageCache) == SharedAccess.Reads && ShouldUsePageCache(request, pages))
+            access |= SharedAccess.UsesPageCache | SharedAccess.IsQuiet;
         var error = await pages.OpenAsync(request.Header.Node, access, request.Interrupted);
         if (error == FsError.None)
             request.Reply(SharedFile(access));
@@ -396,9 +407,18 @@ internal sealed partial class FuseOperations
     {
         _ when _caches.IsOwn(request.Header.Pid) => SharedAccess.None,
         FuseCreateIn.WriteOnly => SharedAccess.None,
-        FuseNative.ReadWrite when _options.HasSharedMappings => SharedAccess.Reads | SharedAccess.ChangesPages,
-        _ => SharedAccess.Reads,
+        _ when !_options.HasSharedMappings => SharedAccess.Reads,
+        FuseNative.ReadWrite => SharedAccess.Reads | SharedAccess.ChangesPages | RequiredCachingOf(request),
+        _ => SharedAccess.Reads | RequiredCachingOf(request),
     };
+
+    // Direct I/O is not an option if the kernel could not map the file, or if the daemon could not protect a read into
+    // a mapping. Appends stay direct, because the kernel would split them and store them in pages at a stale size.
+    private SharedAccess RequiredCachingOf(FuseRequest request) =>
+        (request.Arguments<uint>() & (FuseReadIn.Direct | FuseReadIn.Append)) == 0
+        && !(_kernel.MapsDirectFiles && _pinnedBuffers!.CanReach(request.Header.Pid))
+            ? SharedAccess.UsesPageCache
+            : SharedAccess.None;
 
     // KeepCache: invalidating at open would block on pages that wait for a recall, and so keep the agent from opening
     // the file to stage it.

@@ -235,8 +235,10 @@ internal sealed class FuseFileCaches : IPageCacheControl
         return ((long)from, (long)(Math.Max(end, from + block) - from));
     }
 
-    private Task<bool> ReadAgainAsync(ulong ino, ulong offset, ulong length)
+    private Task ReadAgainAsync(ulong ino, ulong offset, ulong length)
     {
+        if (Pages is { IsIgnoredByDirectIo: true })
+            return Pages.DropRangeAsync(ino, offset, length, default).AsTask();
         var (from, bytes) = RangeOf(offset, length);
         return _files.UseAsync(
             ino,

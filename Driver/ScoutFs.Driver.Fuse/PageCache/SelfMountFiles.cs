@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Platform.Linux;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -201,7 +202,7 @@ internal sealed class SelfMountFiles
     private unsafe bool LookUp(byte[] path)
     {
         int mount = FuseNative.OpenMount(_mountPoint);
-        int root = mount < 0 ? OpenRoot() : CheckRoot(mount);
+        int root = OpenVolumeRoot(mount < 0 ? OpenRoot() : CheckRoot(mount));
         if (root < 0)
             return true;
         int handle;
@@ -209,6 +210,18 @@ internal sealed class SelfMountFiles
             handle = Libc.OpenAt(root, name, FuseNative.PathOnly | FuseNative.CloseOnExec);
         _ = Libc.Close(root);
         return handle >= 0 && Libc.Close(handle) == 0;
+    }
+
+    // A subdirectory may be bind-mounted over the mount point. Takes ownership of the descriptor.
+    private int OpenVolumeRoot(int top)
+    {
+        if (top < 0 || !_mayOpenByNumber || FuseNative.Is(top, FormatConstants.RootIno))
+            return top;
+        int directory = Libc.OpenAt(top, ".", RootFlags);
+        int root = FuseNative.OpenInode(directory, FormatConstants.RootIno, RootFlags);
+        _ = Libc.Close(directory);
+        _ = Libc.Close(top);
+        return root;
     }
 
     private void WriteOut(int handle)

@@ -20,6 +20,9 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
     private readonly BlockingThreads _threads = new(sharesHandles: false, (int)(device?.DangerousGetHandle() ?? 0));
     private int _inFlightCount;
 
+    /// <summary>The connection; null if there is no kernel to notify.</summary>
+    public SafeFileHandle? Device => device;
+
     /// <summary>A notification is in flight.</summary>
     public bool IsBusy => Volatile.Read(ref _inFlightCount) > 0;
 
@@ -74,13 +77,21 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
     /// connection open. If the daemon is killed, only a <see cref="ConnectionWatchdog"/> ends that wait.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="ranges">Whole pages, none empty.</param>
-    public Task DropPagesAsync(ulong ino, List<(ulong From, ulong To)> ranges) => _threads.RunAsync(
-        () => ranges.TrueForAll(range => Notify(FuseInvalidateInode.Kind, new FuseInvalidateInode
+    public Task DropPagesAsync(ulong ino, List<(ulong From, ulong To)> ranges) =>
+        _threads.RunAsync(() => ranges.TrueForAll(range => DropPages(ino, range)));
+
+    /// <summary>Like <see cref="DropPagesAsync"/> for one range, but the caller can tell whether it blocks.</summary>
+    /// <returns>The notification, and a test of whether it is asleep in the kernel.</returns>
+    public (Task Dropped, Func<bool> IsBlocked) BeginDrop(ulong ino, (ulong From, ulong To) pages)
+    {
+        int thread = 0;
+        var dropped = _threads.RunAsync(() =>
         {
-            Node = ino,
-            Offset = (long)range.From,
-            Length = (long)(range.To - range.From),
-        })));
+            Volatile.Write(ref thread, Libc.CurrentThread());
+            return DropPages(ino, pages);
+        });
+        return (dropped, () => Volatile.Read(ref thread) is not 0 and var id && FuseNative.IsWaitingForPage(id));
+    }
 
     /// <summary>Invalidates the attributes and the cached listing of a directory.</summary>
     /// <remarks>Blocks while a caller copies entries from the cache, which may involve a page fault.</remarks>
@@ -107,6 +118,10 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
     public Task<bool[]> InvalidateEntriesAsync(ulong directory, (byte[] Name, bool Unhashes)[] entries) =>
         _threads.RunAsync(
             () => Array.ConvertAll(entries, entry => InvalidateEntry(directory, entry.Name, entry.Unhashes)));
+
+    private bool DropPages(ulong ino, (ulong From, ulong To) pages) => Notify(
+        FuseInvalidateInode.Kind,
+        new FuseInvalidateInode { Node = ino, Offset = (long)pages.From, Length = (long)(pages.To - pages.From) });
 
     private bool InvalidateEntry(ulong directory, byte[] name, bool unhashes)
     {

@@ -53,6 +53,9 @@ internal abstract class FuseRequest
     /// <summary>In cluster mode, when the request arrived, by the clock of the dentry leases.</summary>
     public long ReceivedMs { get; set; }
 
+    /// <summary>It is a READ that waits for offline data. Other threads may read this.</summary>
+    public bool IsRecalling { get; set; }
+
     /// <summary>Initializes the object from a received request.</summary>
     /// <param name="header">Its header.</param>
     /// <param name="arguments">Its fixed arguments; copied.</param>
@@ -66,6 +69,7 @@ internal abstract class FuseRequest
         ReplyBytes = 0;
         HasNoReply = false;
         EntryNode = 0;
+        IsRecalling = false;
         lock (_mutex)
             _unique = header.Unique;
     }

@@ -74,6 +74,7 @@ internal enum FuseFlags : ulong
     HandleKillPrivV2 = 1UL << 28,
     SetXattrExt = 1UL << 29,
     InitExt = 1UL << 30,
+    HasExpireOnly = 1UL << 35,
     DirectIoAllowMmap = 1UL << 36,
     OverIoUring = 1UL << 41,
     RequestTimeout = 1UL << 42,
@@ -288,6 +289,9 @@ internal struct FuseWriteIn
 {
     /// <summary>FUSE_WRITE_CACHE: the write is writeback of mapped pages.</summary>
     public const uint IsWriteBack = 1 << 0;
+
+    /// <summary>FUSE_WRITE_LOCKOWNER, which only direct writes have.</summary>
+    public const uint HasOwner = 1 << 1;
 
     public const uint KillSetId = 1 << 2;
 

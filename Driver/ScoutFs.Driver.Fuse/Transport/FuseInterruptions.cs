@@ -130,12 +130,13 @@ internal sealed class FuseInterruptions
         }
     }
 
-    // Callers in another PID namespace have PID 0 and cannot be checked. Only their reads can block for long.
+    // Callers outside our PID namespace have PID 0 and cannot be checked. Any signal ends their wait for a recall,
+    // which may never come, so that they can be killed.
     private static bool IsCallerDying(FuseRequest request)
     {
         uint thread = request.Header.Pid;
         if (thread == 0)
-            return request.Header.Opcode == FuseOpcode.Read;
+            return request.IsRecalling;
         try
         {
             return IsDying(ReadStatus(thread));

@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.IO;
 using System.Linq;
+using ScoutFs.Driver.Fuse;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 using ScoutFs.Service.Windows;
@@ -218,13 +219,17 @@ internal static class NodeOptionTable
             "cluster_cache", 0, 1,
             (options, value) => options with { CachesUnderLocks = value == 1 },
             options => options.IsCluster ? (options.CachesUnderLocks ? 1UL : 0) : null,
-            "1: in cluster mode, Linux 6.16 and later caches names, listings and file data while the node holds "
-            + "their locks"),
+            "1: in cluster mode, Linux caches names, listings and file data while the node holds their locks"),
         NodeOption.Number(
             "cluster_cache_delay_ms", 0, 3_600_000,
             (options, value) => options with { CacheDelayMs = (int)value },
             options => options.IsCluster ? (ulong)options.CacheDelayMs : null,
             "time after another node has taken a lock before names and file data are cached under it again"),
+        NodeOption.Number(
+            "max_fuse_minor", 37, FuseOptions.AnyProtocolMinor,
+            (options, value) => options with { MaxFuseMinor = (int)value },
+            options => options.MaxFuseMinor < FuseOptions.AnyProtocolMinor ? (ulong)options.MaxFuseMinor : null,
+            "uses no feature of FUSE versions after 7.N, as on an older Linux kernel") with { Default = "99" },
         NodeOption.Number(
             "cpu_latency_qos", 0, 1,
             (options, value) => options with { KeepsProcessorsAwake = value == 1 },

@@ -48,6 +48,9 @@ internal sealed record NodeOptions
     /// <summary>How long after the loss of a cluster lock Linux caches nothing new under it.</summary>
     public int CacheDelayMs { get; init; } = FuseOptions.DefaultCacheDelayMs;
 
+    /// <summary>Features of FUSE versions after 7.N are not used.</summary>
+    public int MaxFuseMinor { get; init; } = FuseOptions.AnyProtocolMinor;
+
     /// <summary>Where flock and fcntl locks apply in cluster mode.</summary>
     public FileLockScope FileLocks { get; init; }
 

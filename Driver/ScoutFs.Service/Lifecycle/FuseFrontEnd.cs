@@ -4,6 +4,7 @@ using System.Runtime.Versioning;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Driver;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.Fuse.Operations;
@@ -37,6 +38,9 @@ internal sealed class FuseFrontEnd : IFrontEnd
     public string Transport => _mount.Transport;
 
     /// <inheritdoc/>
+    public KernelStatus Kernel => new() { FuseProtocol = _mount.Protocol, Limits = { _mount.Limits } };
+
+    /// <inheritdoc/>
     public Task Completion => _mount.Completion;
 
     /// <inheritdoc/>
@@ -67,6 +71,7 @@ internal sealed class FuseFrontEnd : IFrontEnd
             IsShared = plan.Options.IsCluster,
             HasSharedMappings = plan.Options.HasSharedMappings,
             CachesUnderLocks = plan.Options.CachesUnderLocks,
+            MaxProtocolMinor = plan.Options.MaxFuseMinor,
             CacheDelayMs = plan.Options.CacheDelayMs,
             HasClusterFileLocks = plan.Options.FileLocks != FileLockScope.Local,
             NeedsNetwork = plan.Options.NeedsNetwork,

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Driver;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Configuration;
@@ -23,6 +24,9 @@ internal interface IFrontEnd : IAsyncDisposable
 
     /// <summary>Name of the transport to the kernel.</summary>
     string Transport { get; }
+
+    /// <summary>What the Linux kernel offers and lacks; null on other systems.</summary>
+    KernelStatus? Kernel => null;
 
     /// <summary>Completes when the filesystem has been unmounted, by any means, and can no longer be used.</summary>
     Task Completion { get; }

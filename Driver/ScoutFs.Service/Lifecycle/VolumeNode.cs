@@ -337,6 +337,7 @@ internal sealed class VolumeNode : IAsyncDisposable
             DataDevice = _plan.Data,
             Rid = _claim.Rid,
             Transport = Volatile.Read(ref _frontEnd)?.Transport ?? "",
+            Kernel = Volatile.Read(ref _frontEnd)?.Kernel,
             StartedAtMs = _startedAt.ToUnixTimeMilliseconds(),
             Space = await GetSpaceAsync(cancellationToken),
             Activity = new Activity

@@ -21,9 +21,9 @@ internal sealed class FuseInterruptionsTests
     public void Prepare() => _request = new FakeRequest();
 
     [Test]
-    public async Task Signal_OfACallerThatLives_EndsNothing()
+    public async Task Signal_OfACallerThatLives_EndsNothing([Values] bool isInOtherPidNamespace)
     {
-        Begin((uint)Environment.ProcessId);
+        Begin(isInOtherPidNamespace ? 0 : (uint)Environment.ProcessId);
         var lookedThrice = new TaskCompletionSource();
         int looks = 0;
         var interruptions = new FuseInterruptions(_ =>
@@ -42,6 +42,15 @@ internal sealed class FuseInterruptionsTests
     public async Task Signal_OfACallerThatIsGone_EndsItsRequest()
     {
         Begin(EndedThread);
+        new FuseInterruptions(Find).Add(Unique);
+        await WaitForEndAsync();
+    }
+
+    [Test]
+    public async Task Signal_OfACallerInAnotherPidNamespace_EndsItsWaitForARecall()
+    {
+        Begin(0);
+        _request.IsRecalling = true;
         new FuseInterruptions(Find).Add(Unique);
         await WaitForEndAsync();
     }

@@ -49,10 +49,10 @@ internal sealed class FuseOperationsTests : MountedFixture
         await InitializeSharedAsync(minor);
         Assert.That(await AskAsync<byte>(FuseOpcode.Lookup, Root, 0, "file\0"u8), Is.Zero);
         var found = _request.Read<FuseEntryOut>();
-        ulong entrySec = CallerStack.IsAvailable ? keptSec : Math.Min(keptSec, 1);
+        ulong entrySec = CallerStack.IsAvailable ? 10UL : 1;
         Assert.That((found.Node, found.EntryValidSec, found.AttrValidSec), Is.EqualTo((ino, entrySec, keptSec)));
         Assert.That(await AskAsync<byte>(FuseOpcode.GetAttr, ino, 0), Is.Zero);
-        Assert.That(_request.Read<FuseAttrOut>().ValidSec, Is.EqualTo(keptSec));
+        Assert.That(_request.Read<FuseAttrOut>().ValidSec, Is.EqualTo(10));
 
         // It takes these as they come, however late.
         var make = new FuseMkNodIn { Mode = FileMode.Regular | 0x1b6 };

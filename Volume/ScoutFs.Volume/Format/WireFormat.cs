@@ -270,7 +270,7 @@ public struct WireNotice
     [At(16)]
     public Le64 Size;
 
-    /// <summary>1: the file was extended; 2: it was truncated; 3: the directory was moved.</summary>
+    /// <summary>1: a file was extended; 2: truncated; 3: a directory was moved; 4: a lock refused a call.</summary>
     [At(24)]
     public byte Kind;
 

@@ -17,6 +17,9 @@ public enum NoticeKind : byte
 
     /// <summary>The directory has another name or parent.</summary>
     Moved = 3,
+
+    /// <summary>A flock or OFD lock on the file has refused a call, although its holder may have closed it.</summary>
+    LockRefused = 4,
 }
 
 /// <summary>A change to state that a kernel uses without asking its filesystem.</summary>

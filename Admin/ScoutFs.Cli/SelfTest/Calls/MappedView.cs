@@ -2,7 +2,9 @@ using System;
 using System.IO;
 using System.IO.MemoryMappedFiles;
 using System.Runtime.InteropServices;
+using System.Threading;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.AdminApi;
 
 namespace ScoutFs.Cli.SelfTest.Calls;
 
@@ -15,7 +17,7 @@ internal sealed class MappedView : IDisposable
 {
     private readonly MemoryMappedViewAccessor _view;
 
-    public MappedView(SafeFileHandle file)
+    public MappedView(SafeFileHandle file, string path)
     {
         try
         {
@@ -25,7 +27,11 @@ internal sealed class MappedView : IDisposable
         }
         catch (IOException exception) when (OperatingSystem.IsLinux() && exception.HResult == Libc.NoDevice)
         {
-            throw CheckStoppedException.Skip("the mount refuses shared mappings (mount option shared_mappings=0)");
+            throw IsTurnedOff(path)
+                ? CheckStoppedException.Skip("the mount refuses shared mappings (mount option shared_mappings=0)")
+                : CheckStoppedException.Fail(
+                    "mmap with MAP_SHARED failed with ENODEV, and no node reports the mount option shared_mappings=0; "
+                    + "run \"scoutfs status\" as root to see the options and what the kernel lacks");
         }
     }
 
@@ -50,6 +56,16 @@ internal sealed class MappedView : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _view.Dispose();
+
+    private static bool IsTurnedOff(string path)
+    {
+        path = MountPointPath.Resolve(path);
+#pragma warning disable VSTHRD002 // A check runs on its own thread.
+        var nodes = NodeSearch.OfFileAsync(path, CancellationToken.None).GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+        return FoundNode.FindNearest(nodes, path)?.Node.Status is { } status
+            && status.Options.TryGetValue("shared_mappings", out string? value) && value == "0";
+    }
 
     private static void Copy(nint to, nint from, int count)
     {

@@ -183,7 +183,7 @@ internal static class CoherenceChecks
         OsFiles.Put(test.PathOf("f"), model);
         using var file = OsFiles.Open(test.PathOf("f"));
         using var mapped = OsFiles.Open(test.SecondPathOf("f"));
-        using var view = new MappedView(mapped);
+        using var view = new MappedView(mapped, test.SecondPathOf("f"));
         Expect.Bytes(view.Load(0, model.Length), model, "mapping");
         model = test.Bytes(model.Length);
         RandomAccess.Write(file, model, 0);

@@ -215,7 +215,7 @@ internal static class DataChecks
         byte[] model = test.Bytes(100_000);
         OsFiles.Put(path, model);
         using (var file = OsFiles.Open(path))
-        using (var view = new MappedView(file))
+        using (var view = new MappedView(file, path))
         {
             Expect.Bytes(view.Load(0, model.Length), model, "mapping of an existing file");
             test.Bytes(10_000).CopyTo(model, 4000);
