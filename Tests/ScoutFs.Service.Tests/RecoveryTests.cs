@@ -226,6 +226,22 @@ internal sealed class RecoveryTests
         await AssertRecoveredAsync(await MountAsync("boot 1", Server));
     }
 
+    [Test]
+    public async Task Serve_IsolatedWithExitWhenIsolated_ExitsAndTheNextMountRecovers()
+    {
+        _options = "exit_when_isolated=1";
+        var frontEnd = new TestFrontEnd { User = "vim (process 7)" };
+        var node = await MountAsync("boot 1", Server, frontEnd);
+        await CreateAsync(node);
+        var serving = node.ServeAsync(CancellationToken.None, CancellationToken.None);
+        node.Mount!.Isolate("It was fenced.");
+        Assert.That(await serving.WaitAsync(TimeSpan.FromSeconds(50)), Is.EqualTo(ExitCodes.NotClean));
+        Assert.That(frontEnd.WasForced, Is.True);
+        _ = _nodes.Remove(node);
+        await node.DisposeAsync();
+        await AssertRecoveredAsync(await MountAsync("boot 1", Server));
+    }
+
     private static async Task CreateAsync(VolumeNode node)
     {
         var fs = node.Mount!.FileSystem;

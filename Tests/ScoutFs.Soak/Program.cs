@@ -471,8 +471,9 @@ internal static class Program
                     var cluster = new ClusterOptions { CountOperations = CountOps, HasLinux = Machine == "mixed" };
                     cluster = cluster with { CountRounds = Rounds ?? cluster.CountRounds };
                     var sound = new ClusterMachine(cluster);
-                    var faulty = new ClusterMachine(cluster with { HasFaults = true });
-                    var administered = new ClusterMachine(cluster with { HasFaults = true, HasAdministrator = true });
+                    cluster = cluster with { HasFaults = true, HasSanFaults = true };
+                    var faulty = new ClusterMachine(cluster);
+                    var administered = new ClusterMachine(cluster with { HasAdministrator = true });
                     return seed => (seed % 2 == 0 ? sound : seed % 4 == 1 ? faulty : administered).Run(seed);
                 case "threads":
                     var watch = Stopwatch.StartNew();

@@ -11,7 +11,8 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Grpc.Fencing;
 
-/// <summary>The connections over which a node sends its fence reports, one for each quorum slot. Thread-safe.</summary>
+/// <summary>The connections over which a node sends its fence and storage reports, one for each quorum slot.
+/// Thread-safe.</summary>
 internal sealed class FenceLines(NodeDialer dialer) : IDisposable
 {
     // Guarded by _mutex.
@@ -21,7 +22,9 @@ internal sealed class FenceLines(NodeDialer dialer) : IDisposable
 
     /// <summary>Sends a report.</summary>
     /// <returns>The report of the other node; null: it is down, late, or runs an earlier release.</returns>
-    public async Task<FenceReport?> ExchangeAsync(QuorumSlot to, FenceReport report, TimeSpan timeout)
+    public async Task<T?> ExchangeAsync<T>(
+        QuorumSlot to, Func<Peers.PeersClient, CallOptions, AsyncUnaryCall<T>> send, TimeSpan timeout)
+        where T : class
     {
         GrpcChannel? channel;
         lock (_mutex)
@@ -35,8 +38,7 @@ internal sealed class FenceLines(NodeDialer dialer) : IDisposable
         try
         {
             using var limit = new CancellationTokenSource(timeout);
-            using var call = new Peers.PeersClient(channel).ReportFencesAsync(
-                report, new CallOptions(cancellationToken: limit.Token));
+            using var call = send(new Peers.PeersClient(channel), new CallOptions(cancellationToken: limit.Token));
             return await call;
         }
         catch (Exception exception) when (exception is RpcException or ObjectDisposedException

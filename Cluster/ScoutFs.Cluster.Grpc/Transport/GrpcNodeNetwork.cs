@@ -18,6 +18,7 @@ using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -264,10 +265,19 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <returns>The report of the other node; null: it is down, late, or runs an earlier release.</returns>
     public async Task<FenceReport?> ExchangeFenceReportsAsync(QuorumSlot to, FenceReport report, TimeSpan timeout)
     {
-        var reply = await _fenceLines.ExchangeAsync(to, report, timeout);
+        var reply = await _fenceLines.ExchangeAsync(
+            to, (peer, options) => peer.ReportFencesAsync(report, options), timeout);
         if (reply is not null)
             Probes.Learn(reply.Rid, PeerAddresses.AddressOf(to), reply.ProbePort);
         return reply;
+    }
+
+    /// <inheritdoc/>
+    public async Task<StorageReport?> ExchangeStorageReportsAsync(QuorumSlot to, StorageReport report)
+    {
+        var reply = await _fenceLines.ExchangeAsync(
+            to, (peer, options) => peer.ReportStorageAsync(ToWire(report), options), NetworkTiming.StorageReport);
+        return reply is null ? null : FromWire(reply);
     }
 
     /// <inheritdoc/>
@@ -328,6 +338,10 @@ public sealed class GrpcNodeNetwork : INodeNetwork
 
     /// <summary>The leader's endpoint for a registered connection; null if this node is not the leader.</summary>
     internal IFrameEndpoint? Accept(InetAddress peer) => _isClosed ? null : _receiver?.Accept(peer);
+
+    /// <summary>Takes the storage report of another node and returns this node's; null if it is not running.</summary>
+    internal StorageState? Respond(StorageState state, string address) =>
+        !_isClosed && _receiver?.OnStorageReport(FromWire(state), address) is { } own ? ToWire(own) : null;
 
     /// <summary>Checks the <c>fence</c> option that another node announces, and logs a mismatch.</summary>
     internal bool AcceptsFence(string address, string fence)
@@ -393,6 +407,11 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         lock (_mutex)
             _ = _links.Remove(link);
     }
+
+    private static StorageState ToWire(StorageReport report) =>
+        new() { Fault = report.Fault, IsVerified = report.IsVerified, IsLeader = report.IsLeader };
+
+    private static StorageReport FromWire(StorageState state) => new(state.Fault, state.IsVerified, state.IsLeader);
 
     private QuorumPeerSender OpenLine(QuorumSlot to) =>
         new(_dialer.Open(to), _fsid, _journal) { Acknowledged = () => _receiver?.OnContact(to.Nr) };

@@ -24,4 +24,7 @@ internal static class NetworkTiming
 
     /// <summary>Maximum size of a received message in bytes; nodes send much less.</summary>
     public const int MaxMessageBytes = 1024 * 1024;
+
+    /// <summary>Timeout of an exchange of storage reports.</summary>
+    public static readonly TimeSpan StorageReport = TimeSpan.FromSeconds(2);
 }

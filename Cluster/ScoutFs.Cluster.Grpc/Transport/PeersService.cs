@@ -69,6 +69,11 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
         return Task.FromResult(answer(request));
     }
 
+    /// <inheritdoc/>
+    public override Task<StorageState> ReportStorage(StorageState request, ServerCallContext context) =>
+        Task.FromResult(network.Respond(request, NodeListener.Greet(context.GetHttpContext()))
+            ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, "This node is not running.")));
+
     private async Task<bool> TryReadHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)
     {
         try

@@ -18,6 +18,14 @@ public enum ClusterEventKind
 
     /// <summary>This node connected to a leader on another node.</summary>
     Following,
+
+    /// <summary>The storage of a host or of all hosts fails. The detail is a message, or empty once that has ended.
+    /// </summary>
+    Storage,
+
+    /// <summary>With two slots: the leader is unreachable but still writes to the disk, so this node starts no
+    /// election.</summary>
+    Partitioned,
 }
 
 /// <summary>A change of leadership, for the log.</summary>

@@ -9,6 +9,7 @@ using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -33,6 +34,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private static readonly TimeSpan RecentMessage = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenSource _stopMonitor = new();
     private readonly NodeContext _parts;
     private readonly IsolationSwitch _isolation;
     private readonly IsolatableDevice _meta;
@@ -45,6 +47,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private readonly LeaderConnector _connector;
     private Task _voting = Task.CompletedTask;
     private Task _seeking = Task.CompletedTask;
+    private Task _monitoring = Task.CompletedTask;
     private volatile Task _recording = Task.CompletedTask;
     private volatile string _step = "";
     private volatile string _damage = "";
@@ -64,7 +67,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
         _connector = new LeaderConnector(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
         if (slot is { } own)
+        {
+            if (QuorumSlot.Of(parts.Super.QuorumConfig) is [var first, var second])
+                parts.Witness = new DiskWitness(parts, first == own ? second.Nr : first.Nr);
             _voter = new Voter(parts, _leadership, _connector, own) { MayCampaign = MayStandAsync };
+        }
+
         _mount = new Mount(
             new MountDependencies(
                 parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
@@ -132,6 +140,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     /// <summary>Why the node was isolated; empty if it is not.</summary>
     public string IsolationReason => _mount.Transaction.IsolationReason;
+
+    /// <summary>A message that names the host or the array whose storage fails; empty if none is known to.</summary>
+    public string StorageNotice => _parts.Storage.Notice;
 
     /// <summary>Kernel-module nodes whose connections this node has recently refused.</summary>
     public IReadOnlyList<RefusedLinuxNode> RefusedLinuxNodes => _parts.Admission.Refused;
@@ -272,12 +283,15 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _leadership.Stop("the node is shutting down");
         await _leadership.Ended;
         await _recording;
+        StopMonitoring();
+        await _monitoring;
         await _parts.Exits.StopAsync();
         await _mount.DisposeAsync();
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();
         _connector.Dispose();
         _stop.Dispose();
+        _stopMonitor.Dispose();
     }
 
     Counters INodeReceiver.Counters => _parts.Counters;
@@ -287,6 +301,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     void INodeReceiver.OnMessage(in QuorumMessage message) => _voter?.Receive(message);
 
     void INodeReceiver.OnContact(int slot) => _voter?.OnContact(slot);
+
+    StorageReport? INodeReceiver.OnStorageReport(StorageReport report, string address) =>
+        _parts.Storage.Respond(report, address, IsLeading);
 
     void INodeReceiver.OnUnprotectedMessage(in QuorumMessage message) => _voter?.ReceiveUnauthenticated(message);
 
@@ -346,12 +363,16 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
         ulong rid = options.Rid ?? prng.Fork("rid").NextUInt64();
         var cut = new IsolationSwitch();
-        var shared = new SharedDevice(new IsolatableDevice(meta, cut));
+        var (metaHealth, dataHealth) = (new DeviceHealth(meta.Name, time), new DeviceHealth(data.Name, time));
+        var shared = new SharedDevice(new IsolatableDevice(meta, cut, metaHealth));
         var parts = new NodeContext
         {
             Rid = rid is 0 or ulong.MaxValue ? 1 : rid,
             Meta = shared,
-            Data = new IsolatableDevice(data, cut),
+            Data = new IsolatableDevice(data, cut, dataHealth),
+            MetaHealth = metaHealth,
+            DataHealth = dataHealth,
+            Pulse = new QuorumPulse(time),
             Super = super,
             Network = network,
             Fencing = fencing,
@@ -405,6 +426,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         if (_voter is not null)
             _voting = GuardAsync(VoteAsync(_voter), "The voter");
         _seeking = GuardAsync(_connector.RunAsync(_stop.Token), "The leader connector");
+        _monitoring = GuardAsync(
+            _parts.Storage.RunAsync(FindPeers, () => Role == QuorumRole.Leader, Isolate, _stopMonitor.Token),
+            "The storage monitor");
         var error = await _channel.GreetAsync(cancellationToken);
         if (error != FsError.None)
             return error;
@@ -412,6 +436,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         // Until the setting has been read, the mount assumes that there are kernel-module nodes.
         await _parts.Admission.PrefetchAsync(cancellationToken);
         return await _mount.StartAsync(cancellationToken);
+    }
+
+    // The quorum blocks may be unreadable, and a kernel-module leader must not be called.
+    private IEnumerable<QuorumSlot> FindPeers()
+    {
+        IEnumerable<QuorumSlot> peers = _voter?.Contacts ?? [];
+        return FollowedSlot is { } leader && !IsLedByLinux ? peers.Append(leader).Distinct() : peers;
     }
 
     // If the voter fails, isolate the mount: peers count every mounted member toward quorum and would wait silently for
@@ -457,6 +488,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     // Not CancelAsync, which would resume the waiters on thread pool threads.
     private void StopSeeking() => _stop.Cancel();
+
+    private void StopMonitoring() => _stopMonitor.Cancel();
 
     // Stop device I/O first, so that requests in flight to the devices are never acknowledged.
     private void OnIsolated()

@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -58,6 +59,11 @@ public interface INodeNetwork : IAsyncDisposable
     /// <summary>Finds out within two seconds whether a mount's host still accepts connections for it.</summary>
     Task<ProbeResult> ProbeAsync(ulong rid) => Task.FromResult(ProbeResult.NoAnswer);
 
+    /// <summary>Reports this node's storage fault to the user-mode node of a slot.</summary>
+    /// <returns>That node's report; null if none arrives within two seconds, or it runs an earlier release.</returns>
+    Task<StorageReport?> ExchangeStorageReportsAsync(QuorumSlot to, StorageReport report) =>
+        Task.FromResult<StorageReport?>(null);
+
     /// <summary>Waits briefly for quorum messages in flight. Without a leader's resignation, the other voters would
     /// wait for the heartbeat timeout.</summary>
     Task DrainAsync() => Task.CompletedTask;
@@ -94,6 +100,12 @@ public interface INodeReceiver
     /// <summary>The voter of another slot has sent or acknowledged a message over a connection. A datagram does not
     /// count, because it may pass a firewall that rejects connections.</summary>
     void OnContact(int slot);
+
+    /// <summary>Another node reports a storage fault.</summary>
+    /// <param name="report">Its report.</param>
+    /// <param name="address">Its address, for messages.</param>
+    /// <returns>This node's report; null if it sends none.</returns>
+    StorageReport? OnStorageReport(StorageReport report, string address) => null;
 
     /// <summary>A valid but unauthenticated message, as sent by kernel-module voters.</summary>
     void OnUnprotectedMessage(in QuorumMessage message);

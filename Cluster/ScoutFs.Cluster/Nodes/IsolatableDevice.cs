@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
@@ -15,15 +16,18 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
 {
     private readonly IBlockDevice _device;
     private readonly IsolationSwitch _isolation;
+    private readonly DeviceHealth? _health;
 
     /// <summary>Wraps a device; the caller keeps ownership.</summary>
     /// <param name="device">The device.</param>
     /// <param name="cut">Shared by all devices of the node.</param>
-    public IsolatableDevice(IBlockDevice device, IsolationSwitch cut)
+    /// <param name="health">Tracks the requests, which then wait for an unreachable device; null: neither.</param>
+    public IsolatableDevice(IBlockDevice device, IsolationSwitch cut, DeviceHealth? health = null)
     {
         _device = device;
         _isolation = cut;
-        Blocking = ReferenceEquals(device.Blocking, device) ? this : new IsolatableDevice(device.Blocking, cut);
+        _health = health;
+        Blocking = ReferenceEquals(device.Blocking, device) ? this : new IsolatableDevice(device.Blocking, cut, health);
     }
 
     /// <inheritdoc/>
@@ -44,34 +48,42 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
     /// <inheritdoc/>
     public IBlockDevice Blocking { get; }
 
-    private static ValueTask<FsError> Refused => new(FsError.Isolated);
-
     /// <inheritdoc/>
     public ValueTask<FsError> ReadAsync(long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        _isolation.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffer, cancellationToken)) : Refused;
+        RunAsync(
+            RequestKind.Read, offsetBytes, buffer,
+            static (device, at, into, token) => device.ReadAsync(at, into, token), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<FsError> ReadAsync(
         long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken) =>
-        _isolation.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffers, cancellationToken)) : Refused;
+        RunAsync(
+            RequestKind.Read, offsetBytes, buffers,
+            static (device, at, into, token) => device.ReadAsync(at, into, token), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<FsError> WriteAsync(
         long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken) =>
-        _isolation.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffer, cancellationToken)) : Refused;
+        RunAsync(
+            RequestKind.Write, offsetBytes, buffer,
+            static (device, at, from, token) => device.WriteAsync(at, from, token), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<FsError> WriteAsync(
         long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken) =>
-        _isolation.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffers, cancellationToken)) : Refused;
+        RunAsync(
+            RequestKind.Write, offsetBytes, buffers,
+            static (device, at, from, token) => device.WriteAsync(at, from, token), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) =>
-        _isolation.TryEnter() ? WatchAsync(_device.FlushAsync(cancellationToken)) : Refused;
+        RunAsync(RequestKind.Flush, 0, 0, static (device, _, _, token) => device.FlushAsync(token), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<FsError> DiscardAsync(long offsetBytes, long byteCount, CancellationToken cancellationToken) =>
-        _isolation.TryEnter() ? WatchAsync(_device.DiscardAsync(offsetBytes, byteCount, cancellationToken)) : Refused;
+        RunAsync(
+            RequestKind.Discard, offsetBytes, byteCount,
+            static (device, at, count, token) => device.DiscardAsync(at, count, token), cancellationToken);
 
     /// <inheritdoc/>
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
@@ -81,12 +93,39 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<FsError> WatchAsync(ValueTask<FsError> transfer)
+    private async ValueTask<FsError> RunAsync<T>(
+        RequestKind kind,
+        long offsetBytes,
+        T argument,
+        Func<IBlockDevice, long, T, CancellationToken, ValueTask<FsError>> submit,
+        CancellationToken cancellationToken)
     {
-        var error = await transfer;
+        if (!_isolation.TryEnter())
+            return FsError.Isolated;
+
+        // A discard may take long on a healthy array.
+        var health = kind == RequestKind.Discard ? null : _health;
+        int generation = health?.Begin() ?? 0;
+        var error = await submit(_device, offsetBytes, argument, cancellationToken);
+        if (error == FsError.Io && health is not null && kind != RequestKind.Flush)
+            error = await RetryAsync(offsetBytes, argument, submit, health.Time, cancellationToken);
+        health?.End(generation, kind, error);
         _isolation.Leave();
         if (error == FsError.Isolated)
             _isolation.OnRefusal(_device.Name);
         return error;
     }
+
+    // A method of its own, so that only a failed request allocates the closure.
+    private ValueTask<FsError> RetryAsync<T>(
+        long offsetBytes,
+        T argument,
+        Func<IBlockDevice, long, T, CancellationToken, ValueTask<FsError>> submit,
+        TimeProvider time,
+        CancellationToken cancellationToken) => QueuedRequest.RetryAsync(
+            _device,
+            () => submit(_device, offsetBytes, argument, cancellationToken),
+            () => _isolation.IsTripped,
+            time,
+            cancellationToken);
 }

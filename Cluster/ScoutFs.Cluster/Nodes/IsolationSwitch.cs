@@ -12,8 +12,11 @@ internal sealed class IsolationSwitch
     private bool _isTripped;
     private int _inFlightCount;
 
+    /// <summary>The node is isolated.</summary>
+    public bool IsTripped => Volatile.Read(ref _isTripped);
+
     /// <summary>The switch has tripped, and all earlier I/O requests have completed.</summary>
-    public bool IsDrained => Volatile.Read(ref _isTripped) && Volatile.Read(ref _inFlightCount) == 0;
+    public bool IsDrained => IsTripped && Volatile.Read(ref _inFlightCount) == 0;
 
     /// <summary>Called once with an error message, soon after a device has rejected the node.</summary>
     public Action<string> Refused { get; set; } = static _ => { };

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Leader;
@@ -21,6 +20,8 @@ namespace ScoutFs.Cluster.Nodes;
 /// </remarks>
 internal sealed class LeaderTerm : IAsyncDisposable
 {
+    private static readonly TimeSpan RivalPollInterval = TimeSpan.FromSeconds(1);
+
     private readonly NodeContext _parts;
     private readonly ulong _term;
     private readonly LeaderHost _host;
@@ -77,6 +78,9 @@ internal sealed class LeaderTerm : IAsyncDisposable
     /// <summary>Whether a recorded mount is not connected to this leader. Thread-safe.</summary>
     public bool HasMissingMounts => _hasMissingMounts;
 
+    // Other nodes need the disks to reconnect or to step down, so an outage of the array must not count against them.
+    private TimeSpan HealthyTime => _parts.Storage.HealthyTime;
+
     /// <summary>Time since a mount joined this leader.</summary>
     public TimeSpan AgeOf(ulong rid) => _seen.TryGetValue(rid, out long at) ? _parts.Time.GetElapsedTime(at) : default;
 
@@ -105,8 +109,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
         _host.Track(_parts.Admission.CheckForLinuxAsync(_host.Stopping).AsTask());
         _host.Track(AwaitMountsAsync(leader));
         _host.Track(WatchMountsAsync(leader));
-        if (BitOperations.PopCount(_parts.Slots) == 2)
-            _host.Track(WatchRivalAsync());
+        if (_parts.Witness is { } witness)
+            _host.Track(WatchRivalAsync(witness));
         return "";
     }
 
@@ -155,19 +159,22 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private async ValueTask<(FsError Error, IReadOnlyList<QuorumLeader> Former)> FindFormerLeadersAsync()
     {
         using var records = _parts.OpenRecords();
-        long start = _parts.Time.GetTimestamp();
+        var start = HealthyTime;
         while (true)
         {
+            long readAt = _parts.Time.GetTimestamp();
             var (error, snapshot, _) = await _parts.Heard.ReadAsync(records, _host.Stopping);
             if (error != FsError.None)
                 return (error, []);
             if (snapshot.HasElectedAnother(_parts.Rid, _term) || snapshot.HasElectedAfter(_term))
                 return (FsError.Exists, []);
             _quorumAtStart = snapshot;
+            _parts.Witness?.Observe(snapshot, readAt);
             var former = snapshot.FindOldLeaders(_parts.Rid, _term);
-            bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid) && !IsSilent(leader.Slot)
+            bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid)
+                && (!IsSilent(leader.Slot) || _parts.Witness?.MayBeRunning(leader) == true)
                 && !_parts.Exits.HasExited(leader.Rid, hasSlot: true)
-                && _parts.Time.GetElapsedTime(start) < StepDownTimeOf(leader, snapshot));
+                && HealthyTime - start < StepDownTimeOf(leader, snapshot));
             if (!mayEnd)
             {
                 // An incompatible leader that was elected concurrently must not be fenced by this node.
@@ -204,7 +211,9 @@ internal sealed class LeaderTerm : IAsyncDisposable
         using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _host.Stopping);
         try
         {
-            return await _parts.Fencing.FenceAsync(request, both.Token);
+            return _parts.Witness is { } witness && !_parts.Fencing.IsDead(request.Rid)
+                ? await witness.FenceAsync(request, _term, both.Token)
+                : await _parts.Fencing.FenceAsync(request, both.Token);
         }
         catch (OperationCanceledException)
         {
@@ -215,11 +224,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // No locks are granted until every earlier mount has greeted and reported its locks, or has been reclaimed.
     private async Task AwaitMountsAsync(LeaderServer leader)
     {
-        long start = _parts.Time.GetTimestamp();
+        var start = HealthyTime;
         while (leader.Recovery.PendingRids is { Count: > 0 } missing)
         {
             // A mount that was wrongly confirmed dead needs time to find this leader and refute the confirmation.
-            var waited = _parts.Time.GetElapsedTime(start);
+            var waited = HealthyTime - start;
             bool isLate = waited >= _parts.Timing.Recovery;
             Func<ulong, bool> isDead = waited >= _parts.Timing.ConfirmedRecovery
                 ? _parts.Fencing.IsDead
@@ -237,7 +246,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // been refused after it was recorded, and would then block the last members' unmount forever.
     private async Task WatchMountsAsync(LeaderServer leader)
     {
-        var absent = new Dictionary<ulong, long>();
+        var absent = new Dictionary<ulong, TimeSpan>();
         while (await DelayAsync(_parts.Timing.LivenessPollInterval))
         {
             var recovering = leader.Recovery.PendingRids;
@@ -254,8 +263,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 _ = absent.Remove(rid);
             foreach (ulong rid in missing)
             {
-                _ = absent.TryAdd(rid, _parts.Time.GetTimestamp());
-                bool isLate = _parts.Time.GetElapsedTime(absent[rid]) >= _parts.Timing.Reconnect;
+                _ = absent.TryAdd(rid, HealthyTime);
+                bool isLate = HealthyTime - absent[rid] >= _parts.Timing.Reconnect;
                 if (isLate || _parts.Fencing.IsDead(rid) || HasExited(rid))
                     StartRemoval(rid, FenceReason.LostConnection);
             }
@@ -287,21 +296,26 @@ internal sealed class LeaderTerm : IAsyncDisposable
         return true;
     }
 
-    // With two slots the other node can elect itself unnoticed, then crash before it fences this leader or steps down.
-    // Mounts would follow its record forever, and only a later term supersedes that.
-    private async Task WatchRivalAsync()
+    // With two slots the other node can elect itself unheard, and then waits for this leader to step down. It may also
+    // win the same term and crash before it abandons that. Mounts would follow its record forever, and only a later
+    // term supersedes it.
+    private async Task WatchRivalAsync(DiskWitness witness)
     {
         using var records = _parts.OpenRecords();
-        QuorumLeader? seen = null;
-        while (await DelayAsync(_parts.Timing.StepDown + _parts.Timing.LeaderFence))
+        long? seenAt = null;
+        while (await DelayAsync(RivalPollInterval))
         {
+            long start = _parts.Time.GetTimestamp();
             var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _host.Stopping);
             if (error != FsError.None)
                 continue;
-            QuorumLeader? rival = snapshot.TryFindLeader(out var leader) && leader.Rid != _parts.Rid ? leader : null;
-            if (rival is not null && rival == seen)
+            witness.Observe(snapshot, start);
+            seenAt = snapshot.TryFindLeader(out var leader) && leader.Rid != _parts.Rid ? seenAt ?? start : null;
+            if (seenAt is { } at && (leader.Term > _term
+                || _parts.Time.GetElapsedTime(at) >= _parts.Timing.StepDown + _parts.Timing.LeaderFence))
+            {
                 End($"the quorum blocks name mount {leader.Rid:x16} as the leader of term {leader.Term}");
-            seen = rival;
+            }
         }
     }
 

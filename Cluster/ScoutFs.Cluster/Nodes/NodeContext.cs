@@ -2,6 +2,7 @@ using System;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -12,7 +13,11 @@ namespace ScoutFs.Cluster.Nodes;
 internal sealed class NodeContext
 {
     /// <summary>Creates the context.</summary>
-    public NodeContext() => Exits = new ExitDetector(this);
+    public NodeContext()
+    {
+        Exits = new ExitDetector(this);
+        Storage = new StorageMonitor(this);
+    }
 
     /// <summary>Mount ID.</summary>
     public required ulong Rid { get; init; }
@@ -22,6 +27,12 @@ internal sealed class NodeContext
 
     /// <summary>Data device.</summary>
     public required IBlockDevice Data { get; init; }
+
+    /// <summary>Requests to <see cref="Meta"/> that hang or fail.</summary>
+    public required DeviceHealth MetaHealth { get; init; }
+
+    /// <summary>Requests to <see cref="Data"/> that hang or fail.</summary>
+    public required DeviceHealth DataHealth { get; init; }
 
     /// <summary>A superblock of the volume; use only its immutable fields.</summary>
     public required SuperBlock Super { get; init; }
@@ -65,6 +76,15 @@ internal sealed class NodeContext
     /// <summary>Detects mounts whose processes have exited.</summary>
     public ExitDetector Exits { get; }
 
+    /// <summary>Detects that this host or the array has a storage failure.</summary>
+    public StorageMonitor Storage { get; }
+
+    /// <summary>Rewrites of this node's quorum block.</summary>
+    public required QuorumPulse Pulse { get; init; }
+
+    /// <summary>The tie-breaker; null unless this node has one of exactly two quorum slots.</summary>
+    public DiskWitness? Witness { get; set; }
+
     /// <summary>Opens a separate accessor for the quorum blocks, so that readers never block the voter.</summary>
     public QuorumRecords OpenRecords() => new(Meta.Open(), Super);
 }
@@ -97,6 +117,10 @@ public sealed record NodeTiming
     /// <summary>How long a mount's host must refuse connections before its process counts as exited, 1..60 s. A node
     /// that restarts within this time vouches for its former mount before a fence begins.</summary>
     public TimeSpan Exit { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long this node's I/O may hang or fail while that of other nodes works, before it isolates itself.
+    /// Zero: indefinitely.</summary>
+    public TimeSpan Storage { get; init; } = TimeSpan.FromSeconds(40);
 
     /// <summary>Interval of checks whether an awaited mount is dead.</summary>
     public TimeSpan LivenessPollInterval { get; init; } = TimeSpan.FromMilliseconds(200);

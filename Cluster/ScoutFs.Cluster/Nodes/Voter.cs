@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
@@ -61,6 +62,8 @@ internal sealed class Voter : IDisposable
     private ulong _exitedTerm;
     private TimeSpan? _pulseDue;
     private Task _pulse = Task.CompletedTask;
+    private TimeSpan _witnessDue;
+    private ulong _partitionedTerm;
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
@@ -93,6 +96,7 @@ internal sealed class Voter : IDisposable
         Array.Fill(_heard, parts.Time.GetTimestamp());
         leadership.Changed = Wake;
         leadership.IsSilent = IsSilent;
+        parts.Pulse.Requested = Wake;
     }
 
     /// <summary>Role in the current term, for status output.</summary>
@@ -103,6 +107,16 @@ internal sealed class Voter : IDisposable
 
     /// <summary>The error that stopped the voter before unmount; None if there was none.</summary>
     public FsError Fault { get; private set; }
+
+    /// <summary>The slots to or from which a connection has recently worked. Thread-safe.</summary>
+    public QuorumSlot[] Contacts
+    {
+        get
+        {
+            lock (_mutex)
+                return [.. _records.Slots.Where(slot => Now - _contactAt[slot.Nr] < SlotRecheckAfter)];
+        }
+    }
 
     /// <summary>Called before each candidacy; it may isolate the node, and then returns false.</summary>
     public required Func<ValueTask<bool>> MayCampaign { get; init; }
@@ -192,10 +206,11 @@ internal sealed class Voter : IDisposable
         while (!_member.IsEnded)
         {
             WatchLeader();
+            await WatchWitnessAsync();
             var message = TakeMessage();
             if (message is null && _member.Role != QuorumRole.Leader && Now > _member.Deadline)
             {
-                if (await ReadQuorumRecordsAsync() is not null || !await MayCampaign())
+                if (await MustYieldAsync() || !await MayCampaign())
                     _member.Yield(Now);
                 message = TakeMessage();
             }
@@ -245,12 +260,34 @@ internal sealed class Voter : IDisposable
         _member.OnLeaderExited(leader.Slot.Nr, Now);
     }
 
-    // Shows through the disk that this process is running, in case a firewall makes its port look closed. The write is
-    // not awaited, so that a slow disk does not delay heartbeats.
+    // Measures for how long the other slot's block has been unchanged, from the first missing heartbeat on.
+    private async ValueTask WatchWitnessAsync()
+    {
+        if (_parts.Witness is not { } witness || _member.Role == QuorumRole.Leader || Now < _witnessDue)
+            return;
+        lock (_mutex)
+        {
+            if (_parts.Time.GetElapsedTime(_heard[witness.Other]) < ContactOverdue)
+                return;
+        }
+
+        _witnessDue = Now + PulseInterval;
+        _ = await ReadRecordsAsync();
+    }
+
+    // Shows through the disk that this process is running, in case a firewall makes its port look closed or the network
+    // is partitioned. The write is not awaited, so that a slow disk does not delay heartbeats.
     private void Pulse()
     {
+        if (_pulse.IsCompleted && _parts.Pulse.TakeRequest())
+            _pulse = PulseAsync(_member.Term);
+
+        // With two slots, a leader that cannot work must not keep the other node from replacing it.
+        bool isWanted = _parts.Witness is null
+            ? _parts.Network.IsProbed
+            : !_parts.Storage.HasBeenUnfitFor(_parts.Timing.Heartbeat);
         bool isOverdue = IsContactOverdue();
-        if (!_parts.Network.IsProbed
+        if (!isWanted
             || !(isOverdue || _connector.HasLostLeader || _leadership.Term?.HasMissingMounts == true))
         {
             _pulseDue = null;
@@ -268,8 +305,13 @@ internal sealed class Voter : IDisposable
     private bool IsContactOverdue()
     {
         var now = Now;
+        int rival = _member.Role == QuorumRole.Leader && _parts.Witness is { IsOtherTaken: true } witness
+            ? witness.Other
+            : -1;
         lock (_mutex)
         {
+            if (rival >= 0 && !(now - _contactAt[rival] < ContactOverdue))
+                return true;
             for (int slot = 0; slot < _contactAt.Length; slot++)
             {
                 bool isExpected = _member.Role == QuorumRole.Leader || slot == _lastOfLeader?.From;
@@ -284,7 +326,9 @@ internal sealed class Voter : IDisposable
     private async Task PulseAsync(ulong term)
     {
         using var records = _parts.OpenRecords();
-        _ = await records.WriteAsync(_slot.Nr, _parts.Rid, QuorumEventKind.Term, term, Now);
+        long start = _parts.Time.GetTimestamp();
+        if (await records.WriteAsync(_slot.Nr, _parts.Rid, QuorumEventKind.Term, term, Now) == FsError.None)
+            _parts.Pulse.OnWritten(start);
     }
 
     // Called after a step, with the role and term from before it.
@@ -329,14 +373,36 @@ internal sealed class Voter : IDisposable
             return _messages.TryDequeue(out var message) ? message : null;
     }
 
-    // The heartbeats of a kernel-module leader may not reach this node. An election that it is unaware of would cause
-    // split brain.
-    private async ValueTask<QuorumLeader?> ReadQuorumRecordsAsync()
+    // Whether to postpone an election. A node whose storage fails could not lead, and would only depose the leader.
+    private async ValueTask<bool> MustYieldAsync()
     {
+        if (_parts.Storage.HasFault)
+            return true;
         if (await ReadRecordsAsync() is not { } snapshot)
-            return null;
+            return false;
         _member.RecordedTerm = snapshot.MaxTerm;
-        return await IncompatibleLeader.FindAsync(snapshot, _parts, CancellationToken.None);
+
+        // The heartbeats of a kernel-module leader may not reach this node. An election that it is unaware of would
+        // cause split brain.
+        return LosesTie(snapshot)
+            || await IncompatibleLeader.FindAsync(snapshot, _parts, CancellationToken.None) is not null;
+    }
+
+    private bool LosesTie(QuorumSnapshot snapshot)
+    {
+        if (_parts.Witness is not { } witness)
+            return false;
+        if (!snapshot.TryFindLeader(out var leader))
+            return witness.IsOthersTurn;
+        if (leader.Term == _exitedTerm || !witness.MayBeRunning(leader))
+            return false;
+        if (leader.Term != _partitionedTerm && IsSilent(leader.Slot))
+        {
+            _partitionedTerm = leader.Term;
+            _parts.Report(new(ClusterEventKind.Partitioned, leader.Term, leader.Slot.AddressText));
+        }
+
+        return true;
     }
 
     // Do not vote for a candidate that this node could not connect to. A leader skips the check: it casts no votes and
@@ -465,31 +531,42 @@ internal sealed class Voter : IDisposable
 
     private async ValueTask<QuorumSnapshot?> ReadRecordsAsync()
     {
+        long start = _parts.Time.GetTimestamp();
         var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
         if (error == FsError.Isolated)
             Isolate();
         if (error != FsError.None)
             return null;
         _linux.Learn(snapshot);
+        _parts.Witness?.Observe(snapshot, start);
         return snapshot;
     }
 
     // Retry transient errors: if one failed flush stopped each voter permanently, no leader could be elected.
+    // A running voter also outlasts an outage of the array. If only its host fails, the storage monitor isolates it.
     private async ValueTask<FsError> RecordAsync(QuorumEventKind kind, ulong term)
     {
         await _pulse;
         for (int attempt = 1; ; attempt++)
         {
             var error = await _records.WriteAsync(_slot.Nr, _parts.Rid, kind, term, Now);
-            if (error is FsError.None or FsError.Isolated || attempt == MaxAttempts || IsIsolated())
+            if (error is FsError.None or FsError.Isolated || IsIsolated())
+                return error;
+            bool isOutage = kind != QuorumEventKind.Begin && _parts.MetaHealth.IsFailing;
+            if (isOutage)
+                attempt = 0;
+            else if (attempt == MaxAttempts)
                 return error;
             await Task.Delay(_parts.Timing.Connect, _thread.Time, CancellationToken.None);
         }
     }
 
-    // Whether the slot has sent nothing for a whole heartbeat timeout during which this voter was running.
+    // Whether the slot has sent nothing for a whole heartbeat timeout during which this voter was running, and in which
+    // no outage of the array can have blocked the other one.
     private bool IsSilent(QuorumSlot slot)
     {
+        if (_parts.Storage.HadOutageWithin(_parts.Timing.Heartbeat))
+            return false;
         lock (_mutex)
             return _parts.Time.GetElapsedTime(_heard[slot.Nr]) >= _parts.Timing.Heartbeat;
     }

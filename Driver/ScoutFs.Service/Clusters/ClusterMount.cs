@@ -86,6 +86,7 @@ internal static class ClusterMount
             {
                 Heartbeat = TimeSpan.FromMilliseconds(plan.Options.HeartbeatTimeoutMs),
                 Exit = TimeSpan.FromMilliseconds(plan.Options.ExitTimeoutMs),
+                Storage = TimeSpan.FromMilliseconds(plan.Options.StorageTimeoutMs),
                 Reconnect = TimeSpan.FromMilliseconds(plan.Options.ReconnectTimeoutMs),
                 Recovery = TimeSpan.FromMilliseconds(plan.Options.ReconnectTimeoutMs) + LeaderSearchTime,
             },
@@ -131,6 +132,15 @@ internal static class ClusterMount
                 break;
             case ClusterEventKind.Following:
                 log.Following(change.Term, change.Detail);
+                break;
+            case ClusterEventKind.Storage when change.Detail.Length > 0:
+                log.StorageFails(change.Detail);
+                break;
+            case ClusterEventKind.Storage:
+                log.StorageFailureEnded();
+                break;
+            case ClusterEventKind.Partitioned:
+                log.Partitioned(change.Term, change.Detail);
                 break;
         }
     }

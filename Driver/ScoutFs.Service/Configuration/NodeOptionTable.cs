@@ -95,6 +95,16 @@ internal static class NodeOptionTable
             options => options.IsCluster ? (ulong)options.ReconnectTimeoutMs : null,
             "time that a disconnected mount gets to reconnect to this leader before it is fenced"),
         NodeOption.Number(
+            "storage_timeout_ms", 0, 3_600_000,
+            (options, value) => options with { StorageTimeoutMs = (int)value },
+            options => options.IsCluster ? (ulong)options.StorageTimeoutMs : null,
+            "time that only this host's I/O may hang or fail before the node isolates itself; 0: no limit"),
+        NodeOption.Number(
+            "exit_when_isolated", 0, 1,
+            (options, value) => options with { ExitsWhenIsolated = value == 1 },
+            options => options.ExitsWhenIsolated ? 1UL : options.IsCluster ? 0 : null,
+            "1: an isolated node unmounts and exits with status 2, so that its service mounts the volume again"),
+        NodeOption.Number(
             "ino_alloc_per_lock", 1, 1024,
             (options, value) => options.WithEngine(engine => engine with { InoAllocPerLock = value }),
             options => options.Engine.InoAllocPerLock,

@@ -78,6 +78,12 @@ internal sealed record NodeOptions
     /// <summary>How long the host of a node must refuse connections before the node is fenced.</summary>
     public int ExitTimeoutMs { get; init; } = 2000;
 
+    /// <summary>How long this host's I/O may hang or fail while that of other hosts works; 0: indefinitely.</summary>
+    public int StorageTimeoutMs { get; init; } = 40_000;
+
+    /// <summary>An isolated node unmounts and exits, so that its service mounts the volume again.</summary>
+    public bool ExitsWhenIsolated { get; init; }
+
     /// <summary>How long this node, as the leader, waits for a disconnected mount before it fences it.</summary>
     public int ReconnectTimeoutMs { get; init; } = 20_000;
 

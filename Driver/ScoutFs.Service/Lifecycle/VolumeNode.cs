@@ -128,8 +128,11 @@ internal sealed class VolumeNode : IAsyncDisposable
     {
         get
         {
-            // A pending fence is the root cause of any other problem, so report it first.
+            // A storage failure or a pending fence is the root cause of any other problem, so report it first.
             var (state, message) = _state.Current;
+            var node = _claim.Node as ClusterNode ?? _claim.JoiningNode;
+            if (state != NodeState.Isolated && node?.StorageNotice is { Length: > 0 } notice)
+                return (state, notice);
             var pending = Fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
             if (pending is null || state == NodeState.Isolated)
                 return (state, message);
@@ -234,7 +237,7 @@ internal sealed class VolumeNode : IAsyncDisposable
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leaveNow.Token);
         if (!await _shutdown.HasEndedAsync(frontEnd.Completion, Timeout.InfiniteTimeSpan, end.Token))
         {
-            if (_watch!.Removal is null)
+            if (_watch!.Removal is null && !(_plan.Options.ExitsWhenIsolated && Mount!.Transaction.IsIsolated))
                 _log.ToldToEnd(_plan.MountPoint);
             await _shutdown.DetachAsync(frontEnd, leaveNow.Token);
         }
@@ -451,6 +454,8 @@ internal sealed class VolumeNode : IAsyncDisposable
 
             string reason = FsErrorTable.TextOf(error);
             string errors = RawBlockDevice.ErrorsOf(_devices);
+            if (errors.Length == 0 && error == FsError.Io && node is ClusterNode { FollowedSlot: { } leader })
+                errors = $" This host's disks report no error; see the log of the leader at {leader.AddressText}.";
             _log.CommitFailed(errors.Length > 0 ? $"{reason}.{errors}" : reason);
             _state.SetMessage($"Changes cannot be committed ({reason}); retrying every few seconds.{errors}");
         };
@@ -461,7 +466,10 @@ internal sealed class VolumeNode : IAsyncDisposable
 
     private void OnIsolated(string reason)
     {
-        if (_state.TryIsolate(reason))
-            _log.Isolated(reason);
+        if (!_state.TryIsolate(reason))
+            return;
+        _log.Isolated(reason);
+        if (_plan.Options.ExitsWhenIsolated && !_ended.Task.IsCompleted)
+            _ = _forceLeaving.CancelAsync();
     }
 }

@@ -82,6 +82,17 @@ internal static partial class NodeMessages
     [LoggerMessage(2045, LogLevel.Information, "The leader of term {Term} is {Leader}")]
     public static partial void Following(this ILogger log, ulong term, string leader);
 
+    [LoggerMessage(2190, LogLevel.Warning, "{Message}")]
+    public static partial void StorageFails(this ILogger log, string message);
+
+    [LoggerMessage(2090, LogLevel.Information, "No storage failure is reported any more")]
+    public static partial void StorageFailureEnded(this ILogger log);
+
+    [LoggerMessage(2191, LogLevel.Warning,
+        "The leader of term {Term} at {Address} is unreachable but still writes to the disks, so this node starts no "
+        + "election. The leader fences it unless the network between them returns")]
+    public static partial void Partitioned(this ILogger log, ulong term, string address);
+
     [LoggerMessage(2021, LogLevel.Information, "{Path}: {Line}")]
     public static partial void FenceProgramSays(this ILogger log, string path, string line);
 

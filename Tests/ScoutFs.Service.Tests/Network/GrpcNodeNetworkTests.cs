@@ -14,6 +14,7 @@ using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -45,6 +46,20 @@ internal sealed class GrpcNodeNetworkTests
         Assert.That(receiver.Messages, Is.All.EqualTo(new QuorumMessage(QuorumMessageKind.Vote, 0, 21)));
         Assert.That(sender.Counters[Counter.QuorumSendHeartbeatDropped], Is.GreaterThan(0));
         Assert.That(slots.ReceiveAll(1), Has.Count.EqualTo(20));
+    }
+
+    [Test]
+    public async Task StorageReport_Exchanged_ArrivesWholeInBothDirections([Values] bool isVerified)
+    {
+        using var slots = new LoopbackSlots(2);
+        await using var sender = await TestPeer.StartAsync(slots.All[0]);
+        var report = new StorageReport("sdb does not respond", isVerified, IsLeader: !isVerified);
+        Assert.That(await sender.Network.ExchangeStorageReportsAsync(slots.All[1], report), Is.Null);
+        await using var receiver = await TestPeer.StartAsync(slots.All[1]);
+        StorageReport? reply = null;
+        for (int attempt = 0; reply is null && attempt < 20; attempt++)
+            reply = await sender.Network.ExchangeStorageReportsAsync(slots.All[1], report);
+        Assert.That(reply, Is.EqualTo(report with { Fault = $"{slots.All[0].AddressText}: sdb does not respond" }));
     }
 
     [Test]

@@ -10,6 +10,7 @@ using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
@@ -91,6 +92,9 @@ internal sealed class TestPeer : INodeReceiver, ILockMessages, IMountMessages, I
     public void OnMessage(in QuorumMessage message) => _messages.Enqueue(message);
 
     public void OnContact(int slot) => Contacts.Enqueue(slot);
+
+    public StorageReport? OnStorageReport(StorageReport report, string address) =>
+        report with { Fault = $"{address}: {report.Fault}" };
 
     public void OnUnprotectedMessage(in QuorumMessage message) => Unprotected.Enqueue(message);
 

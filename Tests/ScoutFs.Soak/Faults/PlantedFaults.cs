@@ -26,6 +26,7 @@ internal static class PlantedFaults
     private const string Srch = "Cluster/ScoutFs.Cluster/Leader/SrchCoordinator.cs";
     private const string Ledger = "Cluster/ScoutFs.Cluster/Liveness/FenceLedger.cs";
     private const string Freeing = "Cluster/ScoutFs.Cluster/Leader/LogTreeFreer.cs";
+    private const string Monitor = "Cluster/ScoutFs.Cluster/Storage/StorageMonitor.cs";
 
     /// <summary>All, by their numbers.</summary>
     public static PlantedFault[] All { get; } =
@@ -515,6 +516,39 @@ internal static class PlantedFaults
                 Ledger,
                 "|| HasReceived(rid, DeathClaimKind.Vouch, StaleLife);",
                 "|| (!PLANTED && HasReceived(rid, DeathClaimKind.Vouch, StaleLife));")),
+        new(
+            "SAN-1",
+            "A leader or lock holder without storage keeps the other nodes waiting.",
+            "SanFaultTests",
+            new SourceChange(
+                Monitor, "else if (verdict.IsDispensable)", "else if (verdict.IsDispensable && !PLANTED)")),
+        new(
+            "SAN-2",
+            "A node gives way to nodes that have not tested their storage.",
+            "SanFaultTests",
+            new SourceChange(
+                Monitor,
+                "return new StorageReport(_fault, isVerified, isLeader);",
+                "return new StorageReport(_fault, isVerified || PLANTED, isLeader);")),
+        new(
+            "SAN-3",
+            "The leader's fence timeouts run while the array is unavailable.",
+            "SanFaultTests",
+            new SourceChange(
+                Monitor, "if (fault.Length > 0 && _sampledAt", "if (!PLANTED && fault.Length > 0 && _sampledAt")),
+        new(
+            "SAN-4",
+            "A partitioned follower of two elects itself beside a healthy leader.",
+            "SanFaultTests",
+            new SourceChange(Voter, "return LosesTie(snapshot)", "return (!PLANTED && LosesTie(snapshot))")),
+        new(
+            "SAN-5",
+            "A leader of two that cannot write its quorum block goes on fencing.",
+            "SanFaultTests",
+            new SourceChange(
+                Term,
+                "return _parts.Witness is { } witness &&",
+                "return !PLANTED && _parts.Witness is { } witness &&")),
         new(
             "F-5",
             "A commit opens the next transaction, so that a Linux successor rejects its repetition.",

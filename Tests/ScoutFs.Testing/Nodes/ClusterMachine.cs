@@ -49,6 +49,10 @@ public sealed record ClusterOptions
     /// for their dead mounts.</summary>
     public bool HasAdministrator { get; init; }
 
+    /// <summary>With faults: hosts and the array lose their storage, and two voters are partitioned. Without Linux
+    /// nodes, some rounds have one such failure alone, and check its result.</summary>
+    public bool HasSanFaults { get; init; }
+
     /// <summary>With faults: how many of 1000 flushes fail, all the time; null: a few, now and then.</summary>
     public int? FailFlushPerMille { get; init; }
 
@@ -102,6 +106,8 @@ public sealed class ClusterMachine(ClusterOptions options)
 
         private readonly ClusterOptions _options;
         private readonly Prng _prng;
+        private readonly Prng _sanPrng;
+        private readonly SanFaults _san;
         private readonly int?[] _places;
         private readonly List<Task> _mounts = [];
         private readonly List<Task> _ends = [];
@@ -150,6 +156,8 @@ public sealed class ClusterMachine(ClusterOptions options)
                 HasFenceReports = options.HasAdministrator,
                 Network = { HasProbes = _prng.Fork("probes").NextInt32(4) != 0 },
             };
+            _sanPrng = _prng.Fork("san");
+            _san = new SanFaults(World, _sanPrng);
             Callers =
             [
                 .. Enumerable.Range(0, options.CountCallers)
@@ -217,14 +225,24 @@ public sealed class ClusterMachine(ClusterOptions options)
         {
             if (_options.HasAdministrator)
                 await MakeMistakesAsync();
+            bool isSanRound = _options is { HasSanFaults: true, HasLinux: false, HasAdministrator: false }
+                && _sanPrng.NextInt32(2) == 0;
+            if (isSanRound)
+            {
+                // Fences and elections of the previous round must have ended.
+                await Task.Delay(TimeSpan.FromMinutes(1), World.Time);
+                await BecomeWholeAsync();
+            }
+
             var (damage, state) = World.Inspect();
             if (damage is not null)
                 return damage;
             foreach (var caller in Callers)
                 caller.Start(state!);
             int pausePerMille = _options.HasFaults ? 200 : 20;
-            _isFaulty = _options.HasFaults;
+            _isFaulty = _options.HasFaults && !isSanRound;
             var faults = FaultAsync();
+            var san = isSanRound ? _san.RunOneAsync() : Task.FromResult<string?>(null);
             var calls = Callers.Select(caller =>
                 caller.RunAsync(_options.CountOperations, pausePerMille, Tick)).ToArray();
             if (await EndsAsync(Task.WhenAll(calls), "working") is { } stalled)
@@ -237,7 +255,8 @@ public sealed class ClusterMachine(ClusterOptions options)
 
             _isFaulty = false;
             World.Note("faults end");
-            return await EndsAsync(faults, "ending faults")
+            return await EndsAsync(Task.WhenAll(faults, san), "ending faults")
+                ?? await san
                 ?? await EndsAsync(BecomeWholeAsync(), "mounting again")
                 ?? await EndsAsync(Task.WhenAll(Callers.Select(static caller => caller.CloseAsync())), "closing files")
                 ?? await EndsAsync(SyncAsync(), "syncing")
@@ -420,6 +439,11 @@ public sealed class ClusterMachine(ClusterOptions options)
                         World.Note($"{one.Name} and {other.Name} are cut off from each other for {length}");
                         World.Network.Cut(one.Network, other.Network);
                         await Task.Delay(length, World.Time);
+                        break;
+                    case 5 when _options.HasSanFaults && _sanPrng.NextInt32(2) == 0:
+                        var fault = (StorageFault)_sanPrng.NextInt32(2);
+                        var hosts = _sanPrng.NextInt32(3) == 0 ? living : [one];
+                        await Task.WhenAll(hosts.Select(host => _san.FailAsync(host, fault, length * 2)));
                         break;
                     case 5:
                         World.Stall(one, length);

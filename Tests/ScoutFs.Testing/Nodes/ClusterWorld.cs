@@ -38,6 +38,9 @@ public sealed class ClusterWorld
     private readonly VolumeSubject _subject = new();
     private readonly ClusterNodeOptions _options;
 
+    // When the last fence of one mount by another ends.
+    private readonly Dictionary<(ulong By, ulong Of), long> _powerOffs = [];
+
     // The last super block that was written, and whether it may be gone again.
     private (ClusterMember? Writer, ulong Seq, bool IsUnsure) _lastSuper;
     private string? _violation;
@@ -104,6 +107,15 @@ public sealed class ClusterWorld
 
     /// <summary>Fences that fail, in thousandths: a leader that needs one stops, and another tries.</summary>
     public int FailFencePerMille { get; set; }
+
+    /// <summary>A node whose fences all fail; null: none.</summary>
+    public ClusterMember? CannotFence { get; set; }
+
+    /// <summary>For how long a fence agent retries before it reaches the power controller.</summary>
+    public TimeSpan FenceDelay { get; set; }
+
+    /// <summary>Quorum slots of the volume.</summary>
+    public int SlotCount => _slots.Length;
 
     /// <summary>How much faster or slower the clock of a node may go, in thousandths.</summary>
     public int SkewPerMille { get; init; }
@@ -369,10 +381,21 @@ public sealed class ClusterWorld
     internal async ValueTask<bool> FenceAsync(
         ClusterMember leader, FenceRequest request, CancellationToken cancellationToken)
     {
-        await Task.Delay(TimeSpan.FromMilliseconds(50 + _prng.NextInt32(1000)), Time, cancellationToken);
+        await Task.Delay(FenceDelay, Time, cancellationToken);
+
+        // A power controller finishes what it has begun, even if its caller is off by then.
+        var length = TimeSpan.FromMilliseconds(50 + _prng.NextInt32(1000));
+        if (SlotCount == 2 && leader != CannotFence && leader is { IsGone: false, Network.IsLinux: false })
+        {
+            if (_powerOffs.GetValueOrDefault((request.Rid, leader.Rid)) > Scheduler.NowTicks)
+                _violation ??= $"{leader.Name} and mount {request.Rid:x16} power each other off";
+            _powerOffs[(leader.Rid, request.Rid)] = Scheduler.NowTicks + length.Ticks;
+        }
+
+        await Task.Delay(length, Time, cancellationToken);
 
         // Whoever is dead or fenced has no say.
-        if (leader.IsGone || _prng.NextInt32(1000) < FailFencePerMille)
+        if (leader.IsGone || leader == CannotFence || _prng.NextInt32(1000) < FailFencePerMille)
             return false;
         CountFences++;
         if (Rebooting.FirstOrDefault(one => one.Rid == request.Rid) is { } rebooted)
@@ -475,7 +498,8 @@ public sealed class ClusterMember
 
     internal SimDiskView Data { get; }
 
-    internal SimPeer Network { get; }
+    /// <summary>Its connection to the network.</summary>
+    public SimPeer Network { get; }
 
     /// <summary>Unmounts.</summary>
     public async Task UnmountAsync()

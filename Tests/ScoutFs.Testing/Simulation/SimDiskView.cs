@@ -41,6 +41,12 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
     /// <summary>What begins before this time ends no sooner, on a disk with a latency: the way to it hangs.</summary>
     public long StalledUntilTicks { get; set; }
 
+    /// <summary>New operations fail with <see cref="FsError.Io"/>, as on a multipath map that does not queue.</summary>
+    public bool HasNoPaths { get; set; }
+
+    /// <summary>New writes fail with <see cref="FsError.Io"/>; reads and flushes work.</summary>
+    public bool IsWriteProtected { get; set; }
+
     /// <summary>Sees every write before it begins: offset in bytes, and what is written first.</summary>
     public Action<long, ReadOnlyMemory<byte>>? Writing { get; set; }
 
@@ -110,6 +116,8 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
             return NeverAsync();
         if (Check(offsetBytes, total, bits, cancellationToken) is var error and not FsError.None)
             return new(error);
+        if (IsWriteProtected)
+            return new(FsError.Io);
         if (buffers.Count > 0)
             Writing?.Invoke(offsetBytes, buffers[0]);
         return _disk.IsReadOnly ? new(FsError.ReadOnly) : _disk.WriteAsync(this, offsetBytes, buffers);
@@ -122,6 +130,12 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
             return NeverAsync();
         if (Error != FsError.None)
             return new(Error);
+        if (HasNoPaths)
+        {
+            FlushFailed?.Invoke();
+            return new(FsError.Io);
+        }
+
         return _disk.IsReadOnly ? new(FsError.ReadOnly) : _disk.FlushAsync(this);
     }
 
@@ -161,6 +175,6 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
             return FsError.Misaligned;
         if (offsetBytes < 0 || totalBytes > SizeBytes - offsetBytes)
             return FsError.OutOfRange;
-        return Error;
+        return Error == FsError.None && HasNoPaths ? FsError.Io : Error;
     }
 }

@@ -7,6 +7,7 @@ using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Testing.Linux;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -319,6 +320,21 @@ public sealed class SimPeer : INodeNetwork
                 && await receiver.FindLinuxObstacleAsync(Address.Addr, CancellationToken.None) == "");
             answered.TrySetResult(mayTalk && TryAccept(mount, peer) ? FsError.None : FsError.Io);
         }
+    }
+
+    /// <inheritdoc/>
+    public async Task<StorageReport?> ExchangeStorageReportsAsync(QuorumSlot to, StorageReport report)
+    {
+        var peer = IsLinux ? null : _network.Find(to);
+        if (peer is { IsLinux: true, IsLeading: true } && _network.Passes(this, peer))
+            _network.Violation ??= $"slot {Slot?.Nr} sends a storage report to a leader with the Linux module";
+        var reply = peer is { IsLinux: false } && _network.Passes(this, peer) && _network.Passes(peer, this)
+            ? peer.Receiver?.OnStorageReport(report, QuorumSlot.TextOf(Address.Addr))
+            : null;
+        var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _network.Schedule(reply is null ? TimeSpan.FromSeconds(2).Ticks : _network.DrawDelay(), answered.SetResult);
+        await answered.Task;
+        return reply;
     }
 
     /// <inheritdoc/>

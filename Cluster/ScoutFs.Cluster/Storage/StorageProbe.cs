@@ -1,0 +1,42 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Storage;
+
+/// <summary>Tests a node's access to both disks, because an idle node would otherwise know nothing about it.</summary>
+/// <remarks>Only <see cref="HasSucceededWithin"/> may be called by several threads.</remarks>
+/// <param name="parts">The node.</param>
+internal sealed class StorageProbe(NodeContext parts)
+{
+    private const long Never = long.MinValue;
+
+    private long _succeededAt = Never;
+
+    /// <summary>The last test, which may hang.</summary>
+    public Task Running { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Whether a test has begun within this time and succeeded.</summary>
+    public bool HasSucceededWithin(TimeSpan time) => parts.Pulse.IsYoungerThan(time)
+        && Volatile.Read(ref _succeededAt) is not Never and var at && parts.Time.GetElapsedTime(at) < time;
+
+    /// <summary>Starts a test unless one is running.</summary>
+    public void Start()
+    {
+        parts.Pulse.Request();
+        if (Running.IsCompleted)
+            Running = RunAsync();
+    }
+
+    private async Task RunAsync()
+    {
+        long start = parts.Time.GetTimestamp();
+        var block = AlignedBuffer.Create(FormatConstants.SmallBlockBytes);
+        if (await SmallBlocks.ReadAsync(parts.Data, FormatConstants.SuperBlkno, block, default) == FsError.None)
+            Volatile.Write(ref _succeededAt, start);
+    }
+}
