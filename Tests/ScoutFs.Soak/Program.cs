@@ -18,6 +18,7 @@ using ScoutFs.Soak.Mounted;
 using ScoutFs.Soak.Names;
 using ScoutFs.Soak.Posix;
 using ScoutFs.Soak.Repair;
+using ScoutFs.Soak.San;
 using ScoutFs.Soak.Scale;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
@@ -153,6 +154,12 @@ internal static class Program
           Three hosts are set up by the commands of the manual, lose power together under load, and boot again. They
           must mount unattended, lose nothing, and not run the fence program. Linux with FUSE, as root.
 
+        soak san SCENARIO... [--deb PACKAGE] [--earlier PACKAGE] [--cache DIR] [--dir DIR] [--slowdown N]
+
+          Two emulated hosts run the Debian package on an iSCSI array with multipath, and lose paths, power and their
+          network under load. Debian 12, as root. "soak san --list" lists the scenarios, and "soak san --help" the
+          options.
+
         soak repair-speed [--files N] [--lose nothing|root|super] [--dir DIR]
 
           Measures the throughput and peak memory of repairing a synthetic volume, including the time to compute it.
@@ -246,6 +253,8 @@ internal static class Program
             case ["reboot", .. var rest] when OperatingSystem.IsLinux() && rest is [] or ["--dir", _]
                 && LiveSoakOptions.Parse(rest) is { } options:
                 return RebootSoak.Run(options.Directory);
+            case [SanSoak.Verb, .. var rest] when OperatingSystem.IsLinux():
+                return SanSoak.Run(rest);
             case ["posix", .. var rest] when OperatingSystem.IsLinux() && PosixSoakOptions.Parse(rest) is { } options:
                 return PosixSoak.Run(options);
             case [LockSoak.Verb, .. var rest] when OperatingSystem.IsLinux()
