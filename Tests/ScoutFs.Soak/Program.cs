@@ -479,6 +479,7 @@ internal static class Program
                 case "cluster" or "mixed":
                     var cluster = new ClusterOptions { CountOperations = CountOps, HasLinux = Machine == "mixed" };
                     cluster = cluster with { CountRounds = Rounds ?? cluster.CountRounds };
+                    cluster = cluster with { HasClones = !cluster.HasLinux };
                     var sound = new ClusterMachine(cluster);
                     cluster = cluster with { HasFaults = true, HasSanFaults = true };
                     var faulty = new ClusterMachine(cluster);

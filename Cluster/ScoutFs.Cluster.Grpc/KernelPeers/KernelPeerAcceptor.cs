@@ -138,6 +138,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
         }
 
         journal.Log.LinuxMountConnected(link.Peer);
+        journal.Log.MountDisksUnproven(link.Peer);
         string reason = await link.RunAsync(endpoint);
         journal.Log.ConnectionEnded(link.Peer, reason);
     }

@@ -15,6 +15,7 @@ using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Grpc.Quorum;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Grpc.Wire;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
@@ -40,6 +41,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private readonly QuorumUdpTransport _datagrams;
     private readonly HeartbeatTokens _tokens;
     private readonly FenceLines _fenceLines;
+    private readonly DiskComparisons _comparisons;
     private readonly Lock _mutex = new();
 
     // Guarded by _mutex.
@@ -83,6 +85,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _journal = new NetworkErrorLog(log);
         _dialer = new NodeDialer(own, credentials);
         _fenceLines = new FenceLines(_dialer);
+        _comparisons = new DiskComparisons(_dialer);
         Probes = new PortProbes(_dialer);
         _datagrams = new QuorumUdpTransport(log);
         _tokens = new HeartbeatTokens(TimeProvider.System, message => _receiver!.OnMessage(message));
@@ -93,7 +96,16 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         "A quorum message was corrupt, for another volume, or from a quorum slot that is not configured.";
 
     /// <summary>This node's first message in a session.</summary>
-    internal SessionMessage Hello => new() { Hello = new Hello { Version = 1, Features = (ulong)Features } };
+    internal SessionMessage Hello => new()
+    {
+        Hello = new Hello { Version = 1, Features = (ulong)Features, Rid = ComparesDisks ? _receiver?.Rid ?? 0 : 0 },
+    };
+
+    /// <summary>False emulates an earlier release, which cannot compare disks.</summary>
+    public bool ComparesDisks { get; init; } = true;
+
+    /// <summary>The node; null unless the network is open.</summary>
+    internal INodeReceiver? Receiver => _isClosed ? null : _receiver;
 
     /// <summary>The features that this node offers; a subset emulates an earlier release.</summary>
     public LinkFeatures Features { get; init; } = LinkFeatures.All;
@@ -212,7 +224,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         var call = new Peers.PeersClient(channel).Session(new CallOptions(cancellationToken: link.Stopping));
         bool isAccepted;
         using (cancellationToken.UnsafeRegister(static link => ((GrpcFrameLink)link!).Close(), link))
-            isAccepted = await TryGreetAsync(call, link);
+            isAccepted = await TryGreetAsync(call, link, leader);
         if (isAccepted)
         {
             _journal.Log.LeaderConnected(address);
@@ -279,6 +291,11 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             to, (peer, options) => peer.ReportStorageAsync(ToWire(report), options), NetworkTiming.StorageReport);
         return reply is null ? null : FromWire(reply);
     }
+
+    /// <inheritdoc/>
+    public async ValueTask<DiskResponse?> CompareDisksAsync(
+        QuorumSlot to, DiskChallenge challenge, CancellationToken cancellationToken) =>
+        _isClosed ? null : await _comparisons.SendAsync(to, challenge, cancellationToken);
 
     /// <inheritdoc/>
     public bool CanProbe(ulong rid) => !_isClosed && Probes.Knows(rid);
@@ -430,7 +447,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     }
 
     private async ValueTask<bool> TryGreetAsync(
-        AsyncDuplexStreamingCall<SessionMessage, SessionMessage> call, GrpcFrameLink link)
+        AsyncDuplexStreamingCall<SessionMessage, SessionMessage> call, GrpcFrameLink link, QuorumSlot leader)
     {
         try
         {
@@ -443,6 +460,12 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             if (call.ResponseStream.Current.Hello?.Fence is { Length: > 0 } fence)
             {
                 FenceRefused(DescribeMismatch(link.Peer, fence));
+                return false;
+            }
+
+            if (call.ResponseStream.Current.Hello is { Rid: not 0 and var rid }
+                && _receiver?.TrustsLeader(leader.Nr, rid) == false)
+            {
                 return false;
             }
 

@@ -30,6 +30,13 @@ internal static partial class NetworkMessages
         "Connected to the kernel-module leader at {Address}, without TLS")]
     public static partial void LinuxLeaderConnected(this ILogger log, string address);
 
+    [LoggerMessage(
+        5010,
+        LogLevel.Information,
+        "The mount at {Address} runs the kernel module or an earlier release, so it is not proven that it has the "
+        + "same disks as this node")]
+    public static partial void MountDisksUnproven(this ILogger log, string address);
+
     [LoggerMessage(5100, LogLevel.Warning, "Cannot connect to the leader at {Address}; retrying. {Reason}")]
     public static partial void LeaderUnreachable(this ILogger log, string address, string reason);
 

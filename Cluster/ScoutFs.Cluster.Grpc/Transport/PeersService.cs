@@ -42,6 +42,8 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
         if (network.Accept(peer, link) is not { } endpoint)
             throw new RpcException(new Status(StatusCode.Unavailable, NotLeading));
         journal.Log.MountConnected(address);
+        if (requestStream.Current.Hello.Rid == 0)
+            journal.Log.MountDisksUnproven(address);
         await network.CarryAsync(link, endpoint, requestStream, responseStream, network.Hello);
     }
 
@@ -73,6 +75,17 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
     public override Task<StorageState> ReportStorage(StorageState request, ServerCallContext context) =>
         Task.FromResult(network.Respond(request, NodeListener.Greet(context.GetHttpContext()))
             ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, "This node is not running.")));
+
+    /// <inheritdoc/>
+    public override Task<DiskComparisonResult> CompareDisks(DiskComparison request, ServerCallContext context)
+    {
+        _ = NodeListener.Greet(context.GetHttpContext());
+        if (!network.ComparesDisks)
+            return base.CompareDisks(request, context);
+        return network.Receiver is { } receiver
+            ? DiskComparisons.RespondAsync(receiver, request)
+            : throw new RpcException(new Status(StatusCode.Unavailable, "This node is starting or stopping."));
+    }
 
     private async Task<bool> TryReadHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)
     {

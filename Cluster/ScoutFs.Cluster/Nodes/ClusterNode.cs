@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.FileLocks;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
@@ -33,12 +34,16 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // Many heartbeats, but less than it takes to power off a host and confirm that.
     private static readonly TimeSpan RecentMessage = TimeSpan.FromSeconds(2);
 
+    // A leader withholds its response while it needs the node's vote.
+    private static readonly TimeSpan WithdrawalTimeout = TimeSpan.FromSeconds(5);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _stopMonitor = new();
     private readonly NodeContext _parts;
     private readonly IsolationSwitch _isolation;
     private readonly IsolatableDevice _meta;
     private readonly IBlockDevice _rawMeta;
+    private readonly DiskProof _disks;
     private readonly Leadership _leadership;
     private readonly QuorumSlot? _slot;
     private readonly Voter? _voter;
@@ -54,8 +59,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private bool _isDown;
 
     private ClusterNode(
-        NodeContext parts, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, MountOptions options)
+        NodeContext parts, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, ClusterNodeOptions node)
     {
+        var options = node.Mount;
         _parts = parts;
         _isolation = cut;
         _meta = new IsolatableDevice(meta, cut);
@@ -65,12 +71,17 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _slot = slot;
         _channel = new LeaderChannel(
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
-        _connector = new LeaderConnector(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
+        _disks = new DiskProof(parts, slot?.Nr, node.DisksCompared);
+        _connector = new LeaderConnector(parts, _channel, _disks) { Fenced = Isolate, Connected = OnConnected };
         if (slot is { } own)
         {
             if (QuorumSlot.Of(parts.Super.QuorumConfig) is [var first, var second])
                 parts.Witness = new DiskWitness(parts, first == own ? second.Nr : first.Nr);
-            _voter = new Voter(parts, _leadership, _connector, own) { MayCampaign = MayStandAsync };
+            _voter = new Voter(parts, _leadership, _connector, own)
+            {
+                MayCampaign = MayStandAsync,
+                Trusts = _disks.Trusts,
+            };
         }
 
         _mount = new Mount(
@@ -257,6 +268,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         await StayForOthersAsync();
         _voter?.Leave();
         await _voting;
+        await _disks.StopAsync();
         await _parts.Network.DrainAsync();
         _step = "";
         _isDown = true;
@@ -285,11 +297,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         await _recording;
         StopMonitoring();
         await _monitoring;
+        await _disks.StopAsync();
         await _parts.Exits.StopAsync();
         await _mount.DisposeAsync();
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();
         _connector.Dispose();
+        _disks.Dispose();
         _stop.Dispose();
         _stopMonitor.Dispose();
     }
@@ -298,14 +312,26 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     ushort INodeReceiver.Slots => _parts.Slots;
 
-    void INodeReceiver.OnMessage(in QuorumMessage message) => _voter?.Receive(message);
+    void INodeReceiver.OnMessage(in QuorumMessage message)
+    {
+        if (_disks.Accepts(message))
+            _voter?.Receive(message);
+    }
+
+    Task<DiskResponse> INodeReceiver.CompareDisksAsync(DiskChallenge challenge) => _disks.RespondAsync(challenge);
+
+    bool INodeReceiver.TrustsLeader(int slot, ulong rid) => _disks.TrustsLeader(slot, rid);
 
     void INodeReceiver.OnContact(int slot) => _voter?.OnContact(slot);
 
     StorageReport? INodeReceiver.OnStorageReport(StorageReport report, string address) =>
         _parts.Storage.Respond(report, address, IsLeading);
 
-    void INodeReceiver.OnUnprotectedMessage(in QuorumMessage message) => _voter?.ReceiveUnauthenticated(message);
+    void INodeReceiver.OnUnprotectedMessage(in QuorumMessage message)
+    {
+        _disks.Observe(message, isAuthentic: false);
+        _voter?.ReceiveUnauthenticated(message);
+    }
 
     ValueTask<string> INodeReceiver.FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken) =>
         _parts.Admission.FindObstacleAsync(address, cancellationToken);
@@ -349,7 +375,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         Prng prng,
         CancellationToken cancellationToken)
     {
-        var (error, super, message) = await MountPreflight.ReadAsync(meta, data, options.Mount, cancellationToken);
+        var (error, super, message) = await MountPreflight.ReadAsync(
+            meta, data, options.Mount, options.AcceptsOlderDisk, cancellationToken);
         if (error != FsError.None)
             return (error, null, message);
         var slots = QuorumSlot.Of(super.QuorumConfig);
@@ -365,11 +392,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         var cut = new IsolationSwitch();
         var (metaHealth, dataHealth) = (new DeviceHealth(meta.Name, time), new DeviceHealth(data.Name, time));
         var shared = new SharedDevice(new IsolatableDevice(meta, cut, metaHealth));
+        var sharedData = new SharedDevice(new IsolatableDevice(data, cut, dataHealth));
         var parts = new NodeContext
         {
             Rid = rid is 0 or ulong.MaxValue ? 1 : rid,
             Meta = shared,
-            Data = new IsolatableDevice(data, cut, dataHealth),
+            Data = sharedData.Open(),
+            SharedData = sharedData,
             MetaHealth = metaHealth,
             DataHealth = dataHealth,
             Pulse = new QuorumPulse(time),
@@ -390,13 +419,20 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         if (await FindForeignLeaderAsync(parts, options.Slot, cancellationToken) is { Length: > 0 } foreign)
             return (FsError.VolumeInUse, null, foreign);
 
-        var node = new ClusterNode(parts, cut, meta, own, options.Mount);
+        var node = new ClusterNode(parts, cut, meta, own, options);
         node.FileLocks.IsStrict = options.RequiresClusterFileLocks;
         node.FileLocks.LimitationChanged = options.FileLocksLimited;
         options.Joining(node);
-        error = await node.StartPartsAsync(cancellationToken);
-        if (error == FsError.None)
+        error = await node.StartUnlessRefusedAsync(cancellationToken);
+        if (error == FsError.None && node._disks.TryFinishMounting())
             return (FsError.None, node, "");
+        if (node._disks.Refusal.IsCompleted)
+        {
+            error = await node.WithdrawAsync(hasMount: error == FsError.None);
+            await node.DisposeAsync();
+            return (error, null, await node._disks.Refusal);
+        }
+
         var host = node._leadership.Term?.Host;
         if (error == FsError.Io)
             host?.DiagnoseFailedRequest();
@@ -420,9 +456,41 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         return await IncompatibleLeader.FindMountObstacleAsync(snapshot, parts, slot, cancellationToken);
     }
 
+    private async ValueTask<FsError> StartUnlessRefusedAsync(CancellationToken cancellationToken)
+    {
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var watching = AbortOnRefusalAsync();
+        var error = await StartPartsAsync(abort.Token);
+        Cancel(abort);
+        await watching;
+        return error;
+
+        async Task AbortOnRefusalAsync()
+        {
+            if (await _disks.Refusal.OrCancelledAsync(abort.Token) == FsError.None)
+                Cancel(abort);
+        }
+    }
+
+    // Removes the records of a refused node, so that no leader fences it. Returns Invalid if none remain, or else Io.
+    private async ValueTask<FsError> WithdrawAsync(bool hasMount)
+    {
+        using var timeout = new CancellationTokenSource(WithdrawalTimeout, _parts.Time);
+        bool hasLeft = !hasMount || await _mount.UnmountAsync() == FsError.None;
+        if (hasLeft && (_channel.Term != 0 || _connector.Leader is not null))
+            hasLeft = await _channel.FarewellAsync(timeout.Token) == FsError.None;
+        StopSeeking();
+        _voter?.Leave();
+        await _voting;
+        return hasLeft && IsolationReason.Length == 0 ? FsError.Invalid : FsError.Io;
+    }
+
     private async ValueTask<FsError> StartPartsAsync(CancellationToken cancellationToken)
     {
         _parts.Network.Open(this);
+        await _disks.StartAsync(work => GuardAsync(work, "The comparison of disks"), cancellationToken);
+        if (_disks.Refusal.IsCompleted)
+            return FsError.Invalid;
         if (_voter is not null)
             _voting = GuardAsync(VoteAsync(_voter), "The voter");
         _seeking = GuardAsync(_connector.RunAsync(_stop.Token), "The leader connector");
@@ -432,6 +500,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         var error = await _channel.GreetAsync(cancellationToken);
         if (error != FsError.None)
             return error;
+        await _disks.CheckGreetingAsync(LeaderSlot, cancellationToken);
+        if (_disks.Refusal.IsCompleted)
+            return FsError.Invalid;
 
         // Until the setting has been read, the mount assumes that there are kernel-module nodes.
         await _parts.Admission.PrefetchAsync(cancellationToken);
@@ -460,6 +531,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // A paused node that was confirmed dead would depose the leader when it resumes, and need a second confirmation.
     private async ValueTask<bool> MayStandAsync()
     {
+        if (!_disks.MayCampaign())
+            return false;
+
         // The volume records a mount from its first greeting until its farewell.
         if (_channel.Term == 0 || _channel.IsExiting
             || await RecordedClients.HasAsync(_meta, _parts.Rid, CancellationToken.None) != false || _channel.IsExiting)
@@ -487,7 +561,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     }
 
     // Not CancelAsync, which would resume the waiters on thread pool threads.
-    private void StopSeeking() => _stop.Cancel();
+    private static void Cancel(CancellationTokenSource source) => source.Cancel();
+
+    private void StopSeeking() => Cancel(_stop);
 
     private void StopMonitoring() => _stopMonitor.Cancel();
 
@@ -496,6 +572,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     {
         _isolation.Trip();
         _parts.Network.Close();
+        _ = _disks.StopAsync();
         _voter?.Isolate();
         _channel.Isolate();
         _leadership.Stop($"the node is isolated. {IsolationReason}");

@@ -33,6 +33,13 @@ public sealed record ClusterNodeOptions
     /// <summary>Receives elections, step-downs and recoveries. Called on any thread; must not block.</summary>
     public Action<ClusterEvent> Report { get; init; } = static _ => { };
 
+    /// <summary>Receives whether another node is proven to have the same disks, and a message that says so or why not.
+    /// Called on any thread; must not block.</summary>
+    public Action<bool, string> DisksCompared { get; init; } = static (_, _) => { };
+
+    /// <summary>Mounts even if one device is an older copy.</summary>
+    public bool AcceptsOlderDisk { get; init; }
+
     /// <summary>Refuses file locks under a leader that does not support them.</summary>
     public bool RequiresClusterFileLocks { get; init; }
 

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Cluster.Storage;
@@ -64,6 +65,14 @@ public interface INodeNetwork : IAsyncDisposable
     Task<StorageReport?> ExchangeStorageReportsAsync(QuorumSlot to, StorageReport report) =>
         Task.FromResult<StorageReport?>(null);
 
+    /// <summary>Whether this node takes part in the proof that all nodes have the same disks.</summary>
+    bool ComparesDisks => false;
+
+    /// <summary>Sends a challenge to the node of a slot, which must not be a kernel-module node.</summary>
+    /// <returns>Null if there is no response within a few seconds, or the call is canceled.</returns>
+    ValueTask<DiskResponse?> CompareDisksAsync(
+        QuorumSlot to, DiskChallenge challenge, CancellationToken cancellationToken) => default;
+
     /// <summary>Waits briefly for quorum messages in flight. Without a leader's resignation, the other voters would
     /// wait for the heartbeat timeout.</summary>
     Task DrainAsync() => Task.CompletedTask;
@@ -115,6 +124,15 @@ public interface INodeReceiver
     /// <param name="cancellationToken">Signaled when the node disconnects.</param>
     /// <returns>Empty if it may; otherwise a message with the reason and how to allow it.</returns>
     ValueTask<string> FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken);
+
+    /// <summary>Mount ID of the node; 0: it cannot compare disks.</summary>
+    ulong Rid => 0;
+
+    /// <summary>Responds to a challenge of another node.</summary>
+    Task<DiskResponse> CompareDisksAsync(DiskChallenge challenge) => Task.FromResult(default(DiskResponse));
+
+    /// <summary>Whether the mount may use a connection to a leader that has named its mount ID.</summary>
+    bool TrustsLeader(int slot, ulong rid) => true;
 
     /// <summary>Accepts an incoming connection.</summary>
     /// <param name="peer">Its source address.</param>

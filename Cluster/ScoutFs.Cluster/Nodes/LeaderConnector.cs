@@ -3,6 +3,7 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Blocks;
@@ -26,6 +27,7 @@ internal sealed class LeaderConnector : IDisposable
     private readonly NodeContext _parts;
     private readonly QuorumRecords _records;
     private readonly LeaderChannel _channel;
+    private readonly DiskProof _disks;
     private readonly IBlockDevice _meta;
     private volatile TaskCompletionSource? _connected;
     private long? _lostAt;
@@ -33,9 +35,10 @@ internal sealed class LeaderConnector : IDisposable
     private volatile StrongBox<QuorumLeader>? _sought;
 
     /// <summary>Creates the connector for a mount's channel.</summary>
-    public LeaderConnector(NodeContext parts, LeaderChannel channel)
+    public LeaderConnector(NodeContext parts, LeaderChannel channel, DiskProof disks)
     {
         _parts = parts;
+        _disks = disks;
         _channel = channel;
         _meta = parts.Meta.Open();
         _records = parts.OpenRecords();
@@ -110,7 +113,7 @@ internal sealed class LeaderConnector : IDisposable
         if (obstacle.Length > 0 || !snapshot.TryFindLeader(out var leader))
         {
             _sought = null;
-            _parts.Waiting(obstacle);
+            _parts.Waiting(_disks.Explain(obstacle));
             return null;
         }
 
@@ -119,7 +122,8 @@ internal sealed class LeaderConnector : IDisposable
         _connected = connected;
         _channel.IsLedByLinux = !leader.IsInCluster;
         error = await ConnectAsync(leader.Slot, leader.Term, cancellationToken);
-        _parts.Waiting(error == FsError.None ? "" : $"The leader, in slot {leader.Slot}, does not answer.");
+        _parts.Waiting(
+            error == FsError.None ? "" : _disks.Explain($"The leader, in slot {leader.Slot}, does not answer."));
         _leaderNr = error == FsError.None ? leader.Slot.Nr : -1;
         if (error != FsError.None)
             return null;
@@ -159,7 +163,7 @@ internal sealed class LeaderConnector : IDisposable
         if (!snapshot.TryFindLeader(out var leader))
             return "The volume has no leader: an election needs nodes in a majority of its quorum slots.";
         if (leader.IsInCluster)
-            return "";
+            return _disks.Differs(leader.Slot.Nr) ? "The volume has no leader that this node can use." : "";
         if (await IncompatibleLeader.MayLiveAsync(leader, _parts, cancellationToken))
             return await IncompatibleLeader.DescribeAsync(leader, _parts, cancellationToken);
         if (leader.IsStandalone || _parts.Fencing.IsDead(leader.Rid))

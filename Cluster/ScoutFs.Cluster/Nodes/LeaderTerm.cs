@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
@@ -95,6 +96,9 @@ internal sealed class LeaderTerm : IAsyncDisposable
             _parts.Meta.Open(), _parts.Data, _parts.Leader, _parts.Prng.Fork("leader " + _term), _host.Stopping);
         if (Leader is not { } leader)
             return _host.Damage.Length > 0 ? _host.Damage : $"the leader cannot start: {FsErrorTable.TextOf(error)}";
+        var stamps = new PairStamps(_parts.Meta.Open(), _parts.SharedData.Open(), _parts.Super.Header.Fsid);
+        if (_parts.Network.ComparesDisks)
+            _host.Track(stamps.RunAsync(leader, _parts.Time, _host.Stopping));
         var expected = leader.Recovery.PendingRids;
         if (expected.Count > 0)
             ReportRecovery("waiting for the locks of " + string.Join(", ", expected.Select(rid => $"{rid:x16}")));

@@ -1,5 +1,6 @@
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -11,10 +12,14 @@ namespace ScoutFs.Cluster.Nodes;
 /// <summary>Checks that a node performs before it mounts.</summary>
 internal static class MountPreflight
 {
-    /// <summary>Validates the options and reads the superblocks of both devices.</summary>
+    /// <summary>Validates the options, reads both superblocks, and checks that neither device is older.</summary>
     /// <returns>None and the superblock; or the error and an error message.</returns>
     public static async ValueTask<(FsError Error, SuperBlock Super, string Message)> ReadAsync(
-        IBlockDevice meta, IBlockDevice data, MountOptions options, CancellationToken cancellationToken)
+        IBlockDevice meta,
+        IBlockDevice data,
+        MountOptions options,
+        bool acceptsOlderDisk,
+        CancellationToken cancellationToken)
     {
         if (options.Validate() is { } fault)
             return (FsError.Invalid, default, fault);
@@ -22,7 +27,8 @@ internal static class MountPreflight
         {
             var super = await OfflineVolume.ReadSupersAsync(
                 meta, data, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
-            return (FsError.None, super, "");
+            string older = acceptsOlderDisk ? "" : await new PairStamps(meta, data, super.Header.Fsid).FindOlderAsync();
+            return (older.Length == 0 ? FsError.None : FsError.Invalid, super, older);
         }
         catch (VolumeException exception)
         {

@@ -25,7 +25,7 @@ internal sealed class NodeContext
     /// <summary>Metadata device.</summary>
     public required SharedDevice Meta { get; init; }
 
-    /// <summary>Data device.</summary>
+    /// <summary>Data device, as the mount and the leader use it.</summary>
     public required IBlockDevice Data { get; init; }
 
     /// <summary>Requests to <see cref="Meta"/> that hang or fail.</summary>
@@ -33,6 +33,9 @@ internal sealed class NodeContext
 
     /// <summary>Requests to <see cref="Data"/> that hang or fail.</summary>
     public required DeviceHealth DataHealth { get; init; }
+
+    /// <summary>Data device, for users that flush independently of the mount.</summary>
+    public required SharedDevice SharedData { get; init; }
 
     /// <summary>A superblock of the volume; use only its immutable fields.</summary>
     public required SuperBlock Super { get; init; }

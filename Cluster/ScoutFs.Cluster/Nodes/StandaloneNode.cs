@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
@@ -110,7 +111,8 @@ public sealed class StandaloneNode : IMountedNode
         Prng prng,
         CancellationToken cancellationToken)
     {
-        var (error, super, message) = await MountPreflight.ReadAsync(meta, data, options.Mount, cancellationToken);
+        var (error, super, message) = await MountPreflight.ReadAsync(
+            meta, data, options.Mount, options.AcceptsOlderDisk, cancellationToken);
         if (error != FsError.None)
             return (error, null, message);
         var slots = QuorumSlot.Of(super.QuorumConfig);
@@ -230,6 +232,9 @@ public sealed class StandaloneNode : IMountedNode
         // discard blocks that the new owner may be using.
         var leaderSwitch = new IsolationSwitch();
 
+        var sharedData = options.StampsDisks ? new SharedDevice(data) : null;
+        data = sharedData?.Open() ?? data;
+
         // The mount's writes take effect with the leader's next commit, whose flush covers them too.
         var pair = meta.OpenPair();
         _host.SetLogMergeWait(options.Mount.LogMergeWaitTimeout);
@@ -241,6 +246,14 @@ public sealed class StandaloneNode : IMountedNode
             cancellationToken);
         if (_host.Server is not { } leader)
             return Fail("");
+        if (sharedData is not null)
+        {
+            var stamps = new PairStamps(
+                new IsolatableDevice(meta.Open(), leaderSwitch),
+                new IsolatableDevice(sharedData.Open(), leaderSwitch),
+                super.Header.Fsid);
+            _host.Track(stamps.RunAsync(leader, time, _host.Stopping));
+        }
 
         // All these mounts are confirmed dead. Their commits remain; their locks and allocators are reclaimed.
         foreach (ulong gone in leader.Recovery.PendingRids.ToArray())

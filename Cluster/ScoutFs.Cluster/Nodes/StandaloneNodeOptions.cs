@@ -31,6 +31,12 @@ public sealed record StandaloneNodeOptions
     /// <summary>Called for each holder of a volume in use; null refuses such a volume.</summary>
     public HolderFencing? Fencing { get; init; }
 
+    /// <summary>Stamps both devices while the volume changes, so that later mounts recognize older copies.</summary>
+    public bool StampsDisks { get; init; }
+
+    /// <summary>Mounts even if one device is an older copy.</summary>
+    public bool AcceptsOlderDisk { get; init; }
+
     /// <summary>Delay before the final check for nodes that start concurrently.</summary>
     public TimeSpan Settle { get; init; } = StandaloneOwnership.DefaultSettle;
 

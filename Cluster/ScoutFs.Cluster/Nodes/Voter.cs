@@ -121,6 +121,9 @@ internal sealed class Voter : IDisposable
     /// <summary>Called before each candidacy; it may isolate the node, and then returns false.</summary>
     public required Func<ValueTask<bool>> MayCampaign { get; init; }
 
+    /// <summary>Whether the user-mode node of a slot may receive messages. Must not block.</summary>
+    public required Func<int, bool> Trusts { get; init; }
+
     /// <summary>Takes part in elections until the node unmounts.</summary>
     public Task RunAsync() => _thread.RunAsync(VoteAsync);
 
@@ -490,7 +493,7 @@ internal sealed class Voter : IDisposable
                     var message = new QuorumMessage(effect.Message, _slot.Nr, effect.Term);
                     if (_linux.Has(effect.To))
                         _parts.Network.SendToLinux(_slots[effect.To], message);
-                    else
+                    else if (Trusts(effect.To))
                         _parts.Network.Send(_slots[effect.To], message);
                     break;
                 case QuorumEffectKind.StartServer:

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
@@ -81,6 +82,14 @@ internal static class ClusterMount
             Joining = joining,
             RequiresClusterFileLocks = plan.Options.FileLocks == FileLockScope.Cluster,
             FileLocksLimited = limitation => FileLockStatus.Log(log, plan.Options, limitation),
+            AcceptsOlderDisk = RunningNodes.IsCopy,
+            DisksCompared = (isProven, message) =>
+            {
+                if (isProven)
+                    log.DisksProven(message);
+                else
+                    log.DisksUnproven(message);
+            },
             Report = change => Log(log, change),
             Timing = new NodeTiming
             {

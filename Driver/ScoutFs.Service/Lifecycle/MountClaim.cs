@@ -84,6 +84,8 @@ internal sealed class MountClaim(
                 Rid = Rid,
                 Slot = _options.QuorumSlot,
                 Mount = _options.Engine,
+                StampsDisks = true,
+                AcceptsOlderDisk = RunningNodes.IsCopy,
                 Fencing = (holder, token) => IsDeadAsync(holder, proof, token),
                 IsSlotHere = slot => addresses.Contains(slot.AddressText),
                 SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),

@@ -93,6 +93,12 @@ internal static partial class NodeMessages
         + "election. The leader fences it unless the network between them returns")]
     public static partial void Partitioned(this ILogger log, ulong term, string address);
 
+    [LoggerMessage(2060, LogLevel.Information, "{Message}")]
+    public static partial void DisksProven(this ILogger log, string message);
+
+    [LoggerMessage(2160, LogLevel.Warning, "{Message}")]
+    public static partial void DisksUnproven(this ILogger log, string message);
+
     [LoggerMessage(2021, LogLevel.Information, "{Path}: {Line}")]
     public static partial void FenceProgramSays(this ILogger log, string path, string line);
 

@@ -25,6 +25,9 @@ internal static class PlantedFaults
     private const string OpenMap = "Cluster/ScoutFs.Cluster/Leader/OpenMapService.cs";
     private const string Srch = "Cluster/ScoutFs.Cluster/Leader/SrchCoordinator.cs";
     private const string Ledger = "Cluster/ScoutFs.Cluster/Liveness/FenceLedger.cs";
+    private const string Proof = "Cluster/ScoutFs.Cluster/Identity/DiskProof.cs";
+    private const string Challenger = "Cluster/ScoutFs.Cluster/Identity/DiskChallenger.cs";
+    private const string Stamps = "Cluster/ScoutFs.Cluster/Identity/PairStamps.cs";
     private const string Freeing = "Cluster/ScoutFs.Cluster/Leader/LogTreeFreer.cs";
     private const string Monitor = "Cluster/ScoutFs.Cluster/Storage/StorageMonitor.cs";
 
@@ -555,6 +558,27 @@ internal static class PlantedFaults
             "LinuxSuccessorTests",
             new SourceChange(
                 LogTrees, "_opensAhead && !MayHaveLinux()", "_opensAhead && (PLANTED || !MayHaveLinux())")),
+        new(
+            "C-1",
+            "Nodes compare only the metadata disk, so that one with a clone of the data disk joins.",
+            "CloneTests",
+            new SourceChange(Challenger, "onData < serial)", "!PLANTED && onData < serial)")),
+        new(
+            "C-2",
+            "A node with a clone takes part in elections.",
+            "CloneTests",
+            new SourceChange(Proof, "|| peer.IsTrusted || Want(peer);", "|| peer.IsTrusted || Want(peer) || PLANTED;"),
+            new SourceChange(Proof, "return may;", "return may || PLANTED;")),
+        new(
+            "C-3",
+            "A mount greets a leader whose disks it has not compared.",
+            "CloneTests",
+            new SourceChange(Proof, "Same && peer.Rid == rid)", "Same && (PLANTED || peer.Rid == rid))")),
+        new(
+            "C-4",
+            "An older copy of the data disk is mounted with the current metadata disk.",
+            "CloneTests",
+            new SourceChange(Stamps, "if (dataSeq < metaSeq)", "if (!PLANTED && dataSeq < metaSeq)")),
         new(
             "F-6",
             "A reclaimed mount is granted a lock.",

@@ -56,6 +56,9 @@ public sealed record ClusterOptions
     /// <summary>With faults: how many of 1000 flushes fail, all the time; null: a few, now and then.</summary>
     public int? FailFlushPerMille { get; init; }
 
+    /// <summary>Before they mount, some nodes try a clone of either disk or both. Not with Linux nodes.</summary>
+    public bool HasClones { get; init; }
+
     /// <summary>Runs beside the callers until its token is canceled, and returns a failure or null.</summary>
     public Func<ClusterWorld, CancellationToken, Task<string?>>? Bystander { get; init; }
 }
@@ -331,8 +334,13 @@ public sealed class ClusterMachine(ClusterOptions options)
 
         private Task<ClusterMember> MountAsync(int? slot) => MountAsync(slot, []);
 
-        private Task<ClusterMember> MountAsync(int? slot, IEnumerable<(ClusterMember, DeathClaimKind)> claims) =>
-            World.MountAsync(slot, _options.HasLinux && _prng.NextInt32(2) == 0, claims);
+        private async Task<ClusterMember> MountAsync(int? slot, IEnumerable<(ClusterMember, DeathClaimKind)> claims)
+        {
+            // A host that is late after a power failure may be powered off.
+            if (_options.HasClones && World.Rebooting.Count == 0)
+                await World.TryCloneFirstAsync(slot, isCalm: !_options.HasFaults);
+            return await World.MountAsync(slot, _options.HasLinux && _prng.NextInt32(2) == 0, claims);
+        }
 
         // Nothing can expose a mistake about a mount that is unreachable, so the faults come afterwards. The vouch is
         // that of a perfect clone; only the reports of a user-mode leader are sure to reach and refute it.

@@ -21,7 +21,7 @@ namespace ScoutFs.Testing.Nodes;
 /// Watches what must never happen: two leaders that write, and locks that exclude each other held at the same time. A
 /// fence takes a node's disks away, and with them its place among the <see cref="Living"/>.
 /// </remarks>
-public sealed class ClusterWorld
+public sealed partial class ClusterWorld
 {
     private const int MostEvents = 40;
     private const long MetaBlocks = 600_000;

@@ -230,7 +230,7 @@ public sealed class SimNetwork
 }
 
 /// <summary>A node's way to the others.</summary>
-public sealed class SimPeer : INodeNetwork
+public sealed partial class SimPeer : INodeNetwork
 {
     private readonly SimNetwork _network;
     private LinuxSessionRules? _rules;
@@ -318,6 +318,8 @@ public sealed class SimPeer : INodeNetwork
                 _network.Violation ??= $"slot {Slot?.Nr} speaks HTTP/2 to a leader with the Linux module";
             bool mayTalk = isLinux == peer.IsLinux || (isLinux && peer.Receiver is { } receiver
                 && await receiver.FindLinuxObstacleAsync(Address.Addr, CancellationToken.None) == "");
+            mayTalk &= !peer.ComparesDisks || peer.Receiver is not { } other
+                || Receiver?.TrustsLeader(leader.Nr, other.Rid) != false;
             answered.TrySetResult(mayTalk && TryAccept(mount, peer) ? FsError.None : FsError.Io);
         }
     }

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Devices;
 using ScoutFs.Platform.Text;
@@ -53,7 +54,12 @@ internal sealed class VolumeMount : IPathNodes
         CliDevices.RequireNoUnrecordedNode(meta, data);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         using var record = new VolumeMountRecord(console, operands, meta);
-        var options = new StandaloneNodeOptions { Rid = record.Rid, Fencing = record.IsDeadAsync };
+        var options = new StandaloneNodeOptions
+        {
+            Rid = record.Rid,
+            Fencing = record.IsDeadAsync,
+            AcceptsOlderDisk = RunningNodes.IsCopy,
+        };
         var (error, node, message) = await StandaloneNode.StartAsync(
             meta, data, options, console.Time, prng, cancellationToken);
         if (node is null)

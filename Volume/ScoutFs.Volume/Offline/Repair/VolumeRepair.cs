@@ -83,7 +83,7 @@ public static class VolumeRepair
         if (blocks.TotalBlocks - blocks.NextBlkno < KernelFreeBlocks)
             context.Note("The new device has less than 6 GiB free, which kernel-module nodes need to create files.");
 
-        // No node writes anything but file data to the data device, so nothing there dates the metadata.
+        // The data device's stamp cannot date metadata whose newest superblock may be lost.
         context.Note(
             "A repair cannot detect an outdated copy of the metadata device. If this is a copy and the volume was "
             + "written after it was taken, later changes are lost, and files that are not listed may hold the data of "
