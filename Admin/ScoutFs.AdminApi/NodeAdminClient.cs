@@ -133,13 +133,9 @@ public sealed class NodeAdminClient : IDisposable
     /// <summary>Changes which kernel-module nodes may join the cluster.</summary>
     /// <returns>The IPv4 addresses that are allowed after the change.</returns>
     /// <exception cref="NodeAdminException">The change failed; the message gives the reason.</exception>
-    public async Task<IReadOnlyList<string>> SetLinuxNodesAsync(
-        LinuxNodesChange change, CancellationToken cancellationToken)
-    {
-        var reply = await _channel.CallAsync(
-            options => _calls.SetLinuxNodesAsync(change, options), AdminChannel.WaitTimeout, cancellationToken);
-        return reply.Allowed;
-    }
+    public async Task<LinuxNodesReply> SetLinuxNodesAsync(
+        LinuxNodesChange change, CancellationToken cancellationToken) => await _channel.CallAsync(
+        options => _calls.SetLinuxNodesAsync(change, options), AdminChannel.WaitTimeout, cancellationToken);
 
     /// <summary>Changes the names of the files that only one Windows node at a time may open for writing.</summary>
     /// <returns>The list after the change.</returns>

@@ -25,7 +25,7 @@ internal sealed class CliRepairTests
         Assert.That(await File.ReadAllTextAsync(report), Is.EqualTo(first.Output.ReplaceLineEndings("\n")));
         var second = (await CliRun.RunAsync([.. repair, "--json"])).Expect(0);
 
-        Assert.That(first.OutputLines[^2], Does.Match(@"\(5\.\d+ GB for a kernel-module node\)"));
+        Assert.That(first.OutputLines[^2], Does.Match(@"\(6\.\d+ GB for a kernel-module node\)"));
         Assert.That(first.Output, Does.Contain("cannot detect an outdated copy").And.Contain("The newest change"));
         Assert.That((DateTimeOffset?)JsonNode.Parse(second.Output)!["newest_change"], Is.Not.Null);
         Assert.That(first.OutputLines[^1], Does.StartWith("Repaired."));

@@ -12,7 +12,9 @@ using ScoutFs.Hosting;
 using ScoutFs.Service.Admin;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Service.Tests;
@@ -242,7 +244,33 @@ public sealed class NodeAdminTests
             new LinuxNodesChange { Allow = { "10.0.0.4", "node5" } }, cancellationToken));
         Assert.That(failure!.Code, Is.EqualTo(StatusCode.InvalidArgument));
         Assert.That(failure.Message, Does.Contain("Nothing was changed."));
-        Assert.That(await service.Client.SetLinuxNodesAsync(new LinuxNodesChange(), cancellationToken), Is.Empty);
+        var reply = await service.Client.SetLinuxNodesAsync(new LinuxNodesChange(), cancellationToken);
+        Assert.That(reply.Allowed, Is.Empty);
+    }
+
+    // The sizes are those at which a real kernel-module leader failed to create files, or did not.
+    [TestCase(1.0, 1, true, true)]
+    [TestCase(6.05, 1, true, true)]
+    [TestCase(7.0, 1, true, false)]
+    [TestCase(7.08, 2, true, true)]
+    [TestCase(1.0, 1, false, false)]
+    public async Task SetLinuxNodes_ForAVoterThatCannotLead_WarnsAboutTheMetadataDevice(
+        double gibibytes, int slots, bool isVoter, bool warns, CancellationToken cancellationToken)
+    {
+        var meta = new MemoryBlockDevice("small", (long)(gibibytes * 16384) * FormatConstants.LargeBlockBytes);
+        var data = new MemoryBlockDevice("data", 8L << 30);
+        _ = await TestNode.FormatAsync(
+            meta,
+            data,
+            [.. Enumerable.Range(0, slots).Select(static nr => new QuorumSlot(nr, 0x7f000001 + (uint)nr, 5000))],
+            new Prng(1));
+        await using var service = await TestService.ListenAsync(volume: (meta, data));
+        await service.MountAsync();
+
+        var reply = await service.Client.SetLinuxNodesAsync(
+            new LinuxNodesChange { Allow = { isVoter ? "127.0.0.1" : "127.0.0.9" } }, cancellationToken);
+
+        Assert.That(reply.Warning, warns ? Does.StartWith("The metadata device small has") : Is.Empty);
     }
 
     [Test]

@@ -79,6 +79,8 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             if (files is not null)
                 CheckCertificates(files, super.Header.Fsid, AreLocal(slots));
             await CheckSlotsAsync(meta, super, slots, cancellationToken);
+            if (await LinuxLeaderSpace.FindShortageAsync(meta, cancellationToken) is { Length: > 0 } shortage)
+                Warn("linux", metaPath, shortage);
         }
         catch (VolumeException exception)
         {

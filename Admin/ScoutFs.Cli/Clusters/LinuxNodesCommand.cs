@@ -72,10 +72,12 @@ internal static class LinuxNodesCommand
         var change = new LinuxNodesChange { IsRefusingAll = verb == Refuse && addresses.Length == 0 };
         (verb == Allow ? change.Allow : change.Refuse).AddRange(addresses);
         using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);
-        var allowed = await node.SetLinuxNodesAsync(change, cancellationToken);
-        console.Print(allowed.Count == 0
+        var reply = await node.SetLinuxNodesAsync(change, cancellationToken);
+        console.Print(reply.Allowed.Count == 0
             ? "Linux kernel-module nodes are refused."
-            : "Linux kernel-module nodes are allowed from " + string.Join(", ", allowed) + ".");
+            : "Linux kernel-module nodes are allowed from " + string.Join(", ", reply.Allowed) + ".");
+        if (reply.Warning.Length > 0)
+            console.Note("warning: " + reply.Warning);
         return 0;
     }
 }

@@ -98,7 +98,8 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
         RunAsync(async () =>
         {
             var nodes = await LinuxNodesSetting.ChangeAsync(node.Mount?.FileSystem, request, context.CancellationToken);
-            return new LinuxNodesReply { Allowed = { nodes.Allowed.Select(QuorumSlot.TextOf) } };
+            string warning = node.LinuxSpace is { } space ? await space.RefreshAsync(context.CancellationToken) : "";
+            return new LinuxNodesReply { Allowed = { nodes.Allowed.Select(QuorumSlot.TextOf) }, Warning = warning };
         });
 
     /// <inheritdoc/>

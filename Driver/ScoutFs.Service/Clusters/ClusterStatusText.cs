@@ -14,8 +14,13 @@ internal static class ClusterStatusText
     /// <param name="fences">The node's fence coordinator.</param>
     /// <param name="mountPoint">Where the volume is mounted.</param>
     /// <param name="joining">The node while it is joining and already votes.</param>
+    /// <param name="linuxWarning">See <see cref="LinuxSpaceMonitor.Warning"/>.</param>
     public static ClusterStatus Of(
-        ClusterNode? node, FenceCoordinator fences, string mountPoint, ClusterNode? joining = null)
+        ClusterNode? node,
+        FenceCoordinator fences,
+        string mountPoint,
+        ClusterNode? joining = null,
+        string? linuxWarning = null)
     {
         var status = new ClusterStatus
         {
@@ -30,6 +35,8 @@ internal static class ClusterStatusText
             ShareModes = node is null ? "" : node.HasShareModes ? "cluster" : "node",
             Limits = { node is null ? [] : LimitsOf(node) },
         };
+        if (linuxWarning is { Length: > 0 })
+            status.Limits.Add(linuxWarning);
         foreach (var refused in node?.RefusedLinuxNodes ?? [])
         {
             status.RefusedLinuxNodes.Add(new Cluster.Grpc.Admin.RefusedLinuxNode

@@ -117,6 +117,9 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>The background verification of the metadata; null until the volume is mounted.</summary>
     public ScrubJob? Scrub { get; private set; }
 
+    /// <summary>Whether a kernel-module node could lead the volume; null before the start.</summary>
+    public LinuxSpaceMonitor? LinuxSpace { get; private set; }
+
     /// <summary>True if a task of the node is hung, so that only process exit can stop it.</summary>
     public bool IsStuck => _shutdown.IsStuck;
 
@@ -159,7 +162,8 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>The node's cluster status, read without I/O; null in standalone mode.</summary>
     public ClusterStatus? ClusterStatus => Fences is { } fences
         ? FileLockStatus.AddSummary(
-            ClusterStatusText.Of(_claim.Node as ClusterNode, fences, _plan.MountPoint, _claim.JoiningNode),
+            ClusterStatusText.Of(
+                _claim.Node as ClusterNode, fences, _plan.MountPoint, _claim.JoiningNode, LinuxSpace?.Warning),
             _claim.Node as ClusterNode,
             _plan.Options)
         : null;
@@ -180,6 +184,7 @@ internal sealed class VolumeNode : IAsyncDisposable
         Func<FileSystem, Task<IFrontEnd>> mount,
         CancellationToken cancellationToken)
     {
+        var linuxSpace = LinuxSpace = new LinuxSpaceMonitor(meta);
         _devices = [.. new[] { meta, data }.OfType<RawBlockDevice>()];
         try
         {
@@ -188,6 +193,8 @@ internal sealed class VolumeNode : IAsyncDisposable
             var store = new ScrubStore(ScrubDirectory, node.Fs.Fsid, _plan.Name, _log);
             Scrub = new ScrubJob(meta, data, store, _plan, _time, _log);
             node.Mount.AddLoop(Scrub.RunAsync);
+            if (node is ClusterNode)
+                node.Mount.AddLoop(token => linuxSpace.RunAsync(_time, token));
             IFrontEnd frontEnd;
             try
             {

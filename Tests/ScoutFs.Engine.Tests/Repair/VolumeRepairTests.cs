@@ -398,7 +398,7 @@ public sealed class VolumeRepairTests
         await RefusedAsync("at least", volume.Meta, volume.Data, new MemoryBlockDevice("small", 1 << 29));
         var dry = await VolumeRepair.RunAsync(volume.Meta, volume.Data, target, plain with { IsDryRun = true }, None);
 
-        Assert.That(dry.KernelMetaBlocksNeeded - dry.MetaBlocksUsed, Is.EqualTo(94_000));
+        Assert.That(dry.KernelMetaBlocksNeeded - dry.MetaBlocksUsed, Is.EqualTo(104_043));
         Assert.That(dry.Outcome, Is.EqualTo(RepairOutcome.DryRun));
         Assert.That(target.AllocatedChunks, Is.Zero);
         Assert.That(volume.Meta.ChangedOffsets().Concat(volume.Data.ChangedOffsets()), Is.Empty);

@@ -9,6 +9,7 @@ using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Linux;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
@@ -47,6 +48,9 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
     public ulong Fsid { get; private set; }
 
     public ListLog Log { get; } = new();
+
+    /// <summary>False: nodes that mount from now on cannot compare disks, like an earlier release.</summary>
+    public bool ComparesDisks { get; set; } = true;
 
     public static async Task<GrpcCluster> CreateAsync(int slots, NodeTiming? timing = null)
     {
@@ -115,13 +119,22 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
         var network = new GrpcNodeNetwork(address is { } nr ? Slots.All[nr] : null, Fsid, credentials, Log)
         {
             Features = features,
+            ComparesDisks = ComparesDisks,
         };
         await network.ListenAsync(Token);
         return await TryMountAsync(_meta, network, slot);
     }
 
+    /// <summary>Tries to mount with a clone of the data device.</summary>
+    public async Task<(FsError Error, GrpcMember? Member, string Message)> TryMountCloneAsync(int? slot)
+    {
+        var network = new GrpcNodeNetwork(slot is { } nr ? Slots.All[nr] : null, Fsid, null, Log);
+        await network.ListenAsync(Token);
+        return await TryMountAsync(_meta, network, slot, await VolumeEditorDevice.CopyAsync(_data, Token));
+    }
+
     private async Task<(FsError Error, GrpcMember? Member, string Message)> TryMountAsync(
-        IBlockDevice meta, INodeNetwork network, int? slot)
+        IBlockDevice meta, INodeNetwork network, int? slot, IBlockDevice? data = null)
     {
         var time = new AdjustableTime();
         var options = new ClusterNodeOptions
@@ -129,11 +142,12 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
             Slot = slot,
             Waiting = text => Log.Add($"node {slot} waits: {text}"),
             Report = change => OnEvent(slot, time, change),
+            DisksCompared = (_, text) => Log.Add($"node {slot}: {text}"),
             Timing = _timing,
         };
         var (error, node, message) = await ClusterNode.StartAsync(
             meta,
-            _data,
+            data ?? _data,
             options,
             network,
             this,

@@ -18,8 +18,13 @@ public static class MetaReserve
     /// <summary>The number of blocks that space-consuming operations must leave free.</summary>
     /// <param name="totalBlocks">Blocks of the metadata device.</param>
     /// <param name="mounts">The number of mounts of the volume.</param>
-    public static ulong Of(ulong totalBlocks, int mounts) => Math.Min(
-        (2 * (ulong)FormatConstants.ListBlockEntries) + ((ulong)Math.Max(1, mounts) * 18_311), totalBlocks / 4);
+    public static ulong Of(ulong totalBlocks, int mounts) => Math.Min(LinuxReserveOf(mounts), totalBlocks / 4);
+
+    /// <summary>The free blocks that a kernel-module leader needs before any file can be created: 3 GiB plus 3.4 GiB
+    /// per mount.</summary>
+    /// <remarks>It compares its reserve with only one of the two trees of free extents, so each needs that much. The
+    /// lists of the leader, the mounts and their merges take as much again.</remarks>
+    public static ulong LinuxFreeBlocksOf(int mounts) => 3 * LinuxReserveOf(mounts);
 
     /// <summary>The fill target of an avail list in blocks, for both the leader and the mounts.</summary>
     public static int ListBlocksOf(ulong totalBlocks) =>
@@ -28,4 +33,7 @@ public static class MetaReserve
     /// <summary>The number of free blocks that files can never use on a volume with one mount: the reserve plus the
     /// blocks held in lists.</summary>
     public static ulong UnusableOf(ulong totalBlocks) => Of(totalBlocks, 1) + (3 * (ulong)ListBlocksOf(totalBlocks));
+
+    private static ulong LinuxReserveOf(int mounts) =>
+        (2 * (ulong)FormatConstants.ListBlockEntries) + ((ulong)Math.Max(1, mounts) * 18_311);
 }

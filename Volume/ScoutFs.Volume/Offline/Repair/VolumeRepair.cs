@@ -1,6 +1,8 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Text;
+using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Repair.Rebuild;
@@ -21,9 +23,6 @@ public static class VolumeRepair
 
     // A greater seq is corrupt, and would not fit in the uuid.
     private const ulong MaxSeq = 1UL << 55;
-
-    // What Linux scoutfs needs for its reserve and lists with one mount (format §15).
-    private const ulong KernelFreeBlocks = 94_000;
 
     /// <summary>Repairs a volume, or moves its metadata to another device.</summary>
     /// <param name="meta">The volume's metadata device. It is only read.</param>
@@ -80,8 +79,14 @@ public static class VolumeRepair
         await blocks.DiscardScratchAsync();
         blocks.RequireSpace(blocks.NextBlkno);
         super = await AllocatorWriter.WriteMetaAsync(blocks, super);
-        if (blocks.TotalBlocks - blocks.NextBlkno < KernelFreeBlocks)
-            context.Note("The new device has less than 6 GiB free, which kernel-module nodes need to create files.");
+        int slots = QuorumSlot.Of(super.QuorumConfig).Count;
+        if (MetaReserve.LinuxFreeBlocksOf(slots) is var needed && blocks.TotalBlocks - blocks.NextBlkno < needed)
+        {
+            context.Note(
+                $"The new metadata device has less than {SizeText.Of(needed * FormatConstants.LargeBlockBytes)} free, "
+                + "which a kernel-module leader needs with a mount in each quorum slot. Under such a leader, creating "
+                + "files would fail or all nodes would hang. User-mode leaders are not affected.");
+        }
 
         // The data device's stamp cannot date metadata whose newest superblock may be lost.
         context.Note(
@@ -106,7 +111,7 @@ public static class VolumeRepair
             AffectedFiles = context.AffectedFiles,
             MetaBlocksUsed = blocks.NextBlkno,
             MetaBlocksNeeded = TargetBlocks.NeededFor(blocks.NextBlkno),
-            KernelMetaBlocksNeeded = blocks.NextBlkno + KernelFreeBlocks,
+            KernelMetaBlocksNeeded = blocks.NextBlkno + MetaReserve.LinuxFreeBlocksOf(mounts: 1),
             WasScanned = source.Search is not null || source.Survey.IsGuessed,
             AreRootsGuessed = source.Survey.IsGuessed,
             NewestChange = records.NewestChange,
