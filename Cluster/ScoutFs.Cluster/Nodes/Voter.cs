@@ -491,10 +491,12 @@ internal sealed class Voter : IDisposable
                     break;
                 case QuorumEffectKind.Send:
                     var message = new QuorumMessage(effect.Message, _slot.Nr, effect.Term);
-                    if (_linux.Has(effect.To))
-                        _parts.Network.SendToLinux(_slots[effect.To], message);
-                    else if (Trusts(effect.To))
+
+                    // A kernel-module node that starts in an unproven slot must hear the leader at once.
+                    if (!_linux.Has(effect.To) && Trusts(effect.To))
                         _parts.Network.Send(_slots[effect.To], message);
+                    else if (_linux.Has(effect.To) || message.Kind == QuorumMessageKind.Heartbeat)
+                        _parts.Network.SendToLinux(_slots[effect.To], message);
                     break;
                 case QuorumEffectKind.StartServer:
                     StartLeading(effect.Term);
