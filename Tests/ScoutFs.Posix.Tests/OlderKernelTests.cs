@@ -32,6 +32,13 @@ public sealed class OlderKernelTests : ClusterFixture
     }
 
     [Test]
+    public void Mapping_OfAnUnnamedFile_Works()
+    {
+        using OpenFile file = Roots[0].Open(".", O_TMPFILE | O_RDWR);
+        Mapping.Try(file, Page).Ok();
+    }
+
+    [Test]
     public void Pages_ThatAWriteHasFilled_DoNotOutlastTheLock([Values(10, Page, Page + 10, 3 * Page)] int length)
     {
         string name = $"filled{length}";

@@ -184,7 +184,7 @@ internal sealed partial class FuseOperations
     }
 
     // Whether I/O bypasses the page cache. In cluster mode SharedWrites handles the writes that do not.
-    private bool IsDirect(uint fileFlags) => _options.IsShared || (fileFlags & FuseReadIn.Direct) != 0;
+    private bool IsDirect(uint fileFlags) => _options.IsShared || FuseReadIn.IsDirect(fileFlags);
 
     // Writeback must not wait for a recall, because any close(2) of the file waits for this reply.
     private async ValueTask<FsError> WriteBackAsync(

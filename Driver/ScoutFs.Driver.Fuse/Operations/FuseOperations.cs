@@ -394,7 +394,7 @@ internal sealed partial class FuseOperations
     {
         ulong ino = request.Header.Node;
         return _cachesUnderLocks && _options.HasSharedMappings
-            && (request.Arguments<uint>() & FuseReadIn.Direct) == 0
+            && !FuseReadIn.IsDirect(request.Arguments<uint>())
             && _leases!.IsQuiet(ino, request.ReceivedMs)
             && pages.Files.FindOpen(ino) is not { MayBeOpenForWriting: true }
             && _fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks == 0UL
@@ -415,7 +415,7 @@ internal sealed partial class FuseOperations
     // Direct I/O is not an option if the kernel could not map the file, or if the daemon could not protect a read into
     // a mapping. Appends stay direct, because the kernel would split them and store them in pages at a stale size.
     private SharedAccess RequiredCachingOf(FuseRequest request) =>
-        (request.Arguments<uint>() & (FuseReadIn.Direct | FuseReadIn.Append)) == 0
+        (request.Arguments<uint>() & FuseReadIn.Append) == 0 && !FuseReadIn.IsDirect(request.Arguments<uint>())
         && !(_kernel.MapsDirectFiles && _pinnedBuffers!.CanReach(request.Header.Pid))
             ? SharedAccess.UsesPageCache
             : SharedAccess.None;

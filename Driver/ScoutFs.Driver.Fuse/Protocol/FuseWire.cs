@@ -282,6 +282,14 @@ internal struct FuseReadIn
     /// <summary>Flags of the open file, such as O_DIRECT.</summary>
     public uint FileFlags;
     public uint Padding;
+
+    /// <summary>Whether open flags have O_DIRECT. O_TMPFILE includes O_DIRECTORY, the other bit of
+    /// <see cref="Direct"/>.</summary>
+    public static bool IsDirect(uint flags)
+    {
+        const uint unnamed = 0x400000;
+        return (flags & unnamed) != 0 ? (flags & Direct) == Direct : (flags & Direct) != 0;
+    }
 }
 
 [StructLayout(LayoutKind.Sequential)]

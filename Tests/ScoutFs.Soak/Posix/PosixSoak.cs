@@ -106,7 +106,10 @@ internal sealed class PosixSoak
         using var expected = new Side([.. _nodes.Select(_ => Path.Combine(_reference, top))]);
         using var actual = new Side([.. _nodes.Select(node => Path.Combine(node.MountPoint, top))]);
         var comparison = new Comparison(expected, actual);
-        var calls = new RandomCalls(comparison, _options.Seed);
+        bool isOlderKernel = Environment.OSVersion.Version < new Version(6, 6)
+            || _options.MountOptions.Contains("max_fuse_minor=38", StringComparison.Ordinal)
+            || _options.MountOptions.Contains("max_fuse_minor=37", StringComparison.Ordinal);
+        var calls = new RandomCalls(comparison, _options.Seed, mapsAppendFiles: !isOlderKernel);
         using var watchdog = new Timer(OnHang);
         Console.WriteLine($"Seed {_options.Seed}");
         var clock = Stopwatch.StartNew();

@@ -232,6 +232,8 @@ internal sealed unsafe partial class RandomCalls
     {
         const int synchronous = 4;
         bool isWritable = _flags[file].HasFlag(O_RDWR);
+        if (!_isMappable[file])
+            return;
         if (Expected.Mappings[file] == 0 && !Run($"mmap(file{file})", side => Map(side, file, isWritable)).IsOk)
             return;
         var status = StatusOf(file);

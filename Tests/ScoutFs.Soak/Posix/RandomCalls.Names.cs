@@ -56,6 +56,7 @@ internal sealed unsafe partial class RandomCalls
         if (Expected.Files[file] >= 0)
             _ = Run($"close(file{file})", side => side.CloseFile(file));
         _flags[file] = flags;
+        _isMappable[file] = _mapsAppendFiles || !flags.HasFlag(O_APPEND);
         var reply = Run($"open({place}, {flags}) as file{file}", side =>
             OpenAt(side, place, flags, out side.Files[file]));
         if (!reply.IsOk)

@@ -23,13 +23,18 @@ internal sealed unsafe partial class RandomCalls
     private readonly byte[] _noise = GC.AllocateArray<byte>(2 * Side.BufferBytes, pinned: true);
     private readonly OpenFlags[] _flags = new OpenFlags[Side.Nodes * Side.FilesPerNode];
 
+    // Linux 6.1 cannot map a file that was opened with O_APPEND (docs/reference/linux-kernels.md).
+    private readonly bool[] _isMappable = new bool[Side.Nodes * Side.FilesPerNode];
+    private readonly bool _mapsAppendFiles;
+
     // Inodes of ext4 that were changed through a mapping.
     private readonly HashSet<(ulong, long, uint)> _stored = [];
     private int _node;
 
     /// <summary>Prepares the calls of a seed.</summary>
-    public RandomCalls(Comparison comparison, ulong seed)
+    public RandomCalls(Comparison comparison, ulong seed, bool mapsAppendFiles)
     {
+        _mapsAppendFiles = mapsAppendFiles;
         _comparison = comparison;
         _prng = new Prng(seed);
         for (int i = 0; i < _noise.Length; i++)
