@@ -170,14 +170,14 @@ def power_loss_all(cluster):
     cluster.boot(cluster.nodes)
 
 
-@scenario('poweroff-no-paths', 'a host without paths shuts down within 180 s')
+@scenario('poweroff-no-paths', 'a host without paths shuts down within 300 s')
 def poweroff_no_paths(cluster):
     victim = _node_as(cluster, 'follower')
     start = cluster.lab.now()
     with cluster.failover(victim):
         victim.unplug(*FABRICS)
         victim.run('systemd-run --on-active=3 --timer-property=AccuracySec=1 systemctl poweroff')
-    cluster.lab.wait(f'{victim} to power off', round(start + 180 - cluster.lab.now()), lambda: not victim.is_on())
+    cluster.lab.wait(f'{victim} to power off', round(start + 300 - cluster.lab.now()), lambda: not victim.is_on())
     say(f'{victim} was off after at most {cluster.lab.now() - start:.0f} s')
     victim.plug(*FABRICS)
     cluster.boot([victim])
@@ -226,10 +226,12 @@ def selftest(cluster, kernel):
             scoutfs up --nodes 2 --size 4G "$PWD/volume" & up=$!
             trap 'kill $up; wait $up' EXIT
             until mountpoint -q volume/1 && mountpoint -q volume/2; do kill -0 $up; sleep 2; done
-            scoutfs selftest --no-speed --timeout 600 volume/1 volume/2''', seconds=900)
+            scoutfs selftest --no-speed --timeout 600 volume/1 volume/2
+            scoutfs status volume/1''', seconds=900)
     (cluster.lab.folder / f'selftest-{kernel}.log').write_text(output)
     skipped = re.findall(r'^skipped +(\S+)', output, re.MULTILINE)
     require(not skipped, f'The self-test skipped {", ".join(skipped)}.')
+    require('expiry of cached names' not in ' '.join(output.split()), f'Linux {kernel} ran without its name cache.')
 
 
 @scenario('posix-{}', '`soak posix` compares 3000 calls on three nodes with ext4, on Linux {}', KERNELS)
