@@ -53,9 +53,10 @@ public sealed class JsonAdminClient
             MarshallerOf(method.OutputType));
         if (!method.IsServerStreaming)
         {
-            // A new leader takes its time.
+            // An election and a fence device take their time.
             bool isFromMemory = method.Service.Name == nameof(NodeAdmin)
-                && method.Name != nameof(NodeAdmin.NodeAdminClient.MoveLeader);
+                && method.Name is not (nameof(NodeAdmin.NodeAdminClient.MoveLeader)
+                    or nameof(NodeAdmin.NodeAdminClient.CheckFencing));
             yield return Formatter.Format(await _channel.CallAsync(
                 options => _channel.Calls.AsyncUnaryCall(call, null, options, message),
                 isFromMemory ? AdminChannel.WaitTimeout : null,

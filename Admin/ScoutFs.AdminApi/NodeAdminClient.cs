@@ -170,6 +170,10 @@ public sealed class NodeAdminClient : IDisposable
             options => _calls.MoveLeaderAsync(request, options), timeout: null, cancellationToken);
     }
 
+    /// <summary>Has each quorum member check, without fencing, whether it could fence each other host.</summary>
+    public Task<FencingReply> CheckFencingAsync(CancellationToken cancellationToken) => _channel.CallAsync(
+        options => _calls.CheckFencingAsync(new FencingRequest(), options), timeout: null, cancellationToken);
+
     /// <inheritdoc/>
     public void Dispose() => _channel.Dispose();
 }

@@ -50,6 +50,8 @@ internal sealed partial class DebianPackage
     // The runtime starts this program to write a crash dump.
     private const string Dumper = "createdump";
 
+    private const string FenceProgram = "fence-agent";
+
     private static readonly string[] Scripts = ["postinst", "prerm", "postrm"];
 
     private readonly string _source;
@@ -174,7 +176,7 @@ internal sealed partial class DebianPackage
             File.SetUnixFileMode(folder, ProgramMode);
         string[] programs =
         [
-            .. _programs.Append(Dumper).Select(name => Path.Combine(_root, Programs, name)),
+            .. _programs.Append(Dumper).Append(FenceProgram).Select(name => Path.Combine(_root, Programs, name)),
             .. Scripts.Select(name => Path.Combine(_root, "DEBIAN", name)),
         ];
         foreach (string file in Files())

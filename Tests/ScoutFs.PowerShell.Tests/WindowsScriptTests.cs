@@ -69,8 +69,10 @@ internal sealed class WindowsScriptTests
     [Test]
     public void Sources_All_UseOnlySyntaxOfWindowsPowerShell()
     {
-        Assert.That(Sources.SelectMany(FindNewSyntax), Is.Empty);
-        Assert.That(Sources.Where(source => !source.Extent.Text.All(char.IsAscii)), Is.Empty);
+        string fence = Path.Combine(Shell.Repository, "Installer", "Fencing", "fence-hyperv.ps1");
+        Ast[] sources = [.. Sources, Parse(File.ReadAllText(fence))];
+        Assert.That(sources.SelectMany(FindNewSyntax), Is.Empty);
+        Assert.That(sources.Where(source => !source.Extent.Text.All(char.IsAscii)), Is.Empty);
         Assert.That(FindNewSyntax(Parse("$a ? 1 : 2; a && b; $a ?? 1; $a ??= 1; ${a}?.b")), Has.Exactly(5).Items);
     }
 

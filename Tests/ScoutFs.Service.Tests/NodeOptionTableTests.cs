@@ -4,6 +4,7 @@ using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Volume.Transactions;
 
@@ -45,11 +46,13 @@ public sealed class NodeOptionTableTests
     [TestCase("quorum_slot_nr=1,quorum_slot_nr=1", "given twice")]
     [TestCase("orphan_scan_delay_ms=100,orphan_scan_delay_ms=100", "given twice")]
     [TestCase("acl=1", "takes no value")]
-    [TestCase("cluster,fence=SCSI", "must be confirm, scsi, program or none")]
-    [TestCase("cluster,fence=0", "must be confirm, scsi, program or none")]
+    [TestCase("cluster,fence=SCSI", "must be confirm, scsi, redfish, program or none")]
+    [TestCase("cluster,fence=0", "must be confirm, scsi, redfish, program or none")]
     [TestCase("fence=scsi", "give cluster, too")]
     [TestCase("cluster,fence=program", "need each other")]
-    [TestCase("cluster,fence_program=/bin/true", "need each other")]
+    [TestCase("fence_program=/bin/true", "need each other")]
+    [TestCase("cluster,fence=scsi,fence_program=/bin/true", "need each other")]
+    [TestCase("cluster,fence=confirm,fence_redfish=/redfish.json", "needs fence=redfish")]
     [TestCase("cluster,fence=program,fence_program=true", "must be an absolute path")]
     [TestCase("cluster,fence=program,fence_program=/bin/true,fence_timeout_s=0", "must be 1..600")]
     [TestCase("cluster,discard", "leave out discard")]
@@ -59,6 +62,19 @@ public sealed class NodeOptionTableTests
         var failure = Assert.Throws<NodeException>(() => NodeOptionTable.Parse([list]));
         Assert.That(failure!.Message, Does.Contain(expected));
         Assert.That(failure.ExitCode, Is.EqualTo(ExitCodes.Usage));
+    }
+
+    [TestCase("")]
+    [TestCase("fence=scsi")]
+    public void Merge_FenceProgramAlone_NeedsAVolumeThatStoresTheMethod(string otherMethod)
+    {
+        string[] own = ["cluster,fence_program=/bin/true"];
+        _ = NodeOptionTable.Parse(own);
+        var options = StoredOptions.Merge(ClusterSettings.Of(["fence=program"]), own, "/etc/scoutfs.json");
+        Assert.That((options.Fence, options.FenceProgram), Is.EqualTo((FenceKind.Program, "/bin/true")));
+        var failure = Assert.Throws<NodeException>(
+            () => StoredOptions.Merge(ClusterSettings.Of([otherMethod]), own, "/etc/scoutfs.json"));
+        Assert.That(failure!.Message, Does.StartWith("fence=program and fence_program=PATH need each other"));
     }
 
     [TestCase("", null)]

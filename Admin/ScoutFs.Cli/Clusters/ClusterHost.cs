@@ -39,15 +39,15 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
     /// <summary>The default folder for a volume's certificates.</summary>
     public CertificateFolder CertificatesOf(ulong fsid) => CertificateFolder.OfVolume(ConfigurationFile, fsid);
 
-    /// <summary>The fence program that the configuration names for a volume; null if it names none.</summary>
-    public async Task<string?> FindFenceProgramAsync(ClusterRequest request, CancellationToken cancellationToken)
+    /// <summary>The single mount options that the configuration gives to a volume.</summary>
+    public async Task<string[]> FindOptionsAsync(ClusterRequest request, CancellationToken cancellationToken)
     {
         if (!File.Exists(ConfigurationFile))
-            return null;
+            return [];
         await CheckWithNodeAsync(request, ["cluster"], cancellationToken);
         var volumes = ConfigurationText.VolumesOf(await ReadAsync(cancellationToken));
         var lists = volumes.Where(volume => volume.Name == request.Name).Select(static volume => volume.Options);
-        return ClusterSettings.ValueOf(ClusterSettings.Split(lists), "fence_program");
+        return ClusterSettings.Split(lists);
     }
 
     /// <summary>Returns the configuration entry for a request, after checking that it can be added. Changes nothing.

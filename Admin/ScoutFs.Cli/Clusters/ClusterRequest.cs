@@ -13,6 +13,9 @@ internal sealed record ClusterRequest(string Name, string Meta, string Data, str
     /// <summary>Single mount options, cluster-wide ones included.</summary>
     public IReadOnlyList<string> Options { get; init; } = [];
 
+    /// <summary>Absolute path of a Redfish file to install; null: none.</summary>
+    public string? RedfishFile { get; init; }
+
     /// <summary>Enable and start the service.</summary>
     public bool UsesService { get; init; } = true;
 

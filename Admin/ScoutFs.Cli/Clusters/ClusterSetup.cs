@@ -9,12 +9,10 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Offline;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Platform.Hosts;
-using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Offline.Mkfs;
@@ -30,9 +28,6 @@ namespace ScoutFs.Cli.Clusters;
 /// <param name="request">What to set up.</param>
 internal sealed class ClusterSetup(CliConsole console, ClusterHost host, ClusterRequest request)
 {
-    private const string ProgramRole = "fence program";
-    private const UnixFileMode ScriptMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-
     /// <summary>Creates the cluster and joins it.</summary>
     /// <param name="format">The new volume; null: the devices have one, which is kept.</param>
     /// <param name="isForced">The new volume may overwrite what the devices hold.</param>
@@ -42,7 +37,8 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
     {
         var found = await FindVolumeAsync(isRequired: format is null, cancellationToken);
         string? program = request.Find("fence_program");
-        var settings = ClusterSettings.Of([program is null ? "fence=confirm" : "fence=program", .. request.Options]);
+        string method = program is not null ? "program" : request.Find("fence_redfish") is null ? "confirm" : "redfish";
+        var settings = ClusterSettings.Of([$"fence={method}", .. request.Options]);
         if (found is { Secret: not null } && host.CertificatesOf(found.Fsid).FindToken() is { } known
             && (format is null || format.Slots.SequenceEqual(found.Slots)))
             return await JoinAsync(found, known, cancellationToken) with { Token = known };
@@ -62,9 +58,8 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
 
         program ??= DefaultProgram(settings);
         var planned = await host.PlanAsync(request, settings, program, cancellationToken);
-        RequireProgram(program);
+        var fencing = await PlanFencingAsync(settings, program, secret: null, slots, cancellationToken);
         await PreflightAsync(settings, slots, isNew: true, cancellationToken);
-        byte[] script = await ReadScriptAsync(program, cancellationToken);
 
         ulong fsid = format is null
             ? found!.Fsid
@@ -72,12 +67,9 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
                 console, request.Meta, request.Data, format, createBytes: null, isForced, isQuiet: true,
                 cancellationToken)).Fsid;
         string token = JoinSecret.CreateToken();
-        var secret = JoinSecret.Create(fsid, console.Time.GetUtcNow(), CertCommands.CaValidity) with
-        {
-            FenceProgram = program ?? "",
-            FenceScript = script,
-        };
+        var secret = fencing.AddTo(JoinSecret.Create(fsid, console.Time.GetUtcNow(), CertCommands.CaValidity));
         await StoreAsync(fsid, settings, secret, token, cancellationToken);
+        fencing.Install();
         var volume = await ClusterVolume.ReadAsync(request, cancellationToken);
         return await InstallAsync(planned, volume, secret, cancellationToken) with { Token = token };
     }
@@ -87,39 +79,6 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
     /// <param name="cancellationToken">Cancels it.</param>
     public async Task<ClusterMembership> JoinAsync(string? token, CancellationToken cancellationToken) =>
         await JoinAsync(await ClusterVolume.ReadAsync(request, cancellationToken), token, cancellationToken);
-
-    private static void RequireProgram(string? program)
-    {
-        if (program is null)
-            return;
-        if (!File.Exists(program))
-        {
-            throw new VolumeException(
-                FsError.NotFound,
-                $"The fence program {program} does not exist. Install it, or name another one with --fence-program.");
-        }
-
-        if (!OperatingSystem.IsWindows() && !File.GetUnixFileMode(program).HasFlag(UnixFileMode.UserExecute))
-        {
-            throw new VolumeException(
-                FsError.AccessDenied,
-                $"The fence program is not executable. Run: chmod +x {CliQuoting.Quote(program)}");
-        }
-
-        TrustedPaths.RequireProgram(program, ProgramRole);
-        if (FenceScript.FindFault(program) is { } fault)
-            throw new VolumeException(FsError.Invalid, fault);
-    }
-
-    private static async Task<byte[]> ReadScriptAsync(string? program, CancellationToken cancellationToken)
-    {
-        if (program is null)
-            return [];
-        byte[] bytes = new byte[JoinSecret.MaxScriptBytes + 1];
-        await using var file = File.OpenRead(program);
-        int count = await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
-        return count < bytes.Length && bytes is [(byte)'#', (byte)'!', ..] ? bytes[..count] : [];
-    }
 
     private async Task<ClusterMembership> JoinAsync(
         ClusterVolume volume, string? token, CancellationToken cancellationToken)
@@ -157,24 +116,16 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         string? first = Path.IsPathFullyQualified(secret?.FenceProgram ?? "") ? secret!.FenceProgram : null;
         string? program = request.Find("fence_program");
         if (DefaultProgram(volume.Settings) is { } usual)
-            program ??= await host.FindFenceProgramAsync(request, cancellationToken) ?? first ?? usual;
-        var planned = await host.PlanAsync(request, volume.Settings, program, cancellationToken);
-        bool copiesScript = program is not null && program == first && !Path.Exists(program)
-            && !secret!.FenceScript.IsEmpty;
-        if (copiesScript)
-            TrustedPaths.RequireExistingPart(program!, ProgramRole);
-        else
-            RequireProgram(program);
-        await PreflightAsync(volume.Settings, volume.Slots, isNew: false, cancellationToken);
-
-        if (copiesScript)
         {
-            ClusterHost.Replace(program!, ProgramRole, secret!.FenceScript.Span, ScriptMode);
-            console.Note(
-                $"Installed the fence program {program} as it was when the cluster was created. Check that it is "
-                + "still correct, and that this host has the tools and passwords that it uses.");
+            string[] configured = await host.FindOptionsAsync(request, cancellationToken);
+            program ??= ClusterSettings.ValueOf(configured, "fence_program") ?? first ?? usual;
         }
 
+        var planned = await host.PlanAsync(request, volume.Settings, program, cancellationToken);
+        var fencing = await PlanFencingAsync(volume.Settings, program, secret, volume.Slots, cancellationToken);
+        await PreflightAsync(volume.Settings, volume.Slots, isNew: false, cancellationToken);
+
+        fencing.Install();
         return await InstallAsync(planned, volume, secret, cancellationToken);
     }
 
@@ -275,12 +226,29 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
             },
             cancellationToken);
 
+    private async Task<FencingSetup> PlanFencingAsync(
+        ClusterSettings settings,
+        string? program,
+        JoinSecret? secret,
+        IReadOnlyList<QuorumSlot> slots,
+        CancellationToken cancellationToken)
+    {
+        string[] options =
+        [
+            .. settings.Fence == "redfish" ? await host.FindOptionsAsync(request, cancellationToken) : [],
+            .. request.Options, .. ClusterSettings.Split(settings.ToString()), $"fence_program={program}",
+        ];
+        var fencing = new FencingSetup(console, new FencingTest(host.ConfigurationFile, options));
+        await fencing.PlanAsync(request.RedfishFile, secret, slots, cancellationToken);
+        return fencing;
+    }
+
     private async Task PreflightAsync(
         ClusterSettings settings, IReadOnlyList<QuorumSlot> slots, bool isNew, CancellationToken cancellationToken)
     {
         var test = new ClusterTest(request.Meta, request.Data, files: null)
         {
-            Fence = settings.Fence,
+            Options = ClusterSettings.Split(settings.ToString()),
             NewSlots = isNew ? slots : null,
             OwnSlots = OwnSlots(slots),
             MountPoint = request.MountPoint,

@@ -49,6 +49,13 @@ internal sealed class ClusterSetupCommands
         Description = "Program on this host that fences a failed node, for example by powering it off.",
     };
 
+    private readonly Option<string?> _redfish = new("--redfish")
+    {
+        HelpName = "FILE",
+        Description = "JSON file with the Redfish controller and credentials of each node, which are used to power off "
+            + "a failed one. A private copy is installed, and hosts that join get one with the token.",
+    };
+
     private readonly Option<bool> _noService = new("--no-service")
     {
         Description = "Write certificates and configuration, but do not enable or start the service.",
@@ -79,11 +86,11 @@ internal sealed class ClusterSetupCommands
         };
         var fence = new Option<string?>("--fence")
         {
-            HelpName = "scsi|program|confirm",
-            Description = "How a failed node is fenced: by SCSI reservations, by a program, or by an administrator's "
-                + "confirmation. [default: program if one is given, otherwise confirm]",
+            HelpName = "scsi|redfish|program|confirm",
+            Description = "How a failed node is fenced: by SCSI reservations, through Redfish, by a program, or by an "
+                + "administrator's confirmation. [default: redfish or program if its file is given, otherwise confirm]",
         };
-        _ = fence.AcceptOnlyFromAmong("scsi", "program", "confirm");
+        _ = fence.AcceptOnlyFromAmong("scsi", "redfish", "program", "confirm");
         var force = new Option<bool>("--force", "-f")
         {
             Description = "Erase what the devices hold, unless it is a volume that is in use or this same cluster.",
@@ -102,6 +109,8 @@ internal sealed class ClusterSetupCommands
             {
                 new("cluster init --node 10.0.0.1,10.0.0.2,10.0.0.3 --fence scsi /dev/sdb /dev/sdc /mnt/a",
                     "A new volume with three quorum members"),
+                new("cluster init --node 10.0.0.1,10.0.0.2 --redfish bmc.json /dev/sdb /dev/sdc /mnt/a",
+                    "Power off a failed node through its management controller"),
                 new("cluster init --fence-program /etc/scoutfs/fence /dev/sdb /dev/sdc /mnt/a",
                     "Keep an existing, unmounted volume with its files and quorum slots"),
             },
@@ -215,7 +224,7 @@ internal sealed class ClusterSetupCommands
 
     private void AddTo(CliCommand command, params Option[] own)
     {
-        foreach (var option in own.Concat([_program, _name, _options, _config, _noService, _json]))
+        foreach (var option in own.Concat([_redfish, _program, _name, _options, _config, _noService, _json]))
             command.Add(option);
         command.Add(_meta);
         command.Add(_data);
@@ -224,6 +233,11 @@ internal sealed class ClusterSetupCommands
         {
             if (result.Tokens is [{ Value: "" }])
                 result.AddError(CliArguments.EmptyMessage("--config"));
+        });
+        _redfish.Validators.Add(static result =>
+        {
+            if (result.Tokens is [{ Value: "" }])
+                result.AddError(CliArguments.EmptyMessage("--redfish"));
         });
         _program.Validators.Add(static result =>
         {
@@ -278,6 +292,11 @@ internal sealed class ClusterSetupCommands
             options.Add($"fence={fence}");
         if (parse.GetValue(_program) is { } program)
             options.Add($"fence_program={Path.GetFullPath(program)}");
+        string? redfish = parse.GetValue(_redfish);
+        if (redfish is not null && ClusterSettings.ValueOf(options, "fence") is { } method and not "redfish")
+            throw new AlreadyReportedException($"--redfish cannot be used with fence={method}.", Program.ExitUsage);
+        if (redfish is not null)
+            options.Add("fence=redfish");
         string? refused = options.Find(static option => option == "fence=none" || ClusterSettings.NameOf(option)
             is "cluster_authority" or "cluster_certificate" or "cluster_key" or "metadev_path");
         if (refused is not null)
@@ -290,6 +309,7 @@ internal sealed class ClusterSetupCommands
         return new ClusterRequest(name, parse.GetRequiredValue(_meta), parse.GetRequiredValue(_data), mountPoint)
         {
             Options = options,
+            RedfishFile = redfish is null ? null : Path.GetFullPath(redfish),
             UsesService = !parse.GetValue(_noService) && parse.GetValue(_config) is null,
         };
     }

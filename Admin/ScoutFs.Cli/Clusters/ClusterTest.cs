@@ -1,12 +1,16 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Net.Sockets;
+using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Quorum;
@@ -37,9 +41,10 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
 
     // A node on this host has the volume mounted, so its disks and port are expected to be in use.
     private bool _isMounted;
+    private FoundNode? _node;
 
-    /// <summary>The node's <c>fence</c> option; null: that of the volume, if it has one.</summary>
-    public string? Fence { get; init; }
+    /// <summary>Single mount options, which override those of the volume and of this host's node.</summary>
+    public IReadOnlyList<string> Options { get; init; } = [];
 
     /// <summary>The slots of a volume that is about to be created or set up; null: read them from the volume.</summary>
     public IReadOnlyList<QuorumSlot>? NewSlots { get; init; }
@@ -60,7 +65,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             await using var data = await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
             if (NewSlots is { } planned)
             {
-                await CheckDisksAsync(meta, data, planned, Fence);
+                await CheckDisksAsync(meta, data, planned, ClusterSettings.ValueOf(Options, "fence"));
                 CheckQuorum(planned);
                 foreach (var slot in planned.Where(IsHere))
                     CheckOwnPort(slot, hasNode: false);
@@ -71,16 +76,22 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
                 meta, data, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
             Good("devices", metaPath, $"The devices hold volume {super.Header.Fsid.Value:x16}.");
             var slots = QuorumSlot.Of(super.QuorumConfig);
-            _isMounted = (await NodeSearch.OfRunningAsync(cancellationToken))
-                .Any(node => node.Status is { } status
+            _node = (await NodeSearch.OfRunningAsync(cancellationToken))
+                .FirstOrDefault(node => node.Status is { } status
                     && (status.Fsid == super.Header.Fsid || status.MountPoint == MountPoint));
-            await CheckDisksAsync(
-                meta, data, slots, Fence ?? (await ClusterSettings.ReadAsync(meta, cancellationToken)).Fence);
+            _isMounted = _node is not null;
+            var stored = await ClusterSettings.ReadAsync(meta, cancellationToken);
+            var fencing = new FencingTest(
+                StateDirectory.ConfigurationFile,
+                [.. ClusterSettings.Split(stored.ToString()), .. files is null ? [] : FindOwnOptions(), .. Options]);
+            await CheckDisksAsync(meta, data, slots, fencing.Method);
             if (files is not null)
                 CheckCertificates(files, super.Header.Fsid, AreLocal(slots));
             await CheckSlotsAsync(meta, super, slots, cancellationToken);
             if (await LinuxLeaderSpace.FindShortageAsync(meta, cancellationToken) is { Length: > 0 } shortage)
                 Warn("linux", metaPath, shortage);
+            if (files is not null)
+                _findings.AddRange(await CheckFencesAsync(fencing, meta, slots, cancellationToken));
         }
         catch (VolumeException exception)
         {
@@ -110,6 +121,43 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
     private void AddInconclusive(string check, string target, string text) => _findings.Add(
         new ClusterFinding(check, target, files is null ? ClusterVerdict.Warning : ClusterVerdict.Fault, text));
 
+    // Those of the running node, or else those that the configuration has for these devices.
+    private IEnumerable<string> FindOwnOptions()
+    {
+        if (_node?.Status is { Cluster: not null } status)
+            return status.Options.Select(static option => $"{option.Key}={option.Value}");
+        try
+        {
+            return ConfigurationText.VolumesOf(File.ReadAllText(StateDirectory.ConfigurationFile))
+                .Where(volume => volume.Meta.Length > 0 && TargetOf(volume.Meta) == TargetOf(metaPath))
+                .SelectMany(static volume => ClusterSettings.Split(volume.Options)).ToArray();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException
+            or InvalidOperationException)
+        {
+            return [];
+        }
+
+        static string TargetOf(string device) => OperatingSystem.IsWindows()
+            ? BlockDevices.FullNameOf(device)
+            : MountPointPath.Resolve(device);
+    }
+
+    private async Task<IEnumerable<ClusterFinding>> CheckFencesAsync(
+        FencingTest fencing, IBlockDevice meta, IReadOnlyList<QuorumSlot> slots, CancellationToken cancellationToken)
+    {
+        // A running node can only tell about the settings that it has.
+        if (_node?.Status is { Cluster: not null }
+            && !Options.Where(static option => option.StartsWith("fence", StringComparison.Ordinal))
+                .Except(FindOwnOptions()).Any()
+            && await FencingTest.AskNodeAsync(_node, cancellationToken) is { } findings)
+            return findings;
+        var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
+        return await fencing.RunAsync(
+            [.. FenceTargets.Of(slots, use?.Holders ?? []).Select(static host => QuorumSlot.TextOf(host.Address))],
+            cancellationToken);
+    }
+
     private async Task CheckDisksAsync(
         IBlockDevice meta, IBlockDevice data, IReadOnlyList<QuorumSlot> slots, string? fence)
     {
@@ -138,7 +186,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             Warn("disk", path, "The disk has no unique ID. Verify that this path is the same disk on every host.");
         else
             Good("disk", path, $"The disk has the ID {disk.Ids[0]} on every host.");
-        if (fence != "program")
+        if (fence is not ("program" or "redfish"))
             CheckFencing(path, device, fence);
     }
 
@@ -149,9 +197,27 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         if (refusal.Length == 0)
             Good("fencing", path, "The disk supports SCSI persistent reservations, so -o fence=scsi can be used.");
         else if (fence == "scsi")
-            Add("fencing", path, $"{refusal} fence=scsi cannot work; use a fence program instead.", "");
+            Add("fencing", path, $"{refusal} fence=scsi cannot work; use fence=redfish or a fence program.", "");
         else
-            Warn("fencing", path, $"{refusal} Fence failed nodes with -o fence=program, or by manual confirmation.");
+            Warn("fencing", path, $"{refusal} Fence failed nodes with fence=redfish, fence=program or manually.");
+        if (refusal.Length == 0 && fence == "scsi")
+            CheckPersistence(path, reservation!);
+    }
+
+    // The driver of Windows does not pass REPORT CAPABILITIES on, but a node has tried APTPL when it registered.
+    private void CheckPersistence(string path, DiskReservation disk)
+    {
+        const string check = "aptpl";
+        var node = _node?.Status is { Cluster: not null } status && status.Options["fence"] == "scsi" ? status : null;
+        bool? isLasting = disk.ProbePersistence();
+        if (isLasting == false)
+            Warn(check, path, disk.PersistenceWarning);
+        else if (node?.Cluster.Limits.FirstOrDefault(static text => text.Contains("(APTPL)")) is { } warning)
+            Warn(check, path, warning);
+        else if (isLasting == true || node?.State == NodeState.Mounted)
+            Good(check, path, "The disk keeps reservations through a restart of the array.");
+        else if (files is not null)
+            Warn(check, path, "Not verified: that the disk supports APTPL. Test again once the volume is mounted.");
     }
 
     private void CheckCertificates(NodeCertificateFiles given, ulong fsid, bool isLocal)

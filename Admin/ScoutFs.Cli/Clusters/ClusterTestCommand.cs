@@ -20,7 +20,7 @@ internal static class ClusterTestCommand
         var key = FileOption("--key", "Private key of that certificate, if it is in a separate file.");
         var options = MountCommand.OptionsOption();
         options.Description = "Mount options, as for \"mount\". The test uses cluster_ca, cluster_certificate, "
-            + "cluster_key and fence.";
+            + "cluster_key, fence, fence_program, fence_redfish and fence_timeout_s.";
         var json = CliJson.Option("Print a JSON array.");
         var meta = CliArguments.Meta();
         var data = CliArguments.Data();
@@ -38,6 +38,8 @@ internal static class ClusterTestCommand
             {
                 "Exit code 0: the host can join; 1: a check failed, and its line says what to do.",
                 "Only addresses where the volume records a mounted user-mode node are probed.",
+                "It checks that this host could fence the others, without fencing any. While the volume is mounted "
+                + "here, every quorum member makes that check. A fence program is run only if it has a check mode.",
             },
         };
         foreach (var option in new Option[] { authority, certificate, key, options, json })
@@ -53,7 +55,7 @@ internal static class ClusterTestCommand
                 parse.GetValue(key) ?? ClusterSettings.ValueOf(given, "cluster_key"));
             var test = new ClusterTest(parse.GetRequiredValue(meta), parse.GetRequiredValue(data), files)
             {
-                Fence = ClusterSettings.ValueOf(given, "fence"),
+                Options = given,
             };
             return RunAsync(console, test, parse.GetValue(json), cancellationToken);
         });

@@ -19,7 +19,7 @@ public sealed class ClusterFinding
         Text = finding["text"].Text;
     }
 
-    /// <summary>The check: devices, disk, fencing, certificate, quorum, port, network or mounting.</summary>
+    /// <summary>The check: devices, disk, fencing, aptpl, certificate, quorum, port, network or mounting.</summary>
     public string Check { get; }
 
     /// <summary>The device, address or file.</summary>

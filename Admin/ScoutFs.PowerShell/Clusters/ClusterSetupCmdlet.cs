@@ -23,6 +23,11 @@ public abstract class ClusterSetupCmdlet : ScoutFsCmdlet
     [SameAs("cluster join DIR")]
     public string MountPoint { get; set; } = "";
 
+    /// <summary>The Redfish file.</summary>
+    [Parameter]
+    [SameAs("cluster join --redfish")]
+    public string? Redfish { get; set; }
+
     /// <summary>This host's fence program.</summary>
     [Parameter]
     [SameAs("cluster join --fence-program")]
@@ -57,6 +62,7 @@ public abstract class ClusterSetupCmdlet : ScoutFsCmdlet
         verb,
         "--json",
         .. own,
+        Redfish is null ? null : $"--redfish={Resolve(Redfish)}",
         FenceProgram is null ? null : $"--fence-program={Resolve(FenceProgram)}",
         Configuration is null ? null : $"--config={Resolve(Configuration)}",
         Name is null ? null : $"--name={Name}",

@@ -19,7 +19,7 @@ public sealed class InitializeClusterCommand : ClusterSetupCmdlet
 
     /// <summary>Fence method.</summary>
     [Parameter]
-    [ValidateSet("scsi", "program", "confirm")]
+    [ValidateSet("scsi", "redfish", "program", "confirm")]
     [SameAs("cluster init --fence")]
     public string? Fence { get; set; }
 

@@ -1,8 +1,10 @@
+using System.Collections;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
 using System.Net;
 using ScoutFs.PowerShell.Shared;
+using ScoutFs.PowerShell.Volumes;
 
 namespace ScoutFs.PowerShell.Clusters;
 
@@ -38,6 +40,10 @@ public sealed class TestClusterCommand : ScoutFsCmdlet
     [SameAs("cluster test --key")]
     public string? Key { get; set; }
 
+    /// <summary>Mount options.</summary>
+    [Parameter(HelpMessage = "Mount options by name, such as fence, to test in place of the current ones.")]
+    public IDictionary? Option { get; set; }
+
     /// <summary>A report.</summary>
     [Parameter(HelpMessage = "Also write the findings to this file, as an HTML report.")]
     public string? ReportPath { get; set; }
@@ -52,6 +58,7 @@ public sealed class TestClusterCommand : ScoutFsCmdlet
             FileOption("--authority", Authority),
             FileOption("--certificate", Certificate),
             FileOption("--key", Key),
+            MountVolumeCommand.OptionsWord(Option),
             "--",
             ResolveDevice(MetaDevice),
             ResolveDevice(DataDevice));

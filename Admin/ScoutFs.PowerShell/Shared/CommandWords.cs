@@ -23,6 +23,7 @@ public static class CommandWords
         Word(Program + " cluster init\"?", "Initialize-ScoutFsCluster"),
         Word(Program + " cluster join\"?", "Join-ScoutFsCluster"),
         Word("--token or --token-file", "-Token"),
+        Word("--redfish", "-Redfish"),
         Word("--fence-program", "-FenceProgram"),
         Word("--node\\b(?!s)", "-Node"),
         Word("--name\\b", "-Name"),

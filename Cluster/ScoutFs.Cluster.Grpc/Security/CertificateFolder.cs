@@ -20,7 +20,6 @@ public sealed class CertificateFolder
 {
     private const string AuthorityName = "authority";
     private const string HostName = "node";
-    private const UnixFileMode PrivateFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _path;
 
@@ -196,15 +195,6 @@ public sealed class CertificateFolder
         // Overwriting would keep the old file's permissions, which may let other users read it.
         if (replaces)
             File.Delete(path);
-        using var file = OperatingSystem.IsWindows()
-            ? PrivateAcl.CreateFile(path)
-            : new FileStream(path, new FileStreamOptions
-            {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.Write,
-                UnixCreateMode = PrivateFile,
-            });
-        file.Write(Encoding.ASCII.GetBytes(pem + "\n"));
-        file.Flush(flushToDisk: true);
+        PrivateFile.Create(path, Encoding.ASCII.GetBytes(pem + "\n"));
     }
 }

@@ -9,7 +9,8 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Grpc.Security;
 
 /// <summary>What a host needs to join a cluster. The volume stores it encrypted with the join token, so disk snapshots,
-/// backups and archives do not reveal the CA key, and replacing the fence script requires the token.</summary>
+/// backups and archives reveal neither the CA key nor Redfish passwords, and replacing the fence script requires the
+/// token.</summary>
 /// <remarks>Layout: version (1 byte), fsid (8), nonce (12), tag (16), then the AES-256-GCM ciphertext. Version and fsid
 /// are the associated data, and the HKDF salt of the key.</remarks>
 /// <param name="Certificate">The CA certificate, PEM.</param>
@@ -21,7 +22,7 @@ public sealed record JoinSecret(string Certificate, string Key, string FenceProg
     /// <summary>The xattr of the root directory that stores it.</summary>
     public const string XattrName = "trusted.scoutfs.cluster_join";
 
-    /// <summary>The longest script that fits into the xattr with everything else.</summary>
+    /// <summary>The longest script or Redfish file that fits into the xattr with everything else.</summary>
     public const int MaxScriptBytes = 48 * 1024;
 
     private const byte Version = 1;
@@ -32,6 +33,9 @@ public sealed record JoinSecret(string Certificate, string Key, string FenceProg
     private const int TagBytes = 16;
     private const int TagOffset = HeaderBytes + NonceBytes;
     private const int TextOffset = TagOffset + TagBytes;
+
+    /// <summary>The contents of the first host's Redfish file; empty: none.</summary>
+    public string Redfish { get; init; } = "";
 
     /// <summary>Creates the secret of a new cluster, with a new CA.</summary>
     public static JoinSecret Create(ulong fsid, DateTimeOffset now, TimeSpan life)
@@ -83,7 +87,11 @@ public sealed record JoinSecret(string Certificate, string Key, string FenceProg
 
         using var reader = new BinaryReader(new MemoryStream(plain));
         return new JoinSecret(
-            reader.ReadString(), reader.ReadString(), reader.ReadString(), reader.ReadBytes(reader.ReadInt32()));
+            reader.ReadString(), reader.ReadString(), reader.ReadString(), reader.ReadBytes(reader.ReadInt32()))
+        {
+            // Earlier releases neither write nor read it.
+            Redfish = reader.BaseStream.Position < plain.Length ? reader.ReadString() : "",
+        };
     }
 
     /// <summary>Returns the value of the xattr.</summary>
@@ -96,6 +104,7 @@ public sealed record JoinSecret(string Certificate, string Key, string FenceProg
         writer.Write(FenceProgram);
         writer.Write(FenceScript.Length);
         writer.Write(FenceScript.Span);
+        writer.Write(Redfish);
         byte[] encrypted = new byte[TextOffset + plain.Length];
         var bytes = encrypted.AsSpan();
         bytes[0] = Version;

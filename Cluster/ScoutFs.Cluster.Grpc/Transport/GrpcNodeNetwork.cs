@@ -119,6 +119,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <summary>Takes the fence report of another node and returns this node's; null: it sends none.</summary>
     public Func<FenceReport, FenceReport>? FenceReportHandler { get; set; }
 
+    /// <summary>Checks for another node whether this one could fence hosts; null: it makes no such checks.</summary>
+    public Func<FenceCheckRequest, CancellationToken, Task<FenceCheckReply>>? FenceCheckHandler { get; set; }
+
     /// <summary>The quorum slot of this node; null: none.</summary>
     public QuorumSlot? OwnSlot => _own;
 
@@ -283,6 +286,11 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             Probes.Learn(reply.Rid, PeerAddresses.AddressOf(to), reply.ProbePort);
         return reply;
     }
+
+    /// <summary>Asks a slot, which must not be that of a kernel-module node, whether it could fence hosts.</summary>
+    /// <returns>Its response; null: it is down, late, or runs an earlier release.</returns>
+    public Task<FenceCheckReply?> CheckFencesAsync(QuorumSlot to, FenceCheckRequest request, TimeSpan timeout) =>
+        _fenceLines.ExchangeAsync(to, (peer, options) => peer.CheckFencesAsync(request, options), timeout);
 
     /// <inheritdoc/>
     public async Task<StorageReport?> ExchangeStorageReportsAsync(QuorumSlot to, StorageReport report)

@@ -87,6 +87,15 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
             : throw new RpcException(new Status(StatusCode.Unavailable, "This node is starting or stopping."));
     }
 
+    /// <inheritdoc/>
+    public override Task<FenceCheckReply> CheckFences(FenceCheckRequest request, ServerCallContext context)
+    {
+        _ = NodeListener.Greet(context.GetHttpContext());
+        return network is { IsClosed: false, FenceCheckHandler: { } check }
+            ? check(request, context.CancellationToken)
+            : throw new RpcException(new Status(StatusCode.Unimplemented, "This node makes no fence checks."));
+    }
+
     private async Task<bool> TryReadHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)
     {
         try

@@ -94,6 +94,11 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
         });
 
     /// <inheritdoc/>
+    public override Task<FencingReply> CheckFencing(FencingRequest request, ServerCallContext context) =>
+        RunAsync(() => node.Survey?.RunAsync(context.CancellationToken)
+            ?? throw new NodeException($"{node.MountPoint} has not joined a cluster, so it fences no other nodes."));
+
+    /// <inheritdoc/>
     public override Task<LinuxNodesReply> SetLinuxNodes(LinuxNodesChange request, ServerCallContext context) =>
         RunAsync(async () =>
         {

@@ -33,7 +33,7 @@ internal static class ClusterStatusText
             Leader = node?.LeaderSlot is { } slot ? $"{slot.AddressText}:{slot.Port}" : "",
             Sessions = { node?.LedMembers?.Select(member => ClusterView.SessionOf(member, node)) ?? [] },
             ShareModes = node is null ? "" : node.HasShareModes ? "cluster" : "node",
-            Limits = { node is null ? [] : LimitsOf(node) },
+            Limits = { node is null ? [] : LimitsOf(node), fences.Agent.Warnings },
         };
         if (linuxWarning is { Length: > 0 })
             status.Limits.Add(linuxWarning);

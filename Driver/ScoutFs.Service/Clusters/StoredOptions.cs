@@ -26,9 +26,7 @@ internal static class StoredOptions
         try
         {
             var stored = await ClusterSettings.ReadAsync(meta, cancellationToken);
-            return stored.IsEmpty
-                ? plan
-                : plan with { Options = Merge(stored, plan.OptionLists, plan.ConfigurationFile) };
+            return plan with { Options = Merge(stored, plan.OptionLists, plan.ConfigurationFile) };
         }
         catch (VolumeException exception)
         {
@@ -40,7 +38,7 @@ internal static class StoredOptions
     /// <param name="stored">The options stored in the volume.</param>
     /// <param name="lists">The node's own options, which are already validated.</param>
     /// <param name="configurationFile">The default fence program is beside it.</param>
-    /// <exception cref="NodeException">A stored value is invalid.</exception>
+    /// <exception cref="NodeException">A stored value is invalid, or does not fit the node's own options.</exception>
     public static NodeOptions Merge(ClusterSettings stored, IReadOnlyList<string> lists, string configurationFile)
     {
         var added = stored.Without(ClusterSettings.Split(lists));
@@ -49,7 +47,7 @@ internal static class StoredOptions
             : "";
         try
         {
-            return NodeOptionTable.Parse(lists.Prepend(program).Prepend(added.ToString()));
+            _ = NodeOptionTable.Parse(["cluster", added.ToString(), program]);
         }
         catch (NodeException exception)
         {
@@ -59,5 +57,9 @@ internal static class StoredOptions
                 + $"{exception.Message} Correct it with setfattr on a mounted node, or with \"scoutfs volume "
                 + "setxattr\".");
         }
+
+        var options = NodeOptionTable.Parse(lists.Prepend(program).Prepend(added.ToString()));
+        NodeOptionTable.RequireWholeFence(options);
+        return options;
     }
 }

@@ -61,29 +61,38 @@ internal static class NodeOptionTable
             options => options.Engine.DataPreallocContigOnly ? 1UL : 0,
             "1: preallocates only for writes that extend a file contiguously") with { IsChangeable = true },
         new(
-            "fence", "confirm, scsi, program or none",
+            "fence", "confirm, scsi, redfish, program or none",
             (options, text) => Enum.TryParse<FenceKind>(text, ignoreCase: true, out var fence)
                 && NameOf(fence) == text ? options with { Fence = fence } : null,
             options => options.IsCluster ? NameOf(options.Fence) : null)
         {
             Meaning = "how unresponsive nodes are fenced, the same on all nodes: by an administrator's confirmation, "
-                + "by SCSI persistent reservations, by a program, or not at all (tests only)",
+                + "by SCSI persistent reservations, by powering off through Redfish, by a program, or not at all "
+                + "(tests only)",
             Default = "the value stored in the volume, otherwise confirm",
         },
         new(
             "fence_program", "an absolute path",
             (options, text) => Path.IsPathFullyQualified(text) ? options with { FenceProgram = text } : null,
             options => options.FenceProgram) { Meaning = "the program that fence=program runs" },
+        new(
+            "fence_redfish", "an absolute path",
+            (options, text) => Path.IsPathFullyQualified(text) ? options with { RedfishFile = text } : null,
+            options => options.RedfishFile)
+        {
+            Meaning = "the file with the controllers and credentials for fence=redfish",
+            Default = "redfish.json beside the configuration file",
+        },
         NodeOption.Number(
             "fence_timeout_s", 1, 600,
             (options, value) => options with { FenceTimeoutSec = (int)value },
-            options => options.Fence == FenceKind.Program ? (ulong)options.FenceTimeoutSec : null,
-            "timeout for one run of the fence program, in seconds"),
+            options => options.FencesHosts ? (ulong)options.FenceTimeoutSec : null,
+            "timeout for one run of the fence program or one attempt through Redfish, in seconds"),
         NodeOption.Number(
             "fence_boot_wait_s", 0, 3600,
             (options, value) => options with { FenceBootWaitSec = (int)value },
-            options => options.Fence == FenceKind.Program ? (ulong)options.FenceBootWaitSec : null,
-            "seconds that the fence program spares hosts that may still be booting after a cluster restart"),
+            options => options.FencesHosts ? (ulong)options.FenceBootWaitSec : null,
+            "seconds that a fence program or Redfish spares hosts that may still be booting after a cluster restart"),
         NodeOption.Number(
             "exit_timeout_ms", 1000, 60_000,
             (options, value) => options with { ExitTimeoutMs = (int)value },
@@ -331,7 +340,9 @@ internal static class NodeOptionTable
             }
         }
 
-        RequireWholeFence(options);
+        // Without the option fence, the volume may still supply it.
+        if (seen.Contains("fence") || !options.IsCluster)
+            RequireWholeFence(options);
 
         // Windows would write back stale pages over other nodes' changes.
         if (options is { IsCluster: true, Windows.IsCached: true })
@@ -391,10 +402,10 @@ internal static class NodeOptionTable
             yield return new(name, "");
     }
 
-    private static string NameOf(FenceKind fence) => fence.ToString().ToLowerInvariant();
-
-    // An administrator who relies on fencing that is not in effect can lose the volume.
-    private static void RequireWholeFence(NodeOptions options)
+    /// <summary>Checks that the fence method and its options agree. An administrator who relies on fencing that is not
+    /// in effect can lose the volume.</summary>
+    /// <exception cref="NodeException">They do not.</exception>
+    public static void RequireWholeFence(NodeOptions options)
     {
         if (options.Fence != FenceKind.Confirm && !options.IsCluster)
         {
@@ -405,7 +416,11 @@ internal static class NodeOptionTable
 
         if ((options.Fence == FenceKind.Program) != (options.FenceProgram is not null))
             throw Refusal("fence=program and fence_program=PATH need each other: give both or neither.");
+        if (options.Fence != FenceKind.Redfish && options.RedfishFile is not null)
+            throw Refusal("fence_redfish=PATH needs fence=redfish: give both, or leave it out.");
     }
+
+    private static string NameOf(FenceKind fence) => fence.ToString().ToLowerInvariant();
 
     private static bool IsReadOnly(ImmutableArray<string> general) =>
         general.LastOrDefault(static name => name is "ro" or "rw") == "ro";

@@ -17,6 +17,9 @@ internal enum FenceKind
     /// <summary>A program that the administrator provides.</summary>
     Program,
 
+    /// <summary>Power fencing through the hosts' Redfish controllers.</summary>
+    Redfish,
+
     /// <summary>No fencing: unresponsive nodes are presumed dead.</summary>
     None,
 }
@@ -69,10 +72,16 @@ internal sealed record NodeOptions
     /// <summary>The program for <see cref="FenceKind.Program"/>.</summary>
     public string? FenceProgram { get; init; }
 
-    /// <summary>Timeout for one run of the fence program.</summary>
+    /// <summary>The controllers for <see cref="FenceKind.Redfish"/>; null: the default file.</summary>
+    public string? RedfishFile { get; init; }
+
+    /// <summary>A fence affects a whole host, and takes time.</summary>
+    public bool FencesHosts => Fence is FenceKind.Program or FenceKind.Redfish;
+
+    /// <summary>Timeout for one attempt to fence a host.</summary>
     public int FenceTimeoutSec { get; init; } = 30;
 
-    /// <summary>How long the fence program spares hosts that may still be booting after a cluster restart.</summary>
+    /// <summary>How long fencing spares hosts that may still be booting after a cluster restart.</summary>
     public int FenceBootWaitSec { get; init; } = 60;
 
     /// <summary>How long the host of a node must refuse connections before the node is fenced.</summary>

@@ -183,6 +183,7 @@ internal sealed class FenceExchange : IAsyncDisposable
     private FenceReport CreateReport()
     {
         var report = new FenceReport { Rid = _rid, Fence = _network.Fence, ProbePort = (uint)_network.ProbePort };
+        report.HostUuid = _fences.Agent.HostUuid?.ToString() ?? "";
         foreach (var claim in _fences.Ledger.Announced)
         {
             if (claim.Kind == DeathClaimKind.Vouch)
@@ -210,6 +211,8 @@ internal sealed class FenceExchange : IAsyncDisposable
     {
         foreach (ulong rid in report.Connected.Append(report.Rid))
             _fences.OnAlive(rid, TimeSpan.Zero);
+        if (Guid.TryParse(report.HostUuid, out var uuid))
+            _fences.Agent.OnHostUuid(report.Rid, uuid);
         _fences.Ledger.Receive(
             report.Rid,
             report.Vouched.Select(static rid => new DeathClaim(rid, DeathClaimKind.Vouch, 0)).Concat(

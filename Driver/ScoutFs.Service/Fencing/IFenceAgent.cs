@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
@@ -37,6 +39,24 @@ internal interface IFenceAgent : IAsyncDisposable
     /// <summary>True if an attempt is fast and affects no other mount. It is then also made for mounts that are already
     /// considered dead, because a manual confirmation may be wrong.</summary>
     bool IsSafeForDeadMounts => false;
+
+    /// <summary>Known reasons why a fence would fail or not last, for the status.</summary>
+    IEnumerable<string> Warnings => [];
+
+    /// <summary>The UUID by which the agents of other nodes recognize this host; null: none.</summary>
+    Guid? HostUuid => null;
+
+    /// <summary>Receives the <see cref="HostUuid"/> of another mount. Must not block.</summary>
+    void OnHostUuid(ulong rid, Guid uuid)
+    {
+    }
+
+    /// <summary>Checks whether an attempt could succeed, without affecting the host.</summary>
+    /// <param name="rid">The host's mount; 0: none.</param>
+    /// <param name="address">Its address.</param>
+    /// <param name="cancellationToken">Cancels the check.</param>
+    Task<FenceCheck> CheckAsync(ulong rid, string address, CancellationToken cancellationToken) => Task.FromResult(
+        new FenceCheck(FenceVerdict.NotVerified, $"With fence={Name}, no node fences another by itself."));
 
     /// <summary>Prepares this node so that others can fence it. Called before its first write.</summary>
     /// <param name="others">Mounts that may not use this agent and must not lose access.</param>

@@ -4,6 +4,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices.Reservations;
@@ -47,6 +49,10 @@ internal sealed class ReservationFence : IFenceAgent
     /// <inheritdoc/>
     public bool IsSafeForDeadMounts => true;
 
+    /// <inheritdoc/>
+    public IEnumerable<string> Warnings =>
+        _disks.Where(static disk => !disk.IsLasting).Select(static disk => disk.PersistenceWarning);
+
     /// <summary>Opens both disks for reservation commands.</summary>
     /// <exception cref="NodeException">A device is not a disk.</exception>
     public static ReservationFence Open(
@@ -88,6 +94,22 @@ internal sealed class ReservationFence : IFenceAgent
             if (answer.Text.Length > 0)
                 _log.ReservationTrouble(answer.Text);
         }
+
+        foreach (string warning in Warnings)
+            _log.FencingAtRisk(warning);
+    }
+
+    /// <inheritdoc/>
+    public async Task<FenceCheck> CheckAsync(ulong rid, string address, CancellationToken cancellationToken)
+    {
+        foreach (var disk in _disks)
+        {
+            if (await Task.Run(disk.MayFence, cancellationToken) is { IsHeld: false } failure)
+                return new FenceCheck(FenceVerdict.Failed, failure.Text);
+        }
+
+        return new FenceCheck(
+            FenceVerdict.Verified, "Both disks are reserved, and list the key with which that node removes others.");
     }
 
     /// <inheritdoc/>
@@ -161,5 +183,6 @@ internal sealed class ReservationFence : IFenceAgent
         DiskReservation.Open(device, rid, out string refusal) ?? throw Impossible(refusal);
 
     private static NodeException Impossible(string reason) => new(
-        $"fence=scsi does not work here. {reason} Mount all nodes with fence=program or fence=confirm instead.");
+        $"fence=scsi does not work here. {reason} Mount all nodes with fence=redfish, fence=program or fence=confirm "
+        + "instead.");
 }

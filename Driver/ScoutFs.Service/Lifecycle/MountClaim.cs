@@ -1,10 +1,12 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Grpc.Fencing.Redfish;
 using ScoutFs.Cluster.Grpc.KernelPeers;
 using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Grpc.Transport;
@@ -12,6 +14,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Hosts;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Fencing;
@@ -51,6 +54,11 @@ internal sealed class MountClaim(
     /// <summary>Fences other nodes' mounts; null in standalone mode or before the start.</summary>
     public FenceCoordinator? Fences => _fences;
 
+    /// <summary>Checks that the nodes could fence each other; null in standalone mode or before the start.</summary>
+    public FenceSurvey? Survey { get; private set; }
+
+    private TimeSpan FenceTimeout => TimeSpan.FromSeconds(_options.FenceTimeoutSec);
+
     /// <summary>Claims the volume and mounts the engine.</summary>
     /// <exception cref="NodeException">The mount failed and was rolled back.</exception>
     /// <exception cref="OperationCanceledException">The mount was canceled and rolled back.</exception>
@@ -69,7 +77,7 @@ internal sealed class MountClaim(
         if (_options.IsCluster)
         {
             var agent = CreateAgent(meta, data);
-            var bootWait = TimeSpan.FromSeconds(_options.Fence == FenceKind.Program ? _options.FenceBootWaitSec : 0);
+            var bootWait = TimeSpan.FromSeconds(_options.FencesHosts ? _options.FenceBootWaitSec : 0);
             _fences = new FenceCoordinator(records, areLocalImages, agent, time, log) { BootWait = bootWait };
             var (network, slot) = await PrepareToJoinAsync(meta, data, proof, _fences, cancellationToken);
             (error, node, message) = await ClusterMount.StartAsync(
@@ -201,6 +209,7 @@ internal sealed class MountClaim(
             await _exchange.JoinAsync(cancellationToken);
             var others = isTakenOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
             await fences.Agent.JoinAsync(others, cancellationToken);
+            Survey = new FenceSurvey(fences.Agent, network, meta, FenceTimeout);
             return (network, slot);
         }
         catch (Exception exception)
@@ -220,7 +229,12 @@ internal sealed class MountClaim(
     {
         FenceKind.Scsi => ReservationFence.Open(meta, data, Rid, time, log),
         FenceKind.Program => new ProgramFence(
-            _options.FenceProgram!, TimeSpan.FromSeconds(_options.FenceTimeoutSec), time, log),
+            _options.FenceProgram!, FenceTimeout, time, log, Path.GetDirectoryName(plan.ConfigurationFile)),
+        FenceKind.Redfish => new RedfishFence(
+            _options.RedfishFile ?? StateDirectory.DefaultRedfishFile(plan.ConfigurationFile),
+            new RedfishPower(FenceTimeout, time),
+            time,
+            log),
         FenceKind.None => NoFence.Create(),
         _ => new ManualFence(),
     };

@@ -159,6 +159,9 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Fences other nodes' mounts; null in standalone mode or before the start.</summary>
     public FenceCoordinator? Fences => _claim.Fences;
 
+    /// <inheritdoc cref="MountClaim.Survey"/>
+    public FenceSurvey? Survey => _claim.Survey;
+
     /// <summary>The node's cluster status, read without I/O; null in standalone mode.</summary>
     public ClusterStatus? ClusterStatus => Fences is { } fences
         ? FileLockStatus.AddSummary(

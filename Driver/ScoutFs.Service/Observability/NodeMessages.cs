@@ -99,6 +99,16 @@ internal static partial class NodeMessages
     [LoggerMessage(2160, LogLevel.Warning, "{Message}")]
     public static partial void DisksUnproven(this ILogger log, string message);
 
+    [LoggerMessage(2022, LogLevel.Information, "The host at {Address}: {Report}")]
+    public static partial void HostPower(this ILogger log, string address, string report);
+
+    [LoggerMessage(2128, LogLevel.Warning, "{Warning}")]
+    public static partial void FencingAtRisk(this ILogger log, string warning);
+
+    [LoggerMessage(2129, LogLevel.Warning,
+        "The fenced host at {Address} may still be off; power it on manually. {Reason}")]
+    public static partial void NotPoweredOn(this ILogger log, string address, string reason);
+
     [LoggerMessage(2021, LogLevel.Information, "{Path}: {Line}")]
     public static partial void FenceProgramSays(this ILogger log, string path, string line);
 

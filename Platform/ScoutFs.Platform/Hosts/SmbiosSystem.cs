@@ -93,7 +93,8 @@ internal sealed record SmbiosSystem(string Uuid, string Serial, string BoardSeri
     private static string StringOf(byte number, string[] strings) =>
         number >= 1 && number <= strings.Length ? strings[number - 1].Trim() : "";
 
-    private static string UuidOf(byte[] bytes)
+    /// <summary>Formats the bytes of a UUID; empty for a placeholder.</summary>
+    public static string UuidOf(byte[] bytes)
     {
         string text = Convert.ToHexString(bytes).ToLowerInvariant();
         return bytes.Distinct().Count() < MinUuidVariety || ContainsAny(text, PlaceholderUuids) ? "" : text;

@@ -22,6 +22,10 @@ public static class StateDirectory
     public static string DefaultFenceProgram(string configurationFile) => System.IO.Path.Combine(
         System.IO.Path.GetDirectoryName(configurationFile)!, OperatingSystem.IsWindows() ? "fence.exe" : "fence");
 
+    /// <summary>The Redfish file of a host whose mount options name none.</summary>
+    public static string DefaultRedfishFile(string configurationFile) =>
+        System.IO.Path.Combine(System.IO.Path.GetDirectoryName(configurationFile)!, "redfish.json");
+
     /// <summary>Returns a subdirectory of <see cref="Path"/>, after creating it if that is possible.</summary>
     /// <exception cref="UntrustedPathException">This process is privileged, and other accounts can change the
     /// subdirectory or have left files in it.</exception>

@@ -15,6 +15,9 @@ namespace ScoutFs.Platform.Linux;
 /// </remarks>
 public static unsafe partial class Libc
 {
+    /// <summary>X_OK of access(2).</summary>
+    public const int ExecuteAccess = 1;
+
     private const string Library = "libc";
 
     /// <summary>Encodes a path as a zero-terminated UTF-8 string.</summary>
@@ -27,6 +30,9 @@ public static unsafe partial class Libc
         fixed (byte* start = path)
             return Open(start, flags, mode);
     }
+
+    [LibraryImport(Library, EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Access(string path, int mode);
 
     public static int OpenAt(int directory, string path, int flags) => OpenAt(directory, ToCString(path), flags);
 

@@ -23,6 +23,7 @@ internal static class WindowsAcl
     private const string CreatorOwner = "S-1-3-0";
     private const string OwnerRights = "S-1-3-4";
 
+    private const uint ReadData = 0x1;
     private const uint WriteOrAddFile = 0x2;
     private const uint AppendOrAddDirectory = 0x4;
     private const uint DeleteChild = 0x40;
@@ -31,6 +32,7 @@ internal static class WindowsAcl
     private const uint WriteOwner = 0x8_0000;
     private const uint GenericAll = 0x1000_0000;
     private const uint GenericWrite = 0x4000_0000;
+    private const uint GenericRead = 0x8000_0000;
 
     private const byte ObjectOrContainerInherit = 0x3;
     private const byte InheritOnly = 0x8;
@@ -51,14 +53,24 @@ internal static class WindowsAcl
         IReadOnlySet<string> administrators)
     {
         owner ??= Everyone;
-        dacl ??= [new AllowAce(Everyone, GenericAll, Flags: 0)];
-        var grants = dacl.Where(ace => !IsTrusted(ace.Sid) && ace.Sid is not (CreatorOwner or OwnerRights))
+        var grants = Untrusted(dacl, administrators)
             .Select(ace => new EntryGrant(ace.Sid, RightsOf(ace, kind, isRoot)));
-        return new PathEntry(path, kind, IsTrusted(owner) ? null : owner, [.. grants]);
-
-        bool IsTrusted(string sid) =>
-            sid is LocalSystem or Administrators or TrustedInstaller || administrators.Contains(sid);
+        return new PathEntry(path, kind, IsTrusted(owner, administrators) ? null : owner, [.. grants]);
     }
+
+    /// <summary>Returns the accounts that can read a file and are not administrators.</summary>
+    public static string[] ReadersOf(IEnumerable<AllowAce>? dacl, IReadOnlySet<string> administrators) =>
+    [
+        .. Untrusted(dacl, administrators).Where(ace => (ace.Mask & (ReadData | GenericRead | GenericAll)) != 0)
+            .Select(ace => ace.Sid).Distinct(),
+    ];
+
+    private static IEnumerable<AllowAce> Untrusted(IEnumerable<AllowAce>? dacl, IReadOnlySet<string> administrators) =>
+        (dacl ?? [new AllowAce(Everyone, GenericAll, Flags: 0)])
+            .Where(ace => !IsTrusted(ace.Sid, administrators) && ace.Sid is not (CreatorOwner or OwnerRights));
+
+    private static bool IsTrusted(string sid, IReadOnlySet<string> administrators) =>
+        sid is LocalSystem or Administrators or TrustedInstaller || administrators.Contains(sid);
 
     private static EntryRights RightsOf(AllowAce ace, EntryKind kind, bool isRoot)
     {

@@ -48,11 +48,8 @@ internal sealed class WindowsEntries
                 ? new DirectorySecurity(path, Sections)
                 : new FileSecurity(path, Sections);
             var descriptor = new RawSecurityDescriptor(security.GetSecurityDescriptorBinaryForm(), 0);
-            var dacl = descriptor.DiscretionaryAcl?.OfType<QualifiedAce>()
-                .Where(ace => ace.AceQualifier == AceQualifier.AccessAllowed)
-                .Select(ace => new AllowAce(ace.SecurityIdentifier.Value, (uint)ace.AccessMask, (byte)ace.AceFlags));
             bool isRoot = Path.GetDirectoryName(path) is null;
-            return WindowsAcl.ToEntry(path, kind, isRoot, descriptor.Owner?.Value, dacl, _administrators);
+            return WindowsAcl.ToEntry(path, kind, isRoot, descriptor.Owner?.Value, AcesOf(descriptor), _administrators);
         }
         catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -67,6 +64,16 @@ internal sealed class WindowsEntries
             throw new IOException($"{path}: {exception.Message}", exception);
         }
     }
+
+    /// <summary>Returns the SIDs that can read a file, other than administrators and this process's user.</summary>
+    public string[] FindReaders(string path) => WindowsAcl.ReadersOf(
+        AcesOf(new RawSecurityDescriptor(new FileSecurity(path, Sections).GetSecurityDescriptorBinaryForm(), 0)),
+        _administrators);
+
+    private static IEnumerable<AllowAce>? AcesOf(RawSecurityDescriptor descriptor) =>
+        descriptor.DiscretionaryAcl?.OfType<QualifiedAce>()
+            .Where(ace => ace.AceQualifier == AceQualifier.AccessAllowed)
+            .Select(ace => new AllowAce(ace.SecurityIdentifier.Value, (uint)ace.AccessMask, (byte)ace.AceFlags));
 
     // Explorer adds an administrator's own account to the ACL of each protected folder that the administrator opens.
     private static HashSet<string> ListAdministrators()

@@ -1,7 +1,12 @@
 using System;
 using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Devices.Reservations;
+using ScoutFs.Service.Fencing;
+using ScoutFs.Service.Tests.Network;
 
 namespace ScoutFs.Service.Tests.Fencing;
 
@@ -60,6 +65,44 @@ internal sealed class DiskReservationTests
     {
         var disk = new ReservableDisk { IsLasting = false };
         Assert.That(new DiskReservation("disk", [disk.Connect("a")], A).Register().IsHeld, Is.True);
+    }
+
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task Join_DiskWithoutAptpl_Warns(bool isLasting)
+    {
+        var disk = new ReservableDisk { IsLasting = isLasting };
+        using var data = new DiskReservation("data", [disk.Connect("a")], A);
+        Assert.That(data.ProbePersistence(), Is.EqualTo(isLasting));
+        var log = new ListLog();
+        await using var fence = new ReservationFence(
+            new DiskReservation("meta", [_disk.Connect("a")], A), data, TimeProvider.System, log);
+        await fence.JoinAsync([], CancellationToken.None);
+        Assert.That(fence.Warnings, Has.Exactly(isLasting ? 0 : 1).Items.And.All.StartsWith("data does not keep"));
+        Assert.That(log.Lines, Has.Exactly(isLasting ? 0 : 1).Contains("(APTPL)"));
+        Assert.That((await fence.CheckAsync(B, "", CancellationToken.None)).Verdict, Is.EqualTo(FenceVerdict.Verified));
+        disk.Restart();
+        Assert.That((await fence.CheckAsync(B, "", CancellationToken.None)).Verdict, Is.EqualTo(FenceVerdict.Failed));
+    }
+
+    [TestCase("restart", "has restarted and lost all reservations")]
+    [TestCase("restart and another mount", "has restarted, and no longer has this node's registration")]
+    [TestCase("clear", "has lost all reservations, or an administrator cleared them")]
+    [TestCase("fence", "it was fenced")]
+    public void Poll_KeyIsMissing_NamesTheCause(string cause, string expected)
+    {
+        var (a, b) = (Join("a", A), Join("b", B));
+        Assert.That(a.Poll().IsHeld, Is.True);
+        if (cause.StartsWith("restart", StringComparison.Ordinal))
+            _disk.Restart();
+        else
+            _ = cause == "clear" ? b.Clear() : b.Fence(A);
+        if (cause.EndsWith("mount", StringComparison.Ordinal))
+            _ = Join("c", C);
+        var answer = a.Poll();
+        Assert.That(answer.State, Is.EqualTo(ReservationState.Lost));
+        Assert.That(answer.Text, Does.Contain(expected));
+        Assert.That(answer.Text.StartsWith("The array", StringComparison.Ordinal), Is.EqualTo(cause != "fence"));
     }
 
     [Test]

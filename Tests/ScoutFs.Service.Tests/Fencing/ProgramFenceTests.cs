@@ -8,7 +8,9 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Fencing;
@@ -114,6 +116,9 @@ internal sealed class ProgramFenceTests
     [TestCase("utf-8", "\ufeff#!/bin/sh\nexit 0\n", "byte order mark")]
     [TestCase("utf-16", "\ufeff#!/bin/sh\nexit 0\n", "UTF-16")]
     [TestCase("utf-8", "exit 0\n", "does not start with")]
+    [TestCase("utf-8", "#!/missing/sh\nexit 0\n", "interpreter \"/missing/sh\"")]
+    [TestCase("utf-8", "#!\nexit 0\n", "no absolute path")]
+    [TestCase("utf-8", "", "is empty")]
     public async Task Join_ScriptThatLinuxCannotExecute_NamesTheCause(string encoding, string text, string cause)
     {
         var fence = Create("exit 0");
@@ -122,6 +127,78 @@ internal sealed class ProgramFenceTests
         Assert.That((await fence.TryAsync(Request, CancellationToken.None)).Text, Does.Contain("could not be started"));
         var refusal = await Assert.ThrowsAsync<NodeException>(() => fence.JoinAsync([], CancellationToken.None));
         Assert.That(refusal!.Message, Does.Contain(cause));
+    }
+
+    [TestCase("#!/usr/bin/env missing-shell", "interpreter \"missing-shell\"")]
+    [TestCase("#!/usr/bin/env sh -e", "interpreter \"sh -e\"")]
+    [TestCase("#!/usr/bin/env -S sh -e", null)]
+    [TestCase("#! /bin/sh -e", null)]
+    public void FindFault_InterpreterLine_IsCheckedAsTheKernelReadsIt(string line, string? cause)
+    {
+        _ = Create("");
+        string path = Path.Combine(_folder.FullName, "fence");
+        File.WriteAllText(path, line + "\n");
+        Assert.That(FenceProgramFile.FindFault(path), cause is null ? Is.Null : Does.Contain(cause));
+    }
+
+    [Test]
+    public void FindFault_ExecutableForAnotherHost_NamesTheLoader()
+    {
+        _ = Create("");
+        string path = Path.Combine(_folder.FullName, "fence");
+        byte[] program = File.ReadAllBytes("/bin/true");
+        File.WriteAllBytes(path, program);
+        Assert.That(FenceProgramFile.FindFault(path), Is.Null);
+        program[program.AsSpan().IndexOf("/ld-"u8) + 1] = (byte)'x';
+        File.WriteAllBytes(path, program);
+        Assert.That(FenceProgramFile.FindFault(path), Does.Contain("needs the loader").And.Contain("/xd-"));
+    }
+
+    [TestCase("fence.exe", "MZ", null)]
+    [TestCase("fence.CMD", "@echo off", null)]
+    [TestCase("fence.exe", "#!/bin/sh", "not a Windows program")]
+    [TestCase("fence.py", "import os", "not a Windows program")]
+    [TestCase("fence.bat", "\u00ff\u00fe@", "UTF-16")]
+    public void FindWindowsFault_File_IsRefusedUnlessWindowsCanStartIt(string name, string head, string? cause) =>
+        Assert.That(
+            FenceProgramFile.FindWindowsFault(name, Encoding.Latin1.GetBytes(head)),
+            cause is null ? Is.Null : Does.Contain(cause));
+
+    [Test]
+    public async Task Check_ProgramWithoutACheckMode_IsNotRun(CancellationToken cancellationToken)
+    {
+        var check = await Create("touch \"$0.fenced\"").CheckAsync(0x123, "10.0.1.2", cancellationToken);
+        Assert.That(check.Verdict, Is.EqualTo(FenceVerdict.NotVerified));
+        Assert.That(Path.Combine(_folder.FullName, "fence.fenced"), Does.Not.Exist);
+    }
+
+    [TestCase("echo \"can fence $SCOUTFS_FENCE_CHECK_IP$SCOUTFS_FENCE_IP$SCOUTFS_FENCE_RID: yes\"", "Verified")]
+    [TestCase("echo 'can fence 10.0.1.3: yes'", "NotVerified")]
+    [TestCase("exit 0", "NotVerified")]
+    [TestCase("echo 'can fence 10.0.1.2: yes'; exit 1", "Inaccessible")]
+    public async Task Check_ProgramWithACheckMode_NeedsItsEvidence(string script, string verdict)
+    {
+        var check = await Create($"# {FenceProgramFile.CheckMarker}\n{script}")
+            .CheckAsync(0x123, "10.0.1.2", CancellationToken.None);
+        Assert.That(check.Verdict.ToString(), Is.EqualTo(verdict), check.Text);
+    }
+
+    [Test]
+    [NonParallelizable]
+    public async Task Run_VariablesOfTheOtherMode_AreNotInherited(CancellationToken cancellationToken)
+    {
+        string[] names = ["SCOUTFS_FENCE_IP", "SCOUTFS_FENCE_CHECK_IP"];
+        Array.ForEach(names, static name => Environment.SetEnvironmentVariable(name, "10.0.1.9"));
+        try
+        {
+            var fence = Create($"# {FenceProgramFile.CheckMarker}\necho \"${names[0]}/${names[1]}\"; exit 1");
+            Assert.That((await fence.TryAsync(Request, cancellationToken)).Text, Does.EndWith(": 10.0.1.2/"));
+            Assert.That((await fence.CheckAsync(0, "10.0.1.2", cancellationToken)).Text, Does.EndWith(": /10.0.1.2"));
+        }
+        finally
+        {
+            Array.ForEach(names, static name => Environment.SetEnvironmentVariable(name, null));
+        }
     }
 
     [Test]

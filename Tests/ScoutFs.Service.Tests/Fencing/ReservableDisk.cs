@@ -50,6 +50,13 @@ internal sealed class ReservableDisk
     /// <summary>Whether a write that comes by a way is taken.</summary>
     public bool TakesWriteFrom(string way) => _holder is null || _registered.ContainsKey(way);
 
+    /// <summary>The array is powered on again without its saved reservations.</summary>
+    public void Restart()
+    {
+        _registered.Clear();
+        (_holder, _generation) = (null, 0);
+    }
+
     /// <summary>Reserves the disk as other software does.</summary>
     public void ReserveFor(string way, ulong key, byte type)
     {
@@ -131,6 +138,13 @@ internal sealed class ReservableDisk
 
     private int Answer(int action, ReadOnlySpan<byte> command, Span<byte> answer)
     {
+        if (action == 2)
+        {
+            byte[] capabilities = [0, 8, IsLasting ? (byte)1 : (byte)0, 0, 0, 0, 0, 0];
+            capabilities.CopyTo(answer);
+            return capabilities.Length;
+        }
+
         var listed = ListsKeysOnce ? _registered.Values.Distinct() : _registered.Values;
         var keys = action == 0 ? [.. listed] : _holder is null ? [] : new[] { _registered[_holder] };
         byte[] all = new byte[8 + (keys.Length * (action == 0 ? 8 : 16))];

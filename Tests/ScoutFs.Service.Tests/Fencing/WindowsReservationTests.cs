@@ -62,7 +62,7 @@ internal sealed class WindowsReservationTests
         host.Enumerator = "mpio";
         var answer = a.Poll();
         Assert.That(answer.State, Is.EqualTo(ReservationState.Lost));
-        Assert.That(answer.Text, Does.Contain("MPIO").And.Contain("fence=program"));
+        Assert.That(answer.Text, Does.Contain("MPIO").And.Contain("fence=program").And.Contain("fence=redfish"));
     }
 
     [Test]

@@ -13,7 +13,7 @@ public enum ReservationState
     /// <summary>The mount is registered, and only registrants can write.</summary>
     Held,
 
-    /// <summary>Another node removed the mount's registration: it is permanently fenced.</summary>
+    /// <summary>The disk no longer has the mount's registration: it is permanently fenced.</summary>
     Lost,
 
     /// <summary>The disk does not support reservations, or other software has reserved it.</summary>
@@ -71,7 +71,9 @@ public sealed partial class DiskReservation : IDisposable
     private IReadOnlyList<IScsiPath> _paths = [];
     private ReservationResult? _loss;
     private int _working;
-    private bool _isLasting = true;
+    private volatile bool _isLasting = true;
+    private uint _generation;
+    private bool _hasRestarted;
     private bool _hasFenced;
 
     /// <summary>Creates the object without sending any command.</summary>
@@ -104,6 +106,14 @@ public sealed partial class DiskReservation : IDisposable
     /// <summary>How long to wait for those writes after a fence.</summary>
     public TimeSpan LastWrites => TimeSpan.FromSeconds(CannotAbort ? 2 : 0);
 
+    /// <summary>False once the disk has refused APTPL: it forgets its registrations when the array restarts.</summary>
+    public bool IsLasting => _isLasting;
+
+    /// <summary>The warning about a disk without APTPL.</summary>
+    public string PersistenceWarning =>
+        $"{Name} does not keep reservations through a restart of the array (APTPL). After one, all nodes stop and "
+        + "fenced hosts can write again. Enable APTPL on the array, or use fence=redfish.";
+
     /// <summary>Opens all paths to a device, which the caller still owns. Returns null and a message if it is not a
     /// disk.</summary>
     public static DiskReservation? Open(IBlockDevice device, ulong key, out string refusal)
@@ -120,6 +130,31 @@ public sealed partial class DiskReservation : IDisposable
     {
         lock (_mutex)
             return _source.FindHazard() is { } hazard ? new(ReservationState.Impossible, hazard.Text) : Read(out _);
+    }
+
+    /// <summary>Asks the disk whether it supports APTPL; changes nothing.</summary>
+    /// <returns>Null if the disk or its driver does not tell.</returns>
+    public bool? ProbePersistence()
+    {
+        lock (_mutex)
+        {
+            ListPaths();
+            byte[] buffer = new byte[PersistentReserve.CapabilityBytes];
+            var reply = SendAnyWay(PersistentReserve.ReportCapabilities(), [], buffer);
+            return reply is { Outcome: ScsiOutcome.Done, ReplyBytes: PersistentReserve.CapabilityBytes }
+                ? PersistentReserve.CanPersist(buffer)
+                : null;
+        }
+    }
+
+    /// <summary>Checks that the mount is registered and the disk is reserved, as a fence needs; changes nothing.
+    /// </summary>
+    public ReservationResult MayFence()
+    {
+        var answer = Read(out var keys, out bool isReserved);
+        return !answer.IsHeld || (isReserved && keys.Contains(_key))
+            ? answer
+            : new(ReservationState.Failed, $"{Name} is not reserved, or does not list this node's key. Mount again.");
     }
 
     /// <summary>Checks whether reserving the disk would lock out running mounts; changes nothing.</summary>
@@ -174,7 +209,7 @@ public sealed partial class DiskReservation : IDisposable
         {
             var hazard = _source.FindHazard();
             if (hazard is { IsActive: true, Text: var text })
-                return Lose($"{text} Mount with fence=program on all nodes.");
+                return Lose($"{text} Mount with fence=redfish or fence=program on all nodes.");
             ListPaths();
             if (ReadOwnKey(out _) is { IsHeld: false } absent)
                 return absent;
@@ -353,7 +388,10 @@ public sealed partial class DiskReservation : IDisposable
             return loss;
         if (ReadKeys(out keys) is { } fault)
             return Evaluate(fault, "failed to report its registrations");
-        return keys.Contains(_key) ? new(ReservationState.Held) : Lost();
+        if (!keys.Contains(_key))
+            return Lost(keys);
+        _hasRestarted = false;
+        return new(ReservationState.Held);
     }
 
     // Any mount may hold the reservation. It only has to exist and persist.
@@ -373,7 +411,7 @@ public sealed partial class DiskReservation : IDisposable
 
             // Another node reserved the disk first, or has fenced this mount.
             if (reply.Outcome == ScsiOutcome.Conflict && ReadKeys(out var keys) is null && !keys.Contains(_key))
-                return Lost();
+                return Lost(keys);
         }
 
         return new(ReservationState.Failed, $"The reservation on {Name} keeps changing.");
@@ -392,8 +430,20 @@ public sealed partial class DiskReservation : IDisposable
         return Send(ReserveAction.Preempt, key);
     }
 
-    private ReservationResult Lost() =>
-        Lose($"Other nodes have removed this one's registration on {Name}: it was fenced.");
+    // A fence leaves the key of the node that fenced, even after that node has unmounted.
+    private ReservationResult Lost(IReadOnlyList<ulong> keys)
+    {
+        const string Advice = "Fenced hosts can write again: make sure that they are off or have rebooted, check that "
+            + "the array supports APTPL, and mount again.";
+        return Lose((keys.Count, _hasRestarted) switch
+        {
+            (0, true) => $"The array of {Name} has restarted and lost all reservations. {Advice}",
+            (0, false) => $"The array of {Name} has lost all reservations, or an administrator cleared them. {Advice}",
+            (_, true) => $"The array of {Name} has restarted, and no longer has this node's registration. Unless the "
+                + $"leader's log shows a fence, the array has lost its reservations. {Advice}",
+            _ => $"Other nodes have removed this one's registration on {Name}: it was fenced.",
+        });
+    }
 
     // Permanent, even if the key reappears.
     private ReservationResult Lose(string text)
@@ -450,6 +500,11 @@ public sealed partial class DiskReservation : IDisposable
             keys = PersistentReserve.KeysOf(buffer.AsSpan(0, Math.Max(0, reply.ReplyBytes)), out long neededBytes);
             if (reply.Outcome != ScsiOutcome.Done)
                 return reply;
+
+            // The generation only grows, until the array is powered on again.
+            uint generation = PersistentReserve.GenerationOf(buffer);
+            _hasRestarted |= generation < _generation;
+            _generation = generation;
             if (neededBytes <= buffer.Length || buffer.Length == MaxBytes)
                 return null;
             buffer = new byte[MaxBytes];

@@ -58,6 +58,9 @@ internal static class PersistentReserve
     /// <summary>Bytes of <see cref="Parameters"/>.</summary>
     public const int ParameterBytes = 24;
 
+    /// <summary>Bytes of the response to <see cref="ReportCapabilities"/>.</summary>
+    public const int CapabilityBytes = 8;
+
     private const int CommandBytes = 10;
     private const int HeaderBytes = 8;
 
@@ -66,6 +69,15 @@ internal static class PersistentReserve
 
     /// <summary>READ RESERVATION.</summary>
     public static byte[] ReadReservation(ushort bufferBytes) => In(action: 1, bufferBytes);
+
+    /// <summary>REPORT CAPABILITIES.</summary>
+    public static byte[] ReportCapabilities() => In(action: 2, CapabilityBytes);
+
+    /// <summary>The PTPL_C bit of a REPORT CAPABILITIES response: the disk supports APTPL.</summary>
+    public static bool CanPersist(ReadOnlySpan<byte> answer) => (answer[2] & 1) != 0;
+
+    /// <summary>The PRgeneration of a READ KEYS response.</summary>
+    public static uint GenerationOf(ReadOnlySpan<byte> answer) => BinaryPrimitives.ReadUInt32BigEndian(answer);
 
     /// <summary>PERSISTENT RESERVE OUT, to be sent with <see cref="Parameters"/>.</summary>
     public static byte[] Out(ReserveAction action)

@@ -2906,6 +2906,10 @@
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Redfish</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>FenceProgram</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
@@ -2962,7 +2966,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Fence</maml:name>
         <maml:description>
-          <maml:para>How a failed node is fenced: by SCSI reservations, by a program, or by an administrator's confirmation. Default: program if one is given, otherwise confirm.</maml:para>
+          <maml:para>How a failed node is fenced: by SCSI reservations, through Redfish, by a program, or by an administrator's confirmation. Default: redfish or program if its file is given, otherwise confirm.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3019,6 +3023,13 @@
           <maml:para>Mount options by name; $true for those without a value. "scoutfsd --help" lists them.</maml:para>
         </maml:description>
         <command:parameterValue required="true">IDictionary</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Redfish</maml:name>
+        <maml:description>
+          <maml:para>JSON file with the Redfish controller and credentials of each node, which are used to power off a failed one. A private copy is installed, and hosts that join get one with the token.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
         <maml:name>WhatIf</maml:name>
@@ -3840,6 +3851,10 @@
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Redfish</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>FenceProgram</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
@@ -3927,6 +3942,13 @@
           <maml:para>Mount options by name; $true for those without a value. "scoutfsd --help" lists them.</maml:para>
         </maml:description>
         <command:parameterValue required="true">IDictionary</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Redfish</maml:name>
+        <maml:description>
+          <maml:para>JSON file with the Redfish controller and credentials of each node, which are used to power off a failed one. A private copy is installed, and hosts that join get one with the token.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Token</maml:name>
@@ -6570,6 +6592,10 @@
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Option</maml:name>
+          <command:parameterValue required="true">IDictionary</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>ReportPath</maml:name>
           <command:parameterValue required="true">String</command:parameterValue>
         </command:parameter>
@@ -6610,6 +6636,13 @@
           <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Option</maml:name>
+        <maml:description>
+          <maml:para>Mount options by name, such as fence, to test in place of the current ones.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">IDictionary</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>ReportPath</maml:name>

@@ -1,0 +1,101 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Grpc.Wire;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Hosting;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Service.Fencing;
+
+/// <summary>Asks every node that can lead whether it could fence each other host. Nothing is fenced.</summary>
+internal sealed class FenceSurvey
+{
+    private const int MaxConcurrentChecks = 8;
+
+    private readonly IFenceAgent _agent;
+    private readonly GrpcNodeNetwork _network;
+    private readonly IBlockDevice _meta;
+    private readonly TimeSpan _timeout;
+
+    /// <summary>Starts to answer other nodes.</summary>
+    /// <param name="agent">This node's agent; owned by the caller.</param>
+    /// <param name="network">The node's network; owned by the caller.</param>
+    /// <param name="meta">Metadata device; only read.</param>
+    /// <param name="timeout">The timeout of one check.</param>
+    public FenceSurvey(IFenceAgent agent, GrpcNodeNetwork network, IBlockDevice meta, TimeSpan timeout)
+    {
+        _agent = agent;
+        _network = network;
+        _meta = meta;
+        _timeout = timeout;
+        network.FenceCheckHandler = CheckHereAsync;
+    }
+
+    /// <summary>Returns a result for each pair of a quorum slot and another host.</summary>
+    /// <exception cref="NodeException">The volume cannot be read.</exception>
+    public async Task<FencingReply> RunAsync(CancellationToken cancellationToken)
+    {
+        var use = (await StandaloneOwnership.InspectAsync(_meta, cancellationToken)).Use ?? throw new NodeException(
+            $"The mounts of the volume on {_meta.Name} cannot be read at the moment. Try again.");
+        var hosts = FenceTargets.Of(use.Quorum.Slots.Select(static slot => slot.Slot), use.Holders);
+        var results = await Task.WhenAll(use.Quorum.Slots.Select(async voter =>
+        {
+            var request = new FenceCheckRequest();
+            request.Targets.AddRange(hosts.Where(host => host.Address != voter.Slot.Address));
+            var checks = await AskAsync(voter.Slot, voter.Block, request, cancellationToken);
+            return request.Targets.Zip(checks, (target, check) => new FencingCheck
+            {
+                Source = voter.Slot.AddressText,
+                Target = QuorumSlot.TextOf(target.Address),
+                Verdict = check.Verdict switch
+                {
+                    FenceVerdict.Verified => FencingVerdict.Verified,
+                    FenceVerdict.Failed or FenceVerdict.Inaccessible => FencingVerdict.Failed,
+                    _ => FencingVerdict.NotVerified,
+                },
+                Text = check.Text,
+            });
+        }));
+        return new FencingReply { Checks = { results.SelectMany(static checks => checks) } };
+    }
+
+    private async Task<IEnumerable<FenceCheck>> AskAsync(
+        QuorumSlot slot, QuorumBlock block, FenceCheckRequest request, CancellationToken cancellationToken)
+    {
+        int count = request.Targets.Count;
+        FenceCheckReply? reply = null;
+        string reason = "its node does not respond, or runs an earlier release";
+        if (slot == _network.OwnSlot)
+            reply = await CheckHereAsync(request, cancellationToken);
+        else if (QuorumSnapshot.HasLinux(block))
+            reason = "it runs the kernel module, which has its own fence agents";
+        else if (!QuorumSnapshot.HasNode(block))
+            reason = "no node is running there";
+        else if (count > 0)
+            reply = await _network.CheckFencesAsync(slot, request, _timeout * (2 + (count / MaxConcurrentChecks)));
+        return reply?.Results.Count == count
+            ? reply.Results.Select(static result => new FenceCheck(result.Verdict, result.Text))
+            : Enumerable.Repeat(new FenceCheck(FenceVerdict.NotVerified, $"Not verified: {reason}."), count);
+    }
+
+    private async Task<FenceCheckReply> CheckHereAsync(FenceCheckRequest request, CancellationToken cancellationToken)
+    {
+        var reply = new FenceCheckReply();
+        foreach (var batch in request.Targets.Chunk(MaxConcurrentChecks))
+        {
+            var checks = await Task.WhenAll(batch.Select(
+                target => _agent.CheckAsync(target.Rid, QuorumSlot.TextOf(target.Address), cancellationToken)));
+            reply.Results.AddRange(
+                checks.Select(static check => new FenceCheckResult { Verdict = check.Verdict, Text = check.Text }));
+        }
+
+        return reply;
+    }
+}

@@ -1,0 +1,86 @@
+# A fence program for ScoutFS that turns off a Hyper-V virtual machine.
+# The file fence-hyperv.json beside scoutfs.json names the Hyper-V hosts and the VM of each node address; see
+# "Configure fencing" in the manual. It needs the Hyper-V module for PowerShell.
+# scoutfs-fence-check: 1
+$ErrorActionPreference = 'Stop'
+
+function Read-Settings {
+    $folder = $env:SCOUTFS_CONFIG_DIR
+    if (-not $folder) { $folder = Join-Path $env:ProgramData 'ScoutFs' }
+    $file = Join-Path $folder 'fence-hyperv.json'
+    try { $settings = [IO.File]::ReadAllText($file) | ConvertFrom-Json }
+    catch { throw "$file cannot be read: $($_.Exception.Message)" }
+    $unknown = @($settings.PSObject.Properties.Name | Where-Object { $_ -notin 'hosts', 'nodes', 'powerOn' })
+    if ($unknown) { throw "$file has the unknown key $($unknown[0]). Valid keys are hosts, nodes and powerOn." }
+    if (-not $settings.hosts) { throw "$file has no list of Hyper-V hosts. Add the key hosts." }
+    if ($null -ne $settings.powerOn -and $settings.powerOn -isnot [bool]) {
+        throw "powerOn in $file must be true or false."
+    }
+    $name = $settings.nodes.$address
+    if ($name -isnot [string] -or -not $name) { throw "$file names no VM for $address. Add it to nodes." }
+    $settings
+}
+
+# A saved or paused VM does not count: it can resume, and complete its writes.
+function Test-Off($vm) { "$($vm.State)" -in 'Off', 'OffCritical' }
+
+function Read-Vm($vm) { Get-VM -ComputerName $vm.ComputerName -Id $vm.Id }
+
+try {
+    $isCheck = -not $env:SCOUTFS_FENCE_IP
+    $address = if ($isCheck) { $env:SCOUTFS_FENCE_CHECK_IP } else { $env:SCOUTFS_FENCE_IP }
+    if (-not $address) { throw 'Set SCOUTFS_FENCE_IP to fence a node, or SCOUTFS_FENCE_CHECK_IP to check it.' }
+    $settings = Read-Settings
+    $name = $settings.nodes.$address
+    if (-not (Get-Command Get-VM -ErrorAction SilentlyContinue)) {
+        throw 'The Hyper-V module is missing. Run: Install-WindowsFeature Hyper-V-PowerShell'
+    }
+
+    # Get-VM -Name would expand wildcards, and fails alike for a missing VM and an unreachable host.
+    $found = @()
+    $failures = @()
+    foreach ($computer in $settings.hosts) {
+        try { $found += @(Get-VM -ComputerName $computer | Where-Object { $name -in $_.Name, "$($_.Id)" }) }
+        catch { $failures += "$computer cannot be queried: $($_.Exception.Message)" }
+    }
+
+    # A replica has the name of its primary, and is off while that runs.
+    $found = @($found | Where-Object { "$($_.ReplicationMode)" -notlike '*Replica' -or -not (Test-Off $_) })
+    if ($found.Count -ne 1) {
+        throw "The Hyper-V hosts have $($found.Count) VMs that match $name, and exactly one must. $failures"
+    }
+
+    # A copy that is off proves nothing about the VM on a host that does not respond.
+    $vm = $found[0]
+    if ($failures -and ($isCheck -or "$($vm.State)" -ne 'Running')) { throw "$failures" }
+
+    # The integration services report the guest's addresses. That of a failed link may be missing.
+    $addresses = @($vm.NetworkAdapters | ForEach-Object { $_.IPAddresses })
+    $others = @($addresses | Where-Object { $_ -and $settings.nodes.$_ -and $settings.nodes.$_ -ne $name })
+    if ($address -notin $addresses -and $others) {
+        throw "The VM $name has the address $($others[0]), not $address. Correct fence-hyperv.json."
+    }
+
+    $where = "the VM $name on $($vm.ComputerName)"
+    if ($isCheck) {
+        if ($address -in $addresses) { "can fence ${address}: $where has that address and is $($vm.State)." }
+        else { "Hyper-V does not report that $where has the address $address." }
+        exit 0
+    }
+
+    $wasOff = Test-Off $vm
+    if ("$($vm.State)" -like '*Saved*') { Remove-VMSavedState -VM $vm -Confirm:$false }
+    elseif (-not $wasOff) { Stop-VM -VM $vm -TurnOff -Force -Confirm:$false }
+    $vm = Read-Vm $vm
+    if (-not (Test-Off $vm)) { throw "Hyper-V reports that $where is $($vm.State), not off." }
+    "Hyper-V reports that $where is off."
+    if ($settings.powerOn -and -not $wasOff) {
+        try { Start-VM -VM $vm }
+        catch { "It could not be started again: $($_.Exception.Message)" }
+    }
+    exit 0
+}
+catch {
+    [Console]::Error.WriteLine(($_.Exception.Message -replace '\s+', ' '))
+    exit 1
+}

@@ -1,0 +1,70 @@
+# Runs fence-hyperv.ps1 in several situations against Hyper-V cmdlets that behave as Microsoft documents them, and
+# prints one line for each: its name, the exit status, the changes made and the script's last message.
+Set-StrictMode -Off
+
+function New-FakeVm($Name = 'node2', $State = 'Running', $On = 'hv1', $Address = '10.0.1.2', $Replication = 'None') {
+    [pscustomobject]@{
+        Name = $Name; Id = [guid]::NewGuid(); State = $State; ComputerName = $On; ReplicationMode = $Replication
+        NetworkAdapters = @([pscustomobject]@{ IPAddresses = @($Address, 'fe80::1') })
+    }
+}
+
+# Errors are non-terminating, and objects are snapshots.
+function Get-VM {
+    [CmdletBinding()] param([string[]] $Name = '*', [guid] $Id, [string[]] $ComputerName)
+    if ($ComputerName[0] -eq $global:case.Down) { Write-Error 'The RPC server is unavailable.'; return }
+    $global:case.Vms | Where-Object { $_.ComputerName -eq $ComputerName[0] -and $_.Name -like $Name[0] } |
+        Where-Object { -not $Id -or $_.Id -eq $Id } | Select-Object *
+}
+
+function Set-FakeState($vm, $change, $from, $to) {
+    $global:changes += "$change $($vm.Name)@$($vm.ComputerName)"
+    $real = $global:case.Vms | Where-Object Id -eq $vm.Id
+    if ($global:case.Fails -eq $change) { Write-Error 'You do not have the required permission.' }
+    elseif ($real.State -in $from -and -not $global:case.IsStuck) { $real.State = $to }
+}
+
+# Without -TurnOff it asks the guest to shut down, which a hung one ignores.
+function Stop-VM {
+    [CmdletBinding(SupportsShouldProcess)] param($VM, [switch] $TurnOff, [switch] $Force, [switch] $Save)
+    if ($TurnOff) { Set-FakeState $VM stop ('Running', 'Paused') Off }
+}
+
+function Remove-VMSavedState { [CmdletBinding(SupportsShouldProcess)] param($VM) Set-FakeState $VM discard Saved Off }
+
+function Start-VM { [CmdletBinding()] param($VM) Set-FakeState $VM start ('Off', 'Saved') Running }
+
+$cases = [ordered]@{
+    running = @{ Vms = (New-FakeVm node22 -Address 10.0.1.22), (New-FakeVm -On hv2) }
+    off = @{ Vms = New-FakeVm -State Off; PowerOn = $true }
+    paused = @{ Vms = New-FakeVm -State Paused }
+    saved = @{ Vms = New-FakeVm -State Saved }
+    restarted = @{ Vms = New-FakeVm; PowerOn = $true }
+    startFails = @{ Vms = New-FakeVm; PowerOn = $true; Fails = 'start' }
+    denied = @{ Vms = New-FakeVm; Fails = 'stop' }
+    stuck = @{ Vms = New-FakeVm; IsStuck = $true }
+    missing = @{ Vms = New-FakeVm node3 }
+    twice = @{ Vms = (New-FakeVm -State Off), (New-FakeVm -On hv2) }
+    replica = @{ Vms = (New-FakeVm -State Off -Replication Replica), (New-FakeVm -On hv2 -Replication Primary) }
+    otherHostDown = @{ Vms = New-FakeVm; Down = 'hv2' }
+    ownHostDown = @{ Vms = (New-FakeVm -State Off), (New-FakeVm -On hv2); Down = 'hv2' }
+    wrongVm = @{ Vms = New-FakeVm -Address 10.0.1.1 }
+    noEntry = @{ Vms = New-FakeVm; Address = '10.0.1.9' }
+    check = @{ Vms = New-FakeVm; IsCheck = $true }
+    checkWithoutAddress = @{ Vms = New-FakeVm -Address $null; IsCheck = $true }
+    checkHostDown = @{ Vms = New-FakeVm; Down = 'hv2'; IsCheck = $true }
+}
+foreach ($title in $cases.Keys) {
+    $global:case = $cases[$title]
+    $global:changes = @()
+    $nodes = @{ '10.0.1.1' = 'node1'; '10.0.1.2' = 'node2' }
+    @{ hosts = 'hv1', 'hv2'; nodes = $nodes; powerOn = [bool] $case.PowerOn } | ConvertTo-Json |
+        Set-Content -LiteralPath "$env:SCOUTFS_CONFIG_DIR/fence-hyperv.json" -Encoding Unicode
+    $target = if ($case.Address) { $case.Address } else { '10.0.1.2' }
+    $env:SCOUTFS_FENCE_IP, $env:SCOUTFS_FENCE_CHECK_IP = if ($case.IsCheck) { $null, $target } else { $target, $null }
+    $errors = [IO.StringWriter]::new()
+    [Console]::SetError($errors)
+    $output = @(& "$PSScriptRoot/fence-hyperv.ps1")
+    "$title $LASTEXITCODE [$changes] $($output | Select-Object -Last 1)$errors".Trim()
+}
+exit 0

@@ -1,0 +1,118 @@
+using System;
+using System.Collections.Concurrent;
+using System.IO;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Wire;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Service.Tests.Fencing;
+
+/// <summary>Fence programs that are PowerShell scripts, run by a real pwsh.</summary>
+[Platform("Linux")]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+internal sealed class PowerShellFenceTests
+{
+    private static readonly FenceRequest Request = new(
+        0x123, new InetAddress { Family = 1, Addr = 0x0a000102 }, FenceReason.LostConnection);
+
+    private readonly ConcurrentQueue<string> _output = new();
+    private DirectoryInfo _folder = null!;
+
+    [SetUp]
+    public void CreateFolder()
+    {
+        if (FenceProgramFile.FindCommand("pwsh") is null)
+            Assert.Ignore("Install PowerShell.");
+        _folder = Directory.CreateTempSubdirectory("scoutfs-it's $a [b] ");
+    }
+
+    [TearDown]
+    public void DeleteFolder() => _folder?.Delete(recursive: true);
+
+    [Test]
+    public async Task Fence_ScriptSucceeds_HasFenced()
+    {
+        var program = Create("\"off: $env:SCOUTFS_FENCE_IP\"\r\n");
+        Assert.That(await program.FindFaultAsync(CancellationToken.None), Is.Null);
+        Assert.That(_output, Is.Empty);
+        Assert.That(await program.FenceAsync(Request, CancellationToken.None), Is.Null);
+        Assert.That(() => _output, Has.One.EqualTo("off: 10.0.1.2").After(30_000, 20));
+    }
+
+    // "pwsh -File" exits with status 0 after the first two.
+    [TestCase("Write-Error 'no such VM'; 'done'", "status 1: no such VM")]
+    [TestCase("sh -c 'exit 4'", "status 4.")]
+    [TestCase("'refused'; exit 3", "status 3: refused")]
+    public async Task Fence_ScriptFails_HasNotFenced(string script, string expected) =>
+        Assert.That(await Create(script).FenceAsync(Request, CancellationToken.None), Does.EndWith(expected));
+
+    [TestCase("if ($true) {", "Missing closing '}'")]
+    [TestCase(" \r\n", "is empty")]
+    public async Task FindFault_ScriptThatCannotRun_NamesTheCause(string script, string expected) =>
+        Assert.That(await Create(script).FindFaultAsync(CancellationToken.None), Does.Contain(expected));
+
+    [TestCase("#Requires -Version 5.1", false)]
+    [TestCase("# A script\r\n#requires -version 7.2", true)]
+    [TestCase("#Requires -PSEdition Core", true)]
+    public void NeedsPwsh_RequiresStatement_Decides(string text, bool expected) =>
+        Assert.That(PowerShellHost.NeedsPwsh(text), Is.EqualTo(expected));
+
+    [Test]
+    public async Task HyperV_EachSituation_SucceedsOnlyWhenTheRightVmIsOff()
+    {
+        string shipped = Path.Combine(AppContext.BaseDirectory, "Fencing");
+        string script = Path.Combine(_folder.FullName, "fence-hyperv.ps1");
+        await File.WriteAllTextAsync(script, await File.ReadAllTextAsync(Path.Combine(shipped, "fence-hyperv.ps1")));
+        var alone = await ProgramAt(script).CheckAsync("10.0.1.2", CancellationToken.None);
+        Assert.That(alone.Verdict, Is.EqualTo(FenceVerdict.Inaccessible));
+        Assert.That(alone.Text, Does.Contain("fence-hyperv.json cannot be read"));
+
+        _output.Clear();
+        var cases = Create(await File.ReadAllTextAsync(Path.Combine(shipped, "FakeHyperV.ps1")));
+        Assert.That(await cases.FenceAsync(Request, CancellationToken.None), Is.Null);
+        const string Off = "Hyper-V reports that the VM node2 on hv1 is off.";
+        const string Down = "hv2 cannot be queried: The RPC server is unavailable.";
+        string[] expected =
+        [
+            "running 0 [stop node2@hv2] Hyper-V reports that the VM node2 on hv2 is off.",
+            $"off 0 [] {Off}",
+            $"paused 0 [stop node2@hv1] {Off}",
+            $"saved 0 [discard node2@hv1] {Off}",
+            $"restarted 0 [stop node2@hv1 start node2@hv1] {Off}",
+            "startFails 0 [stop node2@hv1 start node2@hv1] It could not be started again: You do not have the required "
+                + "permission.",
+            "denied 1 [stop node2@hv1] You do not have the required permission.",
+            "stuck 1 [stop node2@hv1] Hyper-V reports that the VM node2 on hv1 is Running, not off.",
+            "missing 1 [] The Hyper-V hosts have 0 VMs that match node2, and exactly one must.",
+            "twice 1 [] The Hyper-V hosts have 2 VMs that match node2, and exactly one must.",
+            "replica 0 [stop node2@hv2] Hyper-V reports that the VM node2 on hv2 is off.",
+            $"otherHostDown 0 [stop node2@hv1] {Off}",
+            $"ownHostDown 1 [] {Down}",
+            "wrongVm 1 [] The VM node2 has the address 10.0.1.1, not 10.0.1.2. Correct fence-hyperv.json.",
+            $"noEntry 1 [] {_folder.FullName}/fence-hyperv.json names no VM for 10.0.1.9. Add it to nodes.",
+            "check 0 [] can fence 10.0.1.2: the VM node2 on hv1 has that address and is Running.",
+            "checkWithoutAddress 0 [] Hyper-V does not report that the VM node2 on hv1 has the address 10.0.1.2.",
+            $"checkHostDown 1 [] {Down}",
+        ];
+        Assert.That(() => _output, Is.EqualTo(expected).After(30_000, 20));
+    }
+
+    // As Windows PowerShell saves a file: UTF-16, and not executable.
+    private FenceProgram Create(string script)
+    {
+        string path = Path.Combine(_folder.FullName, "fence.ps1");
+        File.WriteAllText(path, script, Encoding.Unicode);
+        return ProgramAt(path);
+    }
+
+    private FenceProgram ProgramAt(string path) => new(path, TimeSpan.FromMinutes(5), TimeProvider.System)
+    {
+        ConfigurationFolder = _folder.FullName,
+        OnOutput = _output.Enqueue,
+    };
+}
