@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
@@ -26,6 +27,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private readonly NodeContext _parts;
     private readonly ulong _term;
     private readonly LeaderHost _host;
+    private readonly ReclaimedSlots _reclaimed;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Guarded by _mutex: mounts that are being fenced and reclaimed.
@@ -47,6 +49,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     {
         _parts = parts;
         _term = term;
+        _reclaimed = new ReclaimedSlots(parts);
         _host = new LeaderHost(term, parts.Time, parts.Counters)
         {
             Broken = End,
@@ -366,7 +369,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
 
         if (error == FsError.None)
+        {
             ReportRecovery($"reclaimed the locks and space of fenced mount {rid:x16}");
+            await _reclaimed.RecordAsync(rid);
+        }
+
         lock (_mutex)
             _ = _leaving.Remove(rid);
     }

@@ -165,12 +165,15 @@ public sealed class StandaloneOwnership : IDisposable
         var (error, quorum) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
         if (error != FsError.None)
             return (error, null);
+        var reclaimed = quorum.Slots.Any(static slot => QuorumLiveness.IsTaken(slot.Block))
+            ? await SmallBlocks.ReadReclaimedAsync(meta, super.Header.Fsid, cancellationToken)
+            : default;
         (error, var clients) = await RecordedClients.ReadAsync(meta, super, cancellationToken);
         if (clients is not null)
-            return (FsError.None, VolumeHolders.Of(quorum, clients));
+            return (FsError.None, VolumeHolders.Of(quorum, clients, reclaimed));
 
         // A busy leader overwrites the blocks being read. Its quorum block then suffices to show that it is there.
-        var use = VolumeHolders.Of(quorum, []) with { IsComplete = false };
+        var use = VolumeHolders.Of(quorum, [], reclaimed) with { IsComplete = false };
         return use.IsInUse && error != FsError.Cancelled ? (FsError.None, use) : (error, null);
     }
 

@@ -64,7 +64,11 @@ public sealed record VolumeHolders(IReadOnlyList<VolumeHolder> Holders, QuorumSn
     public bool IsInUse => Holders.Count > 0;
 
     /// <summary>Finds the holders of a volume from its quorum blocks and mounted clients.</summary>
-    public static VolumeHolders Of(QuorumSnapshot quorum, IReadOnlyList<(ulong Rid, MountedClient Client)> clients)
+    /// <remarks>Without the reclaimed slots block, members that were fenced in the last term count too.</remarks>
+    public static VolumeHolders Of(
+        QuorumSnapshot quorum,
+        IReadOnlyList<(ulong Rid, MountedClient Client)> clients,
+        in ReclaimedBlock reclaimed = default)
     {
         var holders = new SortedDictionary<(VolumeHolderKind Kind, int Slot, ulong Rid), VolumeHolder>();
         var known = new Dictionary<ulong, VolumeHolder>();
@@ -73,7 +77,7 @@ public sealed record VolumeHolders(IReadOnlyList<VolumeHolder> Holders, QuorumSn
         ulong fenced = quorum.FencedTerm;
         foreach (var (slot, block) in quorum.Slots)
         {
-            if (QuorumLiveness.MayLive(block, fenced))
+            if (QuorumLiveness.MayLive(block, fenced, reclaimed))
             {
                 var begin = QuorumSnapshot.Event(block, QuorumEventKind.Begin);
                 Add(OfSlot(

@@ -44,6 +44,24 @@ public static class SmallBlocks
         }
     }
 
+    /// <summary>Reads and verifies a small block that may be absent, using a temporary buffer.</summary>
+    /// <returns>The structure at its start; null if it is unreadable or fails <see cref="Verify"/>.</returns>
+    public static async ValueTask<T?> FindAsync<T>(
+        IBlockDevice device, BlockMagic magic, ulong blkno, ulong fsid, CancellationToken cancellationToken)
+        where T : unmanaged
+    {
+        var block = AlignedBuffer.Create(FormatConstants.SmallBlockBytes);
+        bool isValid = await ReadAsync(device, blkno, block, cancellationToken) == FsError.None
+            && !Verify(block.Span, magic, blkno, fsid).IsFound;
+        return isValid ? Disk.Ref<T>(block.Span) : null;
+    }
+
+    /// <summary>Reads the reclaimed slots block; one that is absent or unreadable has no entries.</summary>
+    public static async ValueTask<ReclaimedBlock> ReadReclaimedAsync(
+        IBlockDevice meta, ulong fsid, CancellationToken cancellationToken) =>
+        await FindAsync<ReclaimedBlock>(
+            meta, BlockMagic.Reclaimed, FormatConstants.ReclaimedBlkno, fsid, cancellationToken) ?? default;
+
     /// <summary>Stamps the checksum and writes one small block; the caller flushes.</summary>
     public static ValueTask<FsError> WriteAsync(
         IBlockDevice device, ulong blkno, Memory<byte> block, CancellationToken cancellationToken)

@@ -15,6 +15,12 @@ public static class FormatConstants
     /// <summary>Small blkno of the first quorum block; slot n is at this + n (format §2).</summary>
     public const ulong QuorumBlkno = 17;
 
+    /// <summary>Small blkno of the reclaimed slots block on the metadata device (format §5).</summary>
+    public const ulong ReclaimedBlkno = 8;
+
+    /// <summary>Small blkno of the heartbeat block on both devices (format §5).</summary>
+    public const ulong HeartbeatBlkno = 15;
+
     /// <summary>Quorum slots and quorum blocks of a volume (format §5).</summary>
     public const int QuorumSlots = 15;
 
@@ -102,6 +108,12 @@ public enum BlockMagic : uint
 
     /// <summary>Block of an allocator list, large.</summary>
     AllocList = 0x8a93ac83,
+
+    /// <summary>Reclaimed slots block, small; unknown to Linux scoutfs.</summary>
+    Reclaimed = 0x6d1b52e7,
+
+    /// <summary>Heartbeat block, small; unknown to Linux scoutfs.</summary>
+    Heartbeat = 0x4fc8e319,
 }
 
 /// <summary>Zones of keys: the most significant part; values are on disk, never renumber (format §6.2).</summary>

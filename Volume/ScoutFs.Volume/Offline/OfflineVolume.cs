@@ -215,7 +215,10 @@ public sealed class OfflineVolume : IDisposable
         }
 
         ulong fenced = QuorumLiveness.FencedTerm(blocks);
-        return blocks.Exists(block => QuorumLiveness.MayLive(block, fenced));
+        var reclaimed = blocks.Exists(static block => QuorumLiveness.IsTaken(block))
+            ? await SmallBlocks.ReadReclaimedAsync(meta, super.Header.Fsid, cancellationToken)
+            : default;
+        return blocks.Exists(block => QuorumLiveness.MayLive(block, fenced, reclaimed));
     }
 
     /// <summary>The uuid of a super block as tools print it.</summary>
