@@ -93,9 +93,10 @@ public sealed class MountSupervisorTests
     }
 
     [Test]
-    public async Task Stop_NodeThatHangsBeforeItsReport_IsKilledInTheEnd(CancellationToken cancellationToken)
+    public async Task Stop_NodeThatHangsBeforeItsReport_IsKilledInTheEnd(
+        [Values] bool isStuck, CancellationToken cancellationToken)
     {
-        var child = new TestChild { IsObedient = false };
+        var child = new TestChild { IsObedient = false, IsStuck = isStuck };
         Prepare(child);
         var running = RunAsync(force: CancellationToken.None);
         await _stop.CancelAsync();

@@ -116,6 +116,31 @@ public sealed class NodeAdminTests
     }
 
     [Test]
+    public async Task Signal_DeviceSilent_EndsAfterTheUnmountTimeout(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(200), new HastyTime());
+        _ = await WriteToASilentDeviceAsync(service, cancellationToken);
+        service.Signal();
+        Assert.That(await service.ExitCode.WaitAsync(cancellationToken), Is.EqualTo(ExitCodes.NotClean));
+        Assert.That(await service.Node.Ended, Does.Contain("data has not completed its I/O"));
+    }
+
+    [Test]
+    public async Task Unmount_CallOfTheOsHangs_ForcedEnds([Values] bool isSignal, CancellationToken cancellationToken)
+    {
+        using var returns = new ManualResetEventSlim();
+        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(200), new HastyTime());
+        await service.MountAsync();
+        service.FrontEnd.Unmounting = () => returns.Wait(cancellationToken);
+        if (isSignal)
+            service.Signal();
+        else
+            _ = await service.Node.UnmountAsync(isForced: true, cancellationToken);
+        _ = await service.ExitCode.WaitAsync(cancellationToken);
+        returns.Set();
+    }
+
+    [Test]
     public async Task Unmount_StuckAfterACommitTimedOut_NamesTheCommit(CancellationToken cancellationToken)
     {
         await using var service = await TestService.ListenAsync(

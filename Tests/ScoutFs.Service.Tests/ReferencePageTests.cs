@@ -23,7 +23,8 @@ internal sealed class ReferencePageTests
         ("logging.directory", "Absolute path of the log directory.", "[by account](../how-to/monitor.md)"),
         ("logging.maxFileMib", "Size in MiB at which a log file is rotated.", null),
         ("logging.maxFiles", "Number of rotated log files to keep.", null),
-        ("unmount.timeoutSeconds", "How long a shutdown waits for a busy mount before it forces the unmount.", null),
+        ("unmount.timeoutSeconds", "How long a shutdown waits for a busy mount, the devices or other nodes before it "
+            + "forces the unmount.", null),
         ("metrics.certificate", "Absolute path of the TLS certificate for every `metricsAddress`: PEM with any "
             + "intermediate certificates, or PFX without a password.", null),
         ("metrics.key", "Absolute path of its private key, if that is in another file.", null),

@@ -16,6 +16,9 @@ internal sealed class TestChild : INodeChild
     /// <summary>It ends when it is asked to.</summary>
     public bool IsObedient { get; init; } = true;
 
+    /// <summary>Its I/O hangs in the kernel, so that it remains after it was killed.</summary>
+    public bool IsStuck { get; init; }
+
     /// <summary>It received the request for a forced unmount.</summary>
     public bool WasForced { get; private set; }
 
@@ -73,7 +76,8 @@ internal sealed class TestChild : INodeChild
     public void Kill()
     {
         WasKilled = true;
-        End(137);
+        if (!IsStuck)
+            End(137);
     }
 
     /// <inheritdoc/>

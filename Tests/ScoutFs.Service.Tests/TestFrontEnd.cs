@@ -78,9 +78,13 @@ internal sealed class TestFrontEnd : IFrontEnd
     /// <inheritdoc/>
     public void Apply(NodeOptions options) => Applied = options;
 
+    /// <summary>Runs at the start of each unmount, and may block.</summary>
+    public Action? Unmounting { get; set; }
+
     /// <inheritdoc/>
     public void Unmount(bool isForced)
     {
+        Unmounting?.Invoke();
         if (User.Length > 0 && !isForced)
         {
             _ = _refused.TrySetResult();

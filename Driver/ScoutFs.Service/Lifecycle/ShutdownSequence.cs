@@ -30,6 +30,12 @@ internal sealed class ShutdownSequence(
     // A front end closes immediately unless the OS blocks it.
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
 
+    // The OS may write back its caches first, which hangs if the devices do.
+    private static readonly TimeSpan DetachTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns the devices' current errors and pending I/O, as sentences after a space.</summary>
+    public required Func<string> DeviceErrors { get; init; }
+
     /// <summary>True if a task of the node is hung, so that only process exit can stop it.</summary>
     public bool IsStuck { get; private set; }
 
@@ -41,12 +47,10 @@ internal sealed class ShutdownSequence(
             return;
         if (isForced)
             log.Forcing(plan.MountPoint);
-
-        // The OS calls back into the filesystem before the unmount returns.
-        await Task.Run(() => frontEnd.Unmount(isForced), cancellationToken);
+        bool hasReturned = await CallUnmountAsync(frontEnd, isForced, cancellationToken);
         if (!isForced)
             await WaitForRemainingUsersAsync(frontEnd, cancellationToken);
-        else
+        else if (hasReturned)
             _ = await HasEndedAsync(frontEnd.Completion, EndTimeout, cancellationToken);
     }
 
@@ -68,23 +72,26 @@ internal sealed class ShutdownSequence(
             claim.HoldUntilExit();
     }
 
-    /// <summary>Detaches the mount point when it is no longer busy, or by force after the unmount timeout.</summary>
+    /// <summary>Detaches the mount point when it is no longer busy, or by force once that is requested.</summary>
     /// <remarks>A busy mount stays attached: a lazily detached one could no longer be unmounted by force.</remarks>
     public async Task DetachAsync(IFrontEnd frontEnd, CancellationToken force)
     {
-        long start = time.GetTimestamp();
         string busy = "";
         while (!frontEnd.Completion.IsCompleted)
         {
-            bool isForced = force.IsCancellationRequested || time.GetElapsedTime(start) >= plan.UnmountTimeout;
+            bool isForced = force.IsCancellationRequested;
             try
             {
                 if (isForced)
                     log.Forcing(plan.MountPoint);
-                await Task.Run(() => frontEnd.Unmount(isForced), CancellationToken.None);
+                _ = await CallUnmountAsync(frontEnd, isForced, isForced ? CancellationToken.None : force);
                 if (!isForced)
-                    await WaitForRemainingUsersAsync(frontEnd, time.GetElapsedTime(start), force);
+                    await WaitForRemainingUsersAsync(frontEnd, force);
                 return;
+            }
+            catch (OperationCanceledException) when (force.IsCancellationRequested)
+            {
+                continue;
             }
             catch (NodeException refused)
             {
@@ -133,7 +140,7 @@ internal sealed class ShutdownSequence(
     {
         try
         {
-            await frontEnd.DisposeAsync().AsTask().WaitAsync(CloseTimeout, time);
+            await Task.Run(async () => await frontEnd.DisposeAsync()).WaitAsync(CloseTimeout, time);
             return true;
         }
         catch (Exception exception)
@@ -168,11 +175,7 @@ internal sealed class ShutdownSequence(
 
         var error = await leaving;
         if (error == FsError.None)
-        {
-            await claim.ReleaseAsync();
             return "";
-        }
-
         if (node.IsolationReason.Length > 0)
             return NotCleanly(node.IsolationReason);
         return error == FsError.Corrupt
@@ -197,30 +200,37 @@ internal sealed class ShutdownSequence(
         }
     }
 
-    private async Task WaitForRemainingUsersAsync(IFrontEnd frontEnd, TimeSpan waited, CancellationToken force)
+    // On another thread, because the OS calls back into the filesystem before the unmount returns. False: a forced
+    // unmount has not returned in time.
+    private async Task<bool> CallUnmountAsync(IFrontEnd frontEnd, bool isForced, CancellationToken cancellationToken)
     {
-        var timeout = plan.UnmountTimeout - waited;
-        using var limit = new CancellationTokenSource(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, time);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, force);
         try
         {
-            await WaitForRemainingUsersAsync(frontEnd, end.Token);
+            await Task.Run(() => frontEnd.Unmount(isForced), cancellationToken)
+                .WaitAsync(isForced ? DetachTimeout : Timeout.InfiniteTimeSpan, time, cancellationToken);
+            return true;
         }
-        catch (OperationCanceledException)
+        catch (TimeoutException)
         {
-            log.Forcing(plan.MountPoint);
+            return false;
         }
     }
 
-    private string NotCleanly(string reason) => $"The volume on {plan.Meta} was not unmounted cleanly: {reason} The "
-        + "last commit is intact; the next mount recovers the volume.";
+    private string NotCleanly(string reason) => $"The volume on {plan.Meta} was not unmounted cleanly: {reason}"
+        + $"{DeviceErrors()} The last commit is intact; the next mount recovers the volume.";
 
-    private static async Task<FsError> LeaveAsync(IMountedNode node, bool isClosed)
+    private async Task<FsError> LeaveAsync(IMountedNode node, bool isClosed)
     {
         try
         {
             if (isClosed)
-                return await node.UnmountAsync();
+            {
+                // Removing a SCSI registration can hang like any other I/O.
+                var error = await node.UnmountAsync();
+                if (error == FsError.None)
+                    await claim.ReleaseAsync();
+                return error;
+            }
 
             // An application could still write after the volume is released, so keep the claim: commit pending changes
             // and let the next mount recover the volume.
@@ -242,7 +252,7 @@ internal sealed class ShutdownSequence(
         _ = Task.Run(node.Mount.Deletion.Abandon);
         if (await HasEndedAsync(leaving, CommitTimeout, CancellationToken.None))
             return null;
-        string step = node.UnmountStep;
+        string step = node.UnmountStep is { Length: > 0 } known ? known : "A device or the leader did not respond.";
         _ = Task.Run(() => node.Mount.Isolate("The forced unmount timed out. " + step));
         return await HasEndedAsync(leaving, EndTimeout, CancellationToken.None) ? null : step;
     }

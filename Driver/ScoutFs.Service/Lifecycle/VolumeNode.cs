@@ -70,7 +70,7 @@ internal sealed class VolumeNode : IAsyncDisposable
         _time = time;
         _log = log;
         _claim = new MountClaim(plan, records, _state, time, log);
-        _shutdown = new ShutdownSequence(plan, _claim, _state, time, log);
+        _shutdown = new ShutdownSequence(plan, _claim, _state, time, log) { DeviceErrors = DescribeDevices };
         _startedAt = time.GetUtcNow();
         Recalls = new RequestedRecalls(Calls);
         WaitReasons = new WaitReasons(time);
@@ -99,6 +99,9 @@ internal sealed class VolumeNode : IAsyncDisposable
 
     /// <summary>The node's log.</summary>
     public ILogger Log => _log;
+
+    /// <inheritdoc cref="MountClaim.Rid"/>
+    public ulong Rid => _claim.Rid;
 
     /// <summary>The mount point.</summary>
     public string MountPoint => _plan.MountPoint;
@@ -237,13 +240,15 @@ internal sealed class VolumeNode : IAsyncDisposable
     }
 
     /// <summary>Serves requests until the mount is detached and unused, then releases the volume.</summary>
-    /// <param name="stop">Requests an unmount; processes that use the mount get a grace period.</param>
+    /// <param name="stop">Requests an unmount, which is forced after the unmount timeout.</param>
     /// <param name="force">Requests a forced unmount, even if the mount is busy.</param>
     /// <returns>The exit code.</returns>
     public async Task<int> ServeAsync(CancellationToken stop, CancellationToken force)
     {
         var frontEnd = _frontEnd!;
-        using var leaveNow = CancellationTokenSource.CreateLinkedTokenSource(force, _forceLeaving.Token);
+        using var overdue = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _time);
+        await using var onStop = stop.Register(() => overdue.CancelAfter(_plan.UnmountTimeout));
+        using var leaveNow = CancellationTokenSource.CreateLinkedTokenSource(force, _forceLeaving.Token, overdue.Token);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leaveNow.Token);
         if (!await _shutdown.HasEndedAsync(frontEnd.Completion, Timeout.InfiniteTimeSpan, end.Token))
         {
@@ -450,6 +455,10 @@ internal sealed class VolumeNode : IAsyncDisposable
         if (_watch.Removal is { } late)
             Mount!.Isolate(late);
     }
+
+    private string DescribeDevices() => RawBlockDevice.ErrorsOf(_devices) + string.Concat(
+        DeviceTimes.Zip([_plan.Meta, _plan.Data]).Where(static device => device.First.PendingCount > 0).Select(
+            static device => $" {device.Second} has not completed its I/O; check this host's paths to it."));
 
     private void ListenTo(IMountedNode node)
     {

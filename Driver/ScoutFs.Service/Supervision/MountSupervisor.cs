@@ -17,6 +17,9 @@ internal sealed class MountSupervisor
     // A stopping node forces the unmount after its timeout, and then needs at most 30 seconds.
     private static readonly TimeSpan ForcedEnd = TimeSpan.FromSeconds(30);
 
+    // A killed process exits immediately, unless it has I/O in flight that never completes.
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(5);
+
     private readonly string _volume;
     private readonly Func<INodeChild> _start;
     private readonly TimeSpan _timeout;
@@ -91,7 +94,8 @@ internal sealed class MountSupervisor
 
             // The timeout of a stop also applies to a node that hangs before it reports.
             var exit = WaitAsync(child, stop);
-            var report = await child.Report;
+            _ = await Task.WhenAny(child.Report, exit);
+            var report = child.Report.IsCompleted || !stop.IsCancellationRequested ? await child.Report : null;
             if (report is { Error: null })
             {
                 _log.VolumeMounted(_volume, report.MountPoint!, report.ProcessId);
@@ -150,7 +154,16 @@ internal sealed class MountSupervisor
         {
             _log.VolumeKilled(_volume);
             child.Kill();
-            return await child.Exit;
+        }
+
+        try
+        {
+            return await child.Exit.WaitAsync(KillTimeout, _time, CancellationToken.None);
+        }
+        catch (TimeoutException)
+        {
+            _log.VolumeStuck(_volume);
+            return ExitCodes.NotClean;
         }
     }
 }

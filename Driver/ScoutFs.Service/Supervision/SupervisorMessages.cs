@@ -49,4 +49,10 @@ internal static partial class SupervisorMessages
     [LoggerMessage(
         2121, LogLevel.Error, "The node of {Volume} did not exit and was killed; the next mount recovers the volume")]
     public static partial void VolumeKilled(this ILogger log, string volume);
+
+    [LoggerMessage(
+        2332,
+        LogLevel.Error,
+        "The node of {Volume} was killed but remains until the OS completes or fails its I/O. Check its disks")]
+    public static partial void VolumeStuck(this ILogger log, string volume);
 }
