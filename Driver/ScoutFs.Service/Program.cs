@@ -7,7 +7,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Hosting.WindowsServices;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Liveness;
-using ScoutFs.Devices;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Hosts;
 using ScoutFs.Platform.Permissions;
@@ -22,6 +22,7 @@ using ScoutFs.Service.Observability;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
 using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;
 
@@ -156,17 +157,21 @@ internal static class Program
 
         // Otherwise the daemon would keep the caller's working directory busy while the volume is mounted.
         Environment.CurrentDirectory = Path.GetPathRoot(AppContext.BaseDirectory)!;
+        using var deadline = new ExitDeadline(
+            plan.UnmountTimeout, StartReporter.NotifySystemd, ExitNow, TimeProvider.System, stop.Token, force.Token);
         plan = await StoredOptions.ApplyAsync(plan, stop.Token);
-        await using var meta = Open(plan.Meta, plan.Options);
-        await using var data = Open(plan.Data, plan.Options);
-        if (!plan.Options.IsCluster && ClusterNodeUse.FindUnrecorded(meta, data, RunningNodes.IsCopy) is { } use)
-            throw new NodeException(use);
+        await using var devices = await OpenAsync(plan, logger, stop.Token);
+        var (meta, data) = devices;
+        meta.ReadFailed = new ReadErrorLog(TimeProvider.System, logger).Report;
+        data.ReadFailed = new ReadErrorLog(TimeProvider.System, logger).Report;
         await using var node = new VolumeNode(plan, LocalMountRegistry.ForHost(), TimeProvider.System, logger)
         {
             ScrubDirectory = static () => StateDirectory.Prepare("scrub"),
         };
         await using var host = await AdminServer.StartAsync(plan, node, TimeProvider.System, log.Provider, stop.Token);
         await node.StartAsync(meta, data, fs => StartFrontEndAsync(fs, plan, logger, stop.Token), stop.Token);
+        var heartbeat = new DiskHeartbeat(meta, data, TimeProvider.System);
+        heartbeat.Start(node.Mount!, node.Rid, plan.Options.IsCluster, Environment.MachineName);
         NodeLog.SetVolume(node.Id);
         logger.Listening(plan.SocketPath, plan.MetricsAddress?.ToString() ?? "no port");
         reporter.Succeed(plan, keepsInput: arguments.IsUntilEof);
@@ -176,6 +181,9 @@ internal static class Program
             node.MemoryLimitBytes, () => node.Counts.Operations, TimeProvider.System);
         int exitCode = await ServeAsync(node, plan, logger, stop.Token, force.Token);
         StartReporter.NotifySystemd("STOPPING=1");
+        deadline.Shorten();
+        if (exitCode == ExitCodes.Success)
+            await heartbeat.ClearAsync();
         if (node.IsStuck)
         {
             // Send the last responses, then exit: a hung task must not keep the devices open.
@@ -185,6 +193,13 @@ internal static class Program
         }
 
         return exitCode;
+
+        void ExitNow()
+        {
+            logger.ExitOverdue(plan.Meta, plan.Data);
+            log.Dispose();
+            Environment.Exit(ExitCodes.NotClean);
+        }
     }
 
     // The archiver runs until the volume is unmounted, because the last applications may still wait for recalls.
@@ -220,18 +235,30 @@ internal static class Program
             + "mounting.");
     }
 
-    // Opens exclusively, to keep other tools from writing, unless other nodes on this host may share the device. With
-    // fence=scsi they cannot, because the disk sees all nodes of a host as one initiator.
-    private static RawBlockDevice Open(string path, NodeOptions options)
+    // Cluster nodes on one host may share the devices. With fence=scsi they cannot, because the disk sees all nodes of
+    // a host as one initiator.
+    private static async Task<DevicePair> OpenAsync(
+        MountConfiguration plan, ILogger logger, CancellationToken cancellationToken)
     {
-        bool isShared = options is { IsCluster: true, Fence: not FenceKind.Scsi };
-        var opened = BlockDevices.Open(path, DeviceOpenOptions.ForWriting with
+        var guard = new DeviceGuard(TimeProvider.System, logger.CheckingForWriters)
         {
-            Exclusive = !isShared,
-            HasOtherWriters = options.IsCluster,
-            Discards = options.Discards,
-        });
-        return opened.Device ?? throw new NodeException(opened.Message);
+            Policy = plan.Options.IsCluster ? HolderPolicy.Join
+                : plan.IsTakeOver ? HolderPolicy.TakeOver
+                : HolderPolicy.LeaveToCaller,
+            IsShared = plan.Options is { IsCluster: true, Fence: not FenceKind.Scsi },
+            Discards = plan.Options.Discards,
+        };
+        try
+        {
+            return await guard.OpenAsync(plan.Meta, plan.Data, cancellationToken);
+        }
+        catch (VolumeException refusal)
+        {
+            bool mayJoin = !plan.Options.IsCluster && refusal.Error == FsError.DeviceBusy;
+            throw new NodeException(
+                refusal.Message + (mayJoin ? " To join a running cluster, mount with -o cluster." : ""),
+                inner: refusal);
+        }
     }
 
     private static void Force(CancellationTokenSource stop, CancellationTokenSource force)

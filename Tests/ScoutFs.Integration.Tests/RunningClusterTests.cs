@@ -1,12 +1,15 @@
 using System;
 using System.Diagnostics;
 using System.IO;
+using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cluster.Grpc.Liveness;
+using ScoutFs.Integration.Tests.Devices;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -98,15 +101,32 @@ internal sealed class RunningClusterTests
 
     [Test]
     public async Task Command_ItsDataWithACleanCopyOfTheMetadata_IsRefused(
-        [Values("volume", "change-format-version", "mount")] string command)
+        [Values("volume", "change-format-version", "mount", "prepare-empty-data-device")] string command)
     {
         string[] arguments = command switch
         {
             "volume" => ["volume", "mkdir", _cleanMeta, _images.Data, "/new"],
             "mount" => ["mount", _cleanMeta, _images.Data, _images.InDirectory("second")],
+            "prepare-empty-data-device" => [command, _cleanMeta, _images.Data],
             _ => [command, "--format-version", "2", "--offline", _cleanMeta, _images.Data],
         };
         Assert.That((await CliRun.RunAsync(arguments)).Expect(1).Error, Does.Contain($"{_images.Data} {InUse}"));
+    }
+
+    // The locks of this host do not reach a loop device on a loop device, just as they do not reach another host.
+    [Test]
+    public async Task Guard_OneOfItsDevicesByAPathWithoutLocks_FindsTheNode([Values] bool isMeta)
+    {
+        await using var spare = TestDisk.Create(DiskKind.Image, 1 << 20);
+        await using var lower = spare.AddLoop(isMeta ? _images.Meta : _images.Data, "--direct-io=on");
+        await using var upper = spare.AddLoop(lower.Path, "--direct-io=on");
+        var guard = new DeviceGuard(new SlowTime(), static _ => { })
+        {
+            Policy = HolderPolicy.Force,
+            Records = new(new LocalMountRegistry(_images.InDirectory("other host"), "another boot")),
+        };
+        var refusal = await Assert.ThrowsAsync<VolumeException>(() => guard.OpenAsync(upper.Path, default));
+        Assert.That(refusal!.Message, Does.Contain(isMeta ? "accepts connections" : "is writing heartbeats"));
     }
 
     [Test]
@@ -135,4 +155,11 @@ internal sealed class RunningClusterTests
 
     private Task<CliRun> RepairAsync(string meta, string data) => CliRun.RunAsync(
         "repair", meta, data, "--take-over", "--to", _images.InDirectory("new.img"), "--create", "8G");
+
+    // Gives the node half a minute for a heartbeat.
+    private sealed class SlowTime : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime * 8, period);
+    }
 }

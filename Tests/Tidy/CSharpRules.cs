@@ -62,6 +62,15 @@ public static class CSharpRules
         }
     }
 
+    /// <summary>The product opens existing devices for writing only through <c>DeviceGuard</c>.</summary>
+    public static IEnumerable<Violation> GuardedWrites(SourceFile file)
+        => from name in file.Root.DescendantNodes().OfType<MemberAccessExpressionSyntax>()
+           where ProjectRules.IsProduct(file) && !file.IsBelow("Volume/ScoutFs.Devices/")
+               && file.Path != "Cluster/ScoutFs.Cluster.Grpc/Liveness/DeviceGuard.cs"
+           let type = name.Expression.ToString().Split('.')[^1]
+           where $"{type}.{name.Name}" is "DeviceOpenOptions.ForWriting" or "DeviceAccess.ReadWrite"
+           select file.At(name, $"{name}: use DeviceGuard, or BlockDevices.OpenNewImage for a new file");
+
     /// <summary>Whoever silences the compiler says why: on the pragma's line, or in the attribute.</summary>
     public static IEnumerable<Violation> Suppressions(SourceFile file)
     {

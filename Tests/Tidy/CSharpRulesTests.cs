@@ -26,6 +26,15 @@ public sealed class CSharpRulesTests
     }
 
     [Test]
+    public void GuardedWrites_Repository_Hold()
+        => Report.None(SourceTree.CSharp.SelectMany(CSharpRules.GuardedWrites));
+
+    [TestCase("class A { object F() => BlockDevices.Open(p, DeviceOpenOptions.ForWriting); }")]
+    [TestCase("class A { object F() => BlockDevices.Open(p, new() { Access = Devices.DeviceAccess.ReadWrite }); }")]
+    public void GuardedWrites_InACommand_AreFound(string text)
+        => Assert.That(Report.Of(CSharpRules.GuardedWrites, text, "Admin/ScoutFs.Cli/A.cs"), Has.Count.EqualTo(1));
+
+    [Test]
     public void Suppressions_Repository_Hold() => Report.None(SourceTree.CSharp.SelectMany(CSharpRules.Suppressions));
 
     [TestCase("#pragma warning disable CA1000\nclass A;")]

@@ -27,7 +27,7 @@ public static class ProjectRules
             ["ScoutFs.Volume"] = ["ScoutFs.Platform.Text"],
             ["ScoutFs.Devices"] = ["ScoutFs.Platform", "ScoutFs.Volume"],
             ["ScoutFs.Cluster"] = ["ScoutFs.Volume"],
-            ["ScoutFs.Cluster.Grpc"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Cluster"],
+            ["ScoutFs.Cluster.Grpc"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster"],
             ["ScoutFs.Driver"] = ["ScoutFs.Volume"],
             ["ScoutFs.Driver.WinFsp"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver", "WinFsp.Reference"],
             ["ScoutFs.Driver.Fuse"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver"],

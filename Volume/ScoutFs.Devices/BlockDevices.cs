@@ -23,6 +23,18 @@ public static class BlockDevices
         return RawBlockDevice.Open(path, options);
     }
 
+    /// <summary>Creates a sparse image file and opens it for exclusive writing.</summary>
+    /// <inheritdoc cref="CreateImage"/>
+    public static RawBlockDevice OpenNewImage(string path, long sizeBytes)
+    {
+        CreateImage(path, sizeBytes);
+        var opened = Open(path, DeviceOpenOptions.ForWriting);
+        if (opened.IsOpen)
+            return opened.Device;
+        File.Delete(path);
+        throw new VolumeException(opened.Error, opened.Message);
+    }
+
     /// <summary>Creates a sparse image file without opening it. On NTFS a file that is merely extended is not sparse.
     /// </summary>
     /// <param name="path">Must not exist.</param>

@@ -28,7 +28,8 @@ public sealed record DeviceOpenOptions
 
     /// <summary>
     /// Fail if the device is mounted or another process has it open exclusively, and block other exclusive opens. On
-    /// Windows this also blocks nonexclusive opens, except reads of whole disks.
+    /// Windows this also blocks nonexclusive opens, except reads of whole disks. On Linux, nonexclusive writers of a
+    /// block device block exclusive opens too, but not each other.
     /// </summary>
     public bool Exclusive { get; init; }
 

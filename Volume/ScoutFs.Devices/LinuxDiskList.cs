@@ -30,21 +30,44 @@ internal static class LinuxDiskList
             if (!hasSize || sectors == 0)
                 continue;
 
+            string? map = FindMultipathMap(folder, deviceFolder);
+
             // The kernel writes ! for the / in names of devices.
             disks.Add(new MachineDisk(Path.Combine(deviceFolder, name.Replace('!', '/')), sectors * SysfsSectorBytes)
             {
                 Ids = [.. links[name]],
                 Model = ModelOf(folder),
                 IsReadOnly = Read(folder, "ro") == "1",
-                Fault = Read(folder, "ro") == "1" ? "It is write protected. Remove the protection." : null,
+                MultipathMap = map,
+                Fault = map is not null ? $"It is one path of a multipath map. Use {map} instead."
+                    : Read(folder, "ro") == "1" ? "It is write protected. Remove the protection."
+                    : null,
             });
         }
 
         return [.. disks.OrderBy(disk => disk.Path.Length).ThenBy(disk => disk.Path, StringComparer.Ordinal)];
     }
 
+    /// <summary>Returns the best name of the multipath map that a disk is a path of, or null.</summary>
+    /// <param name="folder">The disk's directory in sysfs.</param>
+    /// <param name="deviceFolder">/dev.</param>
+    public static string? FindMultipathMap(string folder, string deviceFolder) =>
+        KernelFiles.Folders(Path.Combine(folder, "holders")).FirstOrDefault(IsMultipathMap) is { } map
+            ? FindLinks(Path.Combine(deviceFolder, "disk", "by-id"))[Path.GetFileName(map)]
+                .FirstOrDefault(Path.Combine(deviceFolder, "mapper", Read(map, "dm/name")))
+            : null;
+
+    private static bool IsMultipathMap(string folder) =>
+        Read(folder, "dm/uuid").StartsWith("mpath-", StringComparison.Ordinal);
+
     private static string ModelOf(string folder)
     {
+        if (IsMultipathMap(folder))
+        {
+            return KernelFiles.Folders(Path.Combine(folder, "slaves")).Select(ModelOf)
+                .FirstOrDefault(static model => model.Length > 0, "");
+        }
+
         // Virtual disks report a numeric vendor ID, which is not useful to show.
         string vendor = Read(folder, "device/vendor");
         string model = Read(folder, "device/model");

@@ -19,7 +19,24 @@ internal static class LinuxHolders
         FirstLine($"/sys/dev/block/{status.OwnNumber}/ro") == "1";
 
     /// <summary>Describes the holder for a message: "it is mounted at …", "it is part of …".</summary>
-    public static string OfBlockDevice(LinuxNative.FileStatus status)
+    public static string Of(string path, LinuxNative.FileStatus status)
+    {
+        if (!status.IsBlockDevice)
+            return OfFile(status);
+        if (FindKernelHolder(status) is { } holder)
+            return holder;
+        using var device = LinuxNative.Open(path, LinuxNative.OpenReadOnly | LinuxNative.OpenCloseOnExec);
+        return !device.IsInvalid && LinuxDeviceMarks.Has(device, LinuxDeviceMarks.SharedWriter)
+            ? "a cluster node on this host has it open"
+            : Unknown;
+    }
+
+    /// <summary>Whether the scoutfs kernel module has the block device mounted.</summary>
+    public static bool IsMountedByModule(LinuxNative.FileStatus status) =>
+        FindMount(status.OwnNumber)?.FsType == "scoutfs";
+
+    /// <summary>Describes the filesystem, stacked device or swap area that holds a block device, or null.</summary>
+    public static string? FindKernelHolder(LinuxNative.FileStatus status)
     {
         string own = OfNumber(status.OwnNumber, "it") ?? "";
         if (own.Length > 0)
@@ -35,11 +52,14 @@ internal static class LinuxHolders
                 return holder;
         }
 
-        return Unknown;
+        return null;
     }
 
-    /// <summary>Describes the process that holds the flock on a file.</summary>
-    public static string OfFile(LinuxNative.FileStatus status)
+    private static MountLine? FindMount(string number) =>
+        Lines("/proc/self/mountinfo").Select(MountLine.TryParse).FirstOrDefault(line => line?.Device == number);
+
+    // Describes the process that holds the flock on a file.
+    private static string OfFile(LinuxNative.FileStatus status)
     {
         // 1: FLOCK  ADVISORY  WRITE 1234 08:02:131 0 EOF
         string place = $"{status.FsNumberHex}:{status.Ino}";
@@ -58,11 +78,8 @@ internal static class LinuxHolders
 
     private static string? OfNumber(string number, string subject)
     {
-        if (Lines("/proc/self/mountinfo").Select(MountLine.TryParse).FirstOrDefault(line => line?.Device == number)
-            is { } mounted)
-        {
+        if (FindMount(number) is { } mounted)
             return $"{subject} is mounted at {mounted.Path}";
-        }
 
         if (Folders($"/sys/dev/block/{number}/holders") is [var holder, ..])
         {

@@ -43,20 +43,17 @@ internal static class LinuxLoopAliases
         foreach (string alias in Of(handle))
         {
             if (LinuxNative.TryGetStatus(alias, out var status) && IsHeld(alias, status))
-            {
-                string holder = status.IsFile ? LinuxHolders.OfFile(status) : LinuxHolders.OfBlockDevice(status);
-                return $"it is another path to {alias}, and {holder}";
-            }
+                return $"it is another path to {alias}, and {LinuxHolders.Of(alias, status)}";
         }
 
         return null;
     }
 
-    /// <summary>Whether a <see cref="LinuxSharedWriters">shared writer</see> uses another path.</summary>
+    /// <summary>Whether a <see cref="LinuxDeviceMarks.SharedWriter"/> uses another path.</summary>
     public static bool HaveSharedWriter(SafeFileHandle handle) => Of(handle).Exists(static alias =>
     {
         using var other = LinuxNative.Open(alias, LinuxNative.OpenReadOnly | LinuxNative.OpenCloseOnExec);
-        return !other.IsInvalid && LinuxSharedWriters.Any(other);
+        return !other.IsInvalid && LinuxDeviceMarks.Has(other, LinuxDeviceMarks.SharedWriter);
     });
 
     private static bool IsHeld(string path, LinuxNative.FileStatus status)

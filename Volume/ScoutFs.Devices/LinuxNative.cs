@@ -74,6 +74,19 @@ internal static unsafe partial class LinuxNative
     public static SafeFileHandle Open(string path, int flags) =>
         new(Libc.Open(ToCString(path), flags), ownsHandle: true);
 
+    /// <summary>Duplicates a file descriptor of a process, with close-on-exec. Returns an invalid handle on failure.
+    /// </summary>
+    public static SafeFileHandle Duplicate(int processId, int descriptor)
+    {
+        // The same on all architectures, since Linux 5.6.
+        const int PidfdOpen = 434;
+        const int PidfdGetfd = 438;
+        using var process = new SafeFileHandle(Libc.SystemCall(PidfdOpen, processId), ownsHandle: true);
+        return new(
+            process.IsInvalid ? -1 : Libc.SystemCall(PidfdGetfd, FileDescriptor(process), descriptor),
+            ownsHandle: true);
+    }
+
     /// <summary>flock(2). The lock is released when the handle is closed.</summary>
     public static bool TryLock(SafeFileHandle handle, int operation) => Libc.Lock(handle, operation) == 0;
 

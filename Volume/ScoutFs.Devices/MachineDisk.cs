@@ -19,6 +19,9 @@ public sealed record MachineDisk(string Path, long SizeBytes)
     /// <summary>Manufacturer and product; may be empty.</summary>
     public string Model { get; init; } = "";
 
+    /// <summary>The name of the dm-multipath map that this disk is one path of; otherwise null.</summary>
+    public string? MultipathMap { get; init; }
+
     /// <summary>The disk is offline in Windows. Always false on Linux.</summary>
     public bool IsOffline { get; init; }
 

@@ -79,15 +79,18 @@ public sealed partial class RawBlockDevice
         {
             // A loop device on top of the file is another writer that takes no lock.
             if (LinuxLoopAliases.Of(handle) is [var loop, ..])
-                return Busy(path, $"it is set up as {loop}");
+                return Busy(path, status, $"it is set up as {loop}");
             if (!LinuxNative.TryLock(handle, LinuxNative.LockExclusiveNow))
                 return LinuxFailure(path, options, status, Marshal.GetLastPInvokeError());
         }
 
         if (options.Exclusive && status.IsBlockDevice && LinuxLoopAliases.FindHolder(handle) is { } holder)
-            return Busy(path, holder);
-        if (options is { Exclusive: false, Access: DeviceAccess.ReadWrite })
-            LinuxSharedWriters.Add(handle);
+            return Busy(path, status, holder);
+        bool isShared = options is { Exclusive: false, Access: DeviceAccess.ReadWrite };
+        if (options.Access == DeviceAccess.ReadWrite)
+            LinuxDeviceMarks.Add(handle, isShared ? LinuxDeviceMarks.SharedWriter : LinuxDeviceMarks.ExclusiveWriter);
+        if (isShared && FindObstacleToSharing(handle, status) is { } obstacle)
+            return Busy(path, status, obstacle);
         return DeviceOpenResult.Of(
             new RawBlockDevice(
                 path,
@@ -95,8 +98,17 @@ public sealed partial class RawBlockDevice
                 RoundDown(sizeBytes),
                 options,
                 isImage: status.IsFile,
-                note));
+                note)
+            {
+                SharedClaim = isShared && status.IsBlockDevice ? new LinuxSharedClaim(handle) : null,
+            });
     }
+
+    private static string? FindObstacleToSharing(SafeFileHandle handle, LinuxNative.FileStatus status) =>
+        LinuxDeviceMarks.Has(handle, LinuxDeviceMarks.ExclusiveWriter)
+            ? "it is mounted in standalone mode on this host, or another process has opened it exclusively"
+            : status.IsBlockDevice && !LinuxHolders.IsMountedByModule(status) ? LinuxHolders.FindKernelHolder(status)
+            : null;
 
     private static DeviceOpenResult LinuxFailure(
         string path, DeviceOpenOptions options, LinuxNative.FileStatus status, int errorNumber)
@@ -118,8 +130,7 @@ public sealed partial class RawBlockDevice
                     $"Cannot open {path} for {purpose} ({text}). Run this program as root, or change the "
                     + "permissions.");
             case LinuxNative.Ebusy or LinuxNative.Ewouldblock or LinuxNative.Etxtbsy:
-                return Busy(
-                    path, status.IsBlockDevice ? LinuxHolders.OfBlockDevice(status) : LinuxHolders.OfFile(status));
+                return Busy(path, status, LinuxHolders.Of(path, status));
             case LinuxNative.Erofs:
                 return DeviceOpenResult.Failed(
                     FsError.ReadOnly,
@@ -131,8 +142,14 @@ public sealed partial class RawBlockDevice
         }
     }
 
-    private static DeviceOpenResult Busy(string path, string holder) => DeviceOpenResult.Failed(
-        FsError.DeviceBusy, $"{path} is in use: {holder}. Release it first, or specify another device.");
+    private static DeviceOpenResult Busy(string path, LinuxNative.FileStatus status, string holder)
+    {
+        string advice = status.IsBlockDevice
+            && LinuxDiskList.FindMultipathMap($"/sys/dev/block/{status.OwnNumber}", "/dev") is { } map
+            ? $"It is one path of a multipath map; specify {map} instead."
+            : "Release it first, or specify another device.";
+        return DeviceOpenResult.Failed(FsError.DeviceBusy, $"{path} is in use: {holder}. {advice}");
+    }
 
     // Uses fdatasync. .NET offers only fsync, which would also write an image file's timestamps on every flush.
     private FsError FlushOnLinux()

@@ -93,8 +93,17 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 
     /// <summary>Whether another handle on this host writes to the device without exclusion, as a cluster node does.
     /// Only on Linux can an exclusive open succeed in that case.</summary>
-    public bool HasSharedWriter =>
-        OperatingSystem.IsLinux() && (LinuxSharedWriters.Any(_handle) || LinuxLoopAliases.HaveSharedWriter(_handle));
+    public bool HasSharedWriter => OperatingSystem.IsLinux()
+        && (LinuxDeviceMarks.Has(_handle, LinuxDeviceMarks.SharedWriter) || LinuxLoopAliases.HaveSharedWriter(_handle));
+
+    /// <summary>Whether this shared writer's block device is open exclusively elsewhere: in another program, in the
+    /// scoutfs kernel module, or in a cluster node whose container has its own /dev.</summary>
+    public bool HasUnknownHolder => SharedClaim?.HasUnknownHolder == true;
+
+    /// <summary>Receives the message of each failed read, on the thread that ran it. It must not block.</summary>
+    public Action<string>? ReadFailed { get; set; }
+
+    private LinuxSharedClaim? SharedClaim { get; init; }
 
     /// <summary>Like <c>LastIoError</c>, but reset to null by a successful flush. Thread-safe.</summary>
     public string? Trouble => _trouble;
@@ -199,6 +208,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     /// <summary>Closes the device. Does not flush: a volume's writer decides what has to be durable.</summary>
     public ValueTask DisposeAsync()
     {
+        SharedClaim?.Dispose();
         _handle.Dispose();
         return ValueTask.CompletedTask;
     }
@@ -382,7 +392,10 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 
     private FsError Fail(string verb, long offsetBytes, string reason)
     {
-        _trouble = _lastIoError = $"Cannot {verb} {Name} at byte {offsetBytes}: {reason.TrimEnd('.')}.";
+        string message = $"Cannot {verb} {Name} at byte {offsetBytes}: {reason.TrimEnd('.')}.";
+        _trouble = _lastIoError = message;
+        if (verb == "read")
+            ReadFailed?.Invoke(message);
         return FsError.Io;
     }
 }

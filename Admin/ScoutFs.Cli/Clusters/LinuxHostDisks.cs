@@ -56,7 +56,7 @@ internal sealed class LinuxHostDisks : IAsyncDisposable
     {
         foreach (string path in _paths)
         {
-            if (BlockDevices.Open(path, DeviceOpenOptions.ForWriting).Device is not { } device)
+            if (BlockDevices.Open(path, new DeviceOpenOptions { Exclusive = true }).Device is not { } device)
                 return false;
             _devices.Add(device);
         }

@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Volume.Blocks;
@@ -59,7 +60,7 @@ internal static class ReservationStateCommands
                 "Afterwards every host can write to the disks. A fenced host that still has the volume mounted can "
                 + "then corrupt it: unmount there or restart it first.",
                 "Without --force it refuses while the volume records a mount or a disk has a key of unknown origin. It "
-                + "always refuses disks that are in use on this host.",
+                + "always refuses disks that a running node uses.",
             },
         };
         command.Add(force);
@@ -67,7 +68,9 @@ internal static class ReservationStateCommands
         var paths = ReservationCommands.AddDisks(command);
         command.OnRun((parse, console, cancellationToken) => RunAsync(
             paths(parse),
-            CliDevices.OpenForWritingAsync,
+            async (path, token) => await CliDevices
+                .ForWriting(console, parse.GetValue(force) ? HolderPolicy.Force : HolderPolicy.LeaveToCaller)
+                .OpenAsync(path, token),
             reservations => Clear(console, reservations, parse.GetValue(force), parse.GetValue(json)),
             cancellationToken));
         return command;

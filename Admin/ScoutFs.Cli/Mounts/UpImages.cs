@@ -220,7 +220,7 @@ internal sealed record UpImages(string Meta, string Data)
         // A killed run left this file behind, unless a concurrent run has it open.
         if (File.Exists(path))
         {
-            var old = BlockDevices.Open(path, DeviceOpenOptions.ForWriting);
+            var old = BlockDevices.Open(path, DeviceOpenOptions.ForReading with { Exclusive = true });
             if (old.Device is null && old.Error != FsError.TooSmall)
                 throw new VolumeException(old.Error, old.Message);
             if (old.Device is { } device)
@@ -228,14 +228,12 @@ internal sealed record UpImages(string Meta, string Data)
             File.Delete(path);
         }
 
-        var made = BlockDevices.Open(path, DeviceOpenOptions.ForWriting with { CreateSizeBytes = bytes });
-        if (made.Device is null)
-            throw new VolumeException(made.Error, made.Message);
+        var made = BlockDevices.OpenNewImage(path, bytes);
 
         // Read access to an image is read access to every file of the volume.
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        return made.Device;
+        return made;
     }
 
     private long FreeBytes()

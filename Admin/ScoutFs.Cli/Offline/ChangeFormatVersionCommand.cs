@@ -82,9 +82,9 @@ internal static class ChangeFormatVersionCommand
 
         async Task<(SuperBlock Super, bool IsChanged)> TryAsync()
         {
-            await using var meta = await CliDevices.OpenForWritingAsync(metaPath, cancellationToken);
-            await using var data = await CliDevices.OpenForWritingAsync(dataPath, cancellationToken);
-            CliDevices.RequireNoUnrecordedNode(meta, data);
+            await using var devices = await CliDevices.ForWriting(console)
+                .OpenAsync(metaPath, dataPath, cancellationToken);
+            var (meta, data) = devices;
             return await VolumeEdits.ChangeFormatVersionAsync(meta, data, version, cancellationToken);
         }
     }

@@ -39,7 +39,7 @@ internal static class ChangeQuorumConfigCommand
     private static async Task<int> RunAsync(
         CliConsole console, string metaPath, QuorumSlot[] slots, CancellationToken cancellationToken)
     {
-        await using var meta = await CliDevices.OpenForWritingAsync(metaPath, cancellationToken);
+        await using var meta = await CliDevices.ForWriting(console).OpenAsync(metaPath, cancellationToken);
         var super = await VolumeEdits.ChangeQuorumConfigAsync(meta, slots, cancellationToken);
         console.Print("Successfully changed quorum config for scoutfs filesystem:");
         CliQuorum.PrintField(console, "meta device path:", metaPath);

@@ -85,7 +85,8 @@ internal static class DisksCommand
 
     private static void Print(CliConsole console, MachineDisk disk, IReadOnlyList<DeviceSignature>? held)
     {
-        string verdict = disk.Fault is not null ? "cannot be used"
+        string verdict = disk.MultipathMap is { } map ? $"a path of {map}"
+            : disk.Fault is not null ? "cannot be used"
             : held is null ? "cannot be read"
             : held.Any(CliSignatures.IsScoutFs) ? "has a volume"
             : held.Count > 0 ? "can be used, but contains data"
@@ -120,6 +121,8 @@ internal static class DisksCommand
             writer.WriteBoolean("read_only", disk.IsReadOnly);
             writer.WriteBoolean("usable", disk.Fault is null && held is not null);
             writer.WriteString("fault", disk.Fault);
+            if (disk.MultipathMap is { } map)
+                writer.WriteString("multipath_map", NameText.Readable(map));
             WriteHeld(writer, held);
             writer.WriteEndObject();
         }

@@ -9,6 +9,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Devices;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Allocation;
@@ -39,7 +40,7 @@ internal static class MkfsCommand
         version.Description = "Format version, 1 or 2. [default: 2]";
         var force = new Option<bool>("--force", "-f")
         {
-            Description = "Overwrite any data on the devices, even a volume that is mounted elsewhere.",
+            Description = "Overwrite any data on the devices, unless a running node is found to use them.",
         };
         var small = new Option<bool>("--allow-small-size", "-A")
         {
@@ -137,8 +138,10 @@ internal static class MkfsCommand
             images.Create(dataPath, sizeBytes);
         }
 
-        await using var meta = await CliDevices.OpenForWritingAsync(metaPath, cancellationToken);
-        await using var data = await CliDevices.OpenForWritingAsync(dataPath, cancellationToken);
+        // Without --force, RequireEmpty refuses every volume.
+        var guard = CliDevices.ForWriting(console, isForced ? HolderPolicy.Force : HolderPolicy.LeaveToCaller);
+        await using var devices = await guard.OpenAsync(metaPath, dataPath, cancellationToken);
+        var (meta, data) = devices;
         var metaHeld = await CliSignatures.FindAsync(meta, cancellationToken);
         var dataHeld = await CliSignatures.FindAsync(data, cancellationToken);
         if (!isForced)
@@ -147,7 +150,6 @@ internal static class MkfsCommand
             RequireEmpty(data, dataHeld);
         }
 
-        CliDevices.RequireNoClusterNode(meta, data);
         var plan = Plan(request, meta, data, console.Time);
         if (plan.TotalMetaBlocks < MetaReserve.MinTotalBlocks)
         {
@@ -173,7 +175,7 @@ internal static class MkfsCommand
         catch (VolumeException failure) when (failure.Error == FsError.Io)
         {
             // A device reports a full disk below its image file as an I/O error.
-            throw Array.Find([meta, data], static device => device is RawBlockDevice { WasDiskFull: true }) is { } full
+            throw Array.Find([meta, data], static device => device.WasDiskFull) is { } full
                 ? new VolumeException(
                     FsError.NoSpace,
                     $"The disk that holds {full.Name} is full, so no volume was created. Free some space on it, or "

@@ -48,7 +48,7 @@ internal static class PrepareEmptyDataDeviceCommand
         });
         command.OnRun((parse, console, cancellationToken) => parse.GetValue(check)
             ? CheckAsync(console, parse.GetRequiredValue(meta), parse.GetValue(data), cancellationToken)
-            : PrepareAsync(parse.GetRequiredValue(meta), parse.GetValue(data)!, cancellationToken));
+            : PrepareAsync(console, parse.GetRequiredValue(meta), parse.GetValue(data)!, cancellationToken));
         return command;
     }
 
@@ -99,10 +99,10 @@ internal static class PrepareEmptyDataDeviceCommand
     }
 
     private static async Task<int> PrepareAsync(
-        string metaPath, string dataPath, CancellationToken cancellationToken)
+        CliConsole console, string metaPath, string dataPath, CancellationToken cancellationToken)
     {
-        await using var meta = await CliDevices.OpenForWritingAsync(metaPath, cancellationToken);
-        await using var data = await CliDevices.OpenForWritingAsync(dataPath, cancellationToken);
+        await using var devices = await CliDevices.ForWriting(console).OpenAsync(metaPath, dataPath, cancellationToken);
+        var (meta, data) = devices;
         await RequireNothingToLoseAsync(meta, data, cancellationToken);
         _ = await VolumeEdits.PrepareEmptyDataDeviceAsync(meta, data, cancellationToken);
         return 0;

@@ -139,15 +139,8 @@ internal static class RepairCommand
             throw new VolumeException(FsError.Invalid, "Name the new metadata device with --to, or use --dry-run.");
         RequireDistinct(request);
 
-        // Holding the old device keeps this host from mounting it, and shows whether the target is the same device.
-        var reading = DeviceOpenOptions.ForReading;
-        var writing = options.IsDryRun ? reading : DeviceOpenOptions.ForWriting;
-        await using var meta = Open(request.Meta, reading with { Exclusive = !options.IsDryRun });
-        await using var data = Open(request.Data, writing);
-        if (!options.IsDryRun)
-            CliDevices.RequireNoClusterNode(meta, data);
-        if (options is { TakeOver: true, IsDryRun: false })
-            await RequireNoRunningNodeAsync(meta, data, cancellationToken);
+        await using var devices = await OpenVolumeAsync(console, request, options, cancellationToken);
+        var (meta, data) = devices;
         await RequireNoOtherUseAsync(data, options.Force, cancellationToken);
         using var created = new MkfsImages();
         bool isCreated = request is { CreateBytes: not null, Target: not null } && !Path.Exists(request.Target);
@@ -155,12 +148,12 @@ internal static class RepairCommand
             created.Create(request.Target!, request.CreateBytes!.Value);
         await using var target = request.Target is null || (isCreated && options.IsDryRun)
             ? null
-            : Open(request.Target, writing);
+            : options.IsDryRun ? OpenForReading(request.Target)
+            : await ExplainBusyAsync(CliDevices
+                .ForWriting(console, options.Force ? HolderPolicy.Force : HolderPolicy.LeaveToCaller)
+                .OpenAsync(request.Target, cancellationToken));
         if (target is not null)
-        {
-            CliDevices.RequireNoClusterNode(target);
             await RequireNoForeignDataAsync(console, target, options.Force, cancellationToken);
-        }
 
         await using var scratch = new RepairScratch(request.Scratch ?? Path.GetTempPath(), (ulong)meta.SizeBytes);
         options = options with
@@ -222,25 +215,48 @@ internal static class RepairCommand
         }
     }
 
-    private static RawBlockDevice Open(string path, DeviceOpenOptions options)
+    private static async Task<DevicePair> OpenVolumeAsync(
+        CliConsole console, Request request, RepairOptions options, CancellationToken cancellationToken)
     {
-        var opened = BlockDevices.Open(path, options);
-        return opened.Device ?? throw new VolumeException(
-            opened.Error,
-            opened.Error == FsError.DeviceBusy
-                ? $"{opened.Message} A repair needs an unmounted volume, and three different devices."
-                : opened.Message);
+        if (!options.IsDryRun)
+        {
+            // Holding the old device keeps this host from mounting it, and shows whether the target is the same device.
+            var guard = new DeviceGuard(console.Time, console.Note)
+            {
+                Policy = options.TakeOver ? HolderPolicy.TakeOver : HolderPolicy.LeaveToCaller,
+                IsMetaReadOnly = true,
+            };
+            return await ExplainBusyAsync(guard.OpenAsync(request.Meta, request.Data, cancellationToken));
+        }
+
+        var meta = OpenForReading(request.Meta);
+        try
+        {
+            return new(meta, OpenForReading(request.Data));
+        }
+        catch (VolumeException)
+        {
+            await meta.DisposeAsync();
+            throw;
+        }
     }
 
-    private static async Task RequireNoRunningNodeAsync(
-        RawBlockDevice meta, RawBlockDevice data, CancellationToken cancellationToken)
+    private static RawBlockDevice OpenForReading(string path)
     {
-        if (await RunningNodes.FindAsync(LocalMountRegistry.ForHost(), meta, data, cancellationToken) is { } sign)
+        var opened = BlockDevices.Open(path, DeviceOpenOptions.ForReading);
+        return opened.Device ?? throw new VolumeException(opened.Error, opened.Message);
+    }
+
+    private static async Task<T> ExplainBusyAsync<T>(Task<T> opening)
+    {
+        try
+        {
+            return await opening;
+        }
+        catch (VolumeException busy) when (busy.Error == FsError.DeviceBusy)
         {
             throw new VolumeException(
-                FsError.VolumeInUse,
-                $"--take-over is refused: {sign}. Nothing was changed. Unmount the volume on all nodes first. If both "
-                + $"devices are snapshots or copies of the volume, set {DeadMountProof.CopyVariable}=1.");
+                busy.Error, $"{busy.Message} A repair needs an unmounted volume, and three different devices.");
         }
     }
 
@@ -282,8 +298,6 @@ internal static class RepairCommand
     // A file that is created only if the repair asks for it.
     private sealed class RepairScratch(string directory, ulong metaBytes) : IAsyncDisposable
     {
-        private readonly MkfsImages _files = new();
-
         public string Directory => directory;
 
         public RawBlockDevice? Device { get; private set; }
@@ -293,7 +307,8 @@ internal static class RepairCommand
             string path = Path.Combine(directory, $"scoutfs-repair-{RandomNumberGenerator.GetHexString(16, true)}");
             try
             {
-                _files.Create(path, Math.Clamp(Math.Min(metaBytes, MaxScratchBytes) * 4, 1UL << 30, MaxScratchBytes));
+                ulong sizeBytes = Math.Clamp(Math.Min(metaBytes, MaxScratchBytes) * 4, 1UL << 30, MaxScratchBytes);
+                Device = BlockDevices.OpenNewImage(path, (long)sizeBytes);
             }
             catch (VolumeException failure)
             {
@@ -303,8 +318,6 @@ internal static class RepairCommand
                     + failure.Message);
             }
 
-            Device = Open(path, DeviceOpenOptions.ForWriting);
-
             // Unlinked now, it disappears even if the process is killed.
             if (!OperatingSystem.IsWindows())
                 File.Delete(path);
@@ -313,9 +326,11 @@ internal static class RepairCommand
 
         public async ValueTask DisposeAsync()
         {
-            if (Device is not null)
-                await Device.DisposeAsync();
-            _files.Dispose();
+            if (Device is null)
+                return;
+            await Device.DisposeAsync();
+            if (OperatingSystem.IsWindows())
+                File.Delete(Device.Name);
         }
     }
 

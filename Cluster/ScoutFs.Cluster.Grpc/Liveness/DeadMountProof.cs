@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
@@ -12,7 +13,7 @@ namespace ScoutFs.Cluster.Grpc.Liveness;
 /// <summary>Decides whether the holders of a volume are dead, so that it can be recovered without confirmation.
 /// </summary>
 /// <remarks>A mount of an earlier boot on shared disks needs two proofs: its record was written by this very host, and
-/// nothing writes to the volume for <see cref="QuietTime"/>. The second alone proves nothing, because an idle mount
+/// nothing writes to the volume for <see cref="QuietTime"/>. The second alone proves nothing, because a paused node
 /// does not write. Not thread-safe.</remarks>
 /// <param name="records">Mounts of this host.</param>
 /// <param name="meta">Metadata device; only read.</param>
@@ -85,7 +86,7 @@ public sealed class DeadMountProof(
 
     private async Task<string> FindLiveNodeAsync(CancellationToken cancellationToken) =>
         await StandaloneOwnership.InspectAsync(meta, cancellationToken) is { Use: { } use }
-            ? await RunningNodes.FindListenerAsync(use.Quorum, cancellationToken) ?? ""
+            ? await RunningNodes.FindListenerAsync(use, cancellationToken) ?? ""
             : "";
 
     // Empty if the volume stayed unchanged.
@@ -111,9 +112,15 @@ public sealed class DeadMountProof(
     {
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
         var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
+        var heartbeat = await DiskHeartbeat.ReadAsync(meta, super.Header.Fsid, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         if (error != FsError.None || use is null)
             return null;
-        return [super.Header.Seq.Value, .. use.Quorum.Slots.Select(static slot => slot.Block.WriteNr.Value)];
+        return
+        [
+            super.Header.Seq.Value,
+            heartbeat?.Header.Seq.Value ?? 0,
+            .. use.Quorum.Slots.Select(static slot => slot.Block.WriteNr.Value),
+        ];
     }
 }

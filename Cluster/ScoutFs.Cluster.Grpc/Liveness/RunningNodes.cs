@@ -6,9 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Platform.Text;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Liveness;
 
@@ -23,28 +21,14 @@ public static class RunningNodes
     /// <summary>Whether the administrator declares that the recorded mounts write to other devices.</summary>
     public static bool IsCopy => Environment.GetEnvironmentVariable(DeadMountProof.CopyVariable) == "1";
 
-    /// <summary>Checks all holders that are still readable on a volume that may be corrupt.</summary>
-    /// <param name="records">Mounts of this host.</param>
-    /// <param name="meta">Metadata device; only read.</param>
-    /// <param name="data">Data device, whose super block lists the slots if the other one is lost.</param>
-    /// <param name="cancellationToken">Cancels the search.</param>
-    public static async Task<string?> FindAsync(
-        LocalMountRegistry records, IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    /// <summary>Checks all holders of a volume, unless it is a metadump or declared to be a copy.</summary>
+    internal static async Task<string?> FindAsync(
+        LocalMountRegistry records, VolumeHolders use, CancellationToken cancellationToken)
     {
-        var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
-        if (error != FsError.None)
-            (error, super, _) = await SmallBlocks.ReadSuperAsync(data, cancellationToken);
-        if (error != FsError.None || IsCopy || MetadumpFsid.IsMatch(super.Header.Fsid))
+        if (IsCopy || use.Quorum.Slots.Any(static slot => MetadumpFsid.IsMatch(slot.Block.Header.Fsid)))
             return null;
-        var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
-        if (use is null)
-        {
-            using var blocks = new QuorumRecords(meta, super);
-            use = VolumeHolders.Of((await blocks.ReadAllAsync(skipUnreadable: true, cancellationToken)).Snapshot, []);
-        }
-
         return use.Holders.Select(holder => FindProcess(records, holder.Rid)).FirstOrDefault(static s => s is not null)
-            ?? await FindListenerAsync(use.Quorum, cancellationToken);
+            ?? await FindListenerAsync(use, cancellationToken);
     }
 
     /// <summary>Checks whether a mount runs on this host.</summary>
@@ -53,9 +37,10 @@ public static class RunningNodes
 
     /// <summary>Checks whether a held slot accepts a connection.</summary>
     /// <exception cref="OperationCanceledException">The probe was cancelled.</exception>
-    internal static async Task<string?> FindListenerAsync(QuorumSnapshot quorum, CancellationToken cancellationToken)
+    internal static async Task<string?> FindListenerAsync(VolumeHolders use, CancellationToken cancellationToken)
     {
-        QuorumSlot[] held = [.. quorum.Slots.Where(static slot => QuorumSnapshot.HasNode(slot.Block))
+        QuorumSlot[] held = [.. use.Quorum.Slots
+            .Where(slot => QuorumSnapshot.HasNode(slot.Block) && use.Holders.Any(holder => holder.Slot == slot.Slot.Nr))
             .Select(static slot => slot.Slot)];
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(Timeout);

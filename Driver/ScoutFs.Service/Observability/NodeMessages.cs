@@ -115,6 +115,19 @@ internal static partial class NodeMessages
     [LoggerMessage(2170, LogLevel.Warning, "{Warning}")]
     public static partial void DeviceAtRisk(this ILogger log, string warning);
 
+    [LoggerMessage(
+        2330,
+        LogLevel.Error,
+        "{Reason} Failed reads of this device since the mount: {Count}. Check the disk, its paths and the system log")]
+    public static partial void ReadFailed(this ILogger log, string reason, long count);
+
+    [LoggerMessage(
+        2331,
+        LogLevel.Error,
+        "The daemon did not stop in time and exits now; the next mount recovers the volume. Check that {Meta} and "
+        + "{Data} respond: the process remains until the OS completes or fails its I/O")]
+    public static partial void ExitOverdue(this ILogger log, string meta, string data);
+
     [LoggerMessage(2109, LogLevel.Warning, "{Reason}")]
     public static partial void ReservationTrouble(this ILogger log, string reason);
 

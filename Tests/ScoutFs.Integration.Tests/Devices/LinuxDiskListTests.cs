@@ -52,6 +52,27 @@ public sealed class LinuxDiskListTests
         Assert.That(LinuxDiskList.Find(At("sys"), At("dev"))[0].Ids, Is.Empty);
     }
 
+    [Test]
+    public void Find_MultipathMap_IsRecommendedInsteadOfItsPathsAndHasTheirModel([Values] bool hasLink)
+    {
+        Add("sdb", "2048", "0", "ACME", "Array");
+        Add("dm-0", "2048", "0", "", "");
+        _ = _folder.CreateSubdirectory("sys/dm-0/dm");
+        File.WriteAllText(At("sys/dm-0/dm/uuid"), "mpath-3600a\n");
+        File.WriteAllText(At("sys/dm-0/dm/name"), "mpatha\n");
+        _ = _folder.CreateSubdirectory("sys/dm-0/slaves");
+        _ = _folder.CreateSubdirectory("sys/sdb/holders");
+        _ = Directory.CreateSymbolicLink(At("sys/dm-0/slaves/sdb"), "../../sdb");
+        _ = Directory.CreateSymbolicLink(At("sys/sdb/holders/dm-0"), "../../dm-0");
+        if (hasLink)
+            Link("wwn-0x600a", "dm-0");
+        var disks = LinuxDiskList.Find(At("sys"), At("dev"));
+        string map = At(hasLink ? "dev/disk/by-id/wwn-0x600a" : "dev/mapper/mpatha");
+        Assert.That(disks[0].MultipathMap, Is.EqualTo(map));
+        Assert.That(disks[0].Fault, Does.Contain($"Use {map} instead"));
+        Assert.That((disks[1].Model, disks[1].Fault), Is.EqualTo(("ACME Array", (string?)null)));
+    }
+
     private string At(string name) => Path.Combine(_folder.FullName, name);
 
     private void Add(string name, string sectors, string readOnly, string vendor, string model)

@@ -35,11 +35,11 @@ internal sealed class LoopAliasTests
         await using var disk = TestDisk.Create(kind, SizeBytes);
         await using var alias = disk.AddLoop(NameOf(disk, name));
         await using var opened = alias.Open(DeviceOpenOptions.ForWriting);
-        Assert.That(ClusterNodeUse.Find(opened), Is.Null);
+        Assert.That(opened.HasSharedWriter, Is.False);
 
         await using var node = disk.Open(AsClusterNode);
 
-        Assert.That(ClusterNodeUse.Find(opened), Does.StartWith($"{alias.Path} is in use"));
+        Assert.That(opened.HasSharedWriter);
     }
 
     [Test]

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Liveness;
+using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Devices;
 using ScoutFs.Platform.Text;
@@ -49,9 +50,10 @@ internal sealed class VolumeMount : IPathNodes
         Func<VolumeMount, Task<T>> work,
         CancellationToken cancellationToken)
     {
-        await using var meta = await CliDevices.OpenForWritingAsync(operands.Meta, cancellationToken);
-        await using var data = await CliDevices.OpenForWritingAsync(operands.Data, cancellationToken);
-        CliDevices.RequireNoUnrecordedNode(meta, data);
+        var policy = operands.IsTakeOver ? HolderPolicy.TakeOver : HolderPolicy.LeaveToCaller;
+        await using var devices = await CliDevices.ForWriting(console, policy)
+            .OpenAsync(operands.Meta, operands.Data, cancellationToken);
+        var (meta, data) = devices;
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         using var record = new VolumeMountRecord(console, operands, meta);
         var options = new StandaloneNodeOptions
@@ -77,6 +79,8 @@ internal sealed class VolumeMount : IPathNodes
 
         record.ForgetRecovered();
         ReportRetries(console, node, meta, data);
+        var heartbeat = new DiskHeartbeat(meta, data, console.Time);
+        heartbeat.Start(node.Mount, record.Rid, isCluster: false, Environment.MachineName);
         await using (node)
         {
             var mount = new VolumeMount(node, operands.Meta);
@@ -84,6 +88,7 @@ internal sealed class VolumeMount : IPathNodes
             {
                 T result = await work(mount);
                 await mount.UnmountAsync();
+                await heartbeat.ClearAsync();
                 record.Forget();
                 return result;
             }
@@ -95,6 +100,7 @@ internal sealed class VolumeMount : IPathNodes
                     record.Forget();
                 else
                     console.Note($"{operands.Meta} could not be unmounted cleanly. {NextMount}");
+                await heartbeat.ClearAsync();
                 throw;
             }
         }

@@ -119,9 +119,9 @@ internal static class VolumePackCommands
     {
         await using var from = new FileStream(file, System.IO.FileMode.Open, FileAccess.Read);
         var sizes = await PackedVolume.ReadHeaderAsync(from, cancellationToken);
-        await using var meta = Create(metaPath, sizes.MetaBytes);
+        await using var meta = BlockDevices.OpenNewImage(metaPath, sizes.MetaBytes);
         created.Add(metaPath);
-        await using var data = Create(dataPath, sizes.DataBytes);
+        await using var data = BlockDevices.OpenNewImage(dataPath, sizes.DataBytes);
         created.Add(dataPath);
         _ = await CliProgress.RunAsync(console, isShown: true, async progress =>
         {
@@ -162,12 +162,6 @@ internal static class VolumePackCommands
             throw new VolumeException(
                 FsError.Exists, $"{file} already exists and is not overwritten. Specify a new file.");
         }
-    }
-
-    private static RawBlockDevice Create(string path, long sizeBytes)
-    {
-        var opened = BlockDevices.Open(path, DeviceOpenOptions.ForWriting with { CreateSizeBytes = sizeBytes });
-        return opened.Device ?? throw new VolumeException(opened.Error, opened.Message);
     }
 
     private sealed class ByteProgress(CliProgress progress, string phase, long totalBytes) : IProgress<long>

@@ -3208,7 +3208,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Overwrite any data on the devices, even a volume that is mounted elsewhere.</maml:para>
+          <maml:para>Overwrite any data on the devices, unless a running node is found to use them.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
