@@ -159,9 +159,18 @@ class Cluster:
         names = self._acknowledged() - self._read_back
         self._read_back |= names
         sums = ''.join(f'{hashlib.md5(contents(name)).hexdigest()}  {name}\n' for name in names)
-        in_parallel(lambda node: node.run(f'cd {MOUNT_POINT}/load; md5sum --check --quiet <<END\n{sums}END'),
-                    self.nodes)
+
+        # While the workload runs, each lookup waits for the directory's lock.
+        self._signal_workload('STOP')
+        try:
+            in_parallel(lambda node: node.run(f'cd {MOUNT_POINT}/load; md5sum --check --quiet <<END\n{sums}END'),
+                        self.nodes)
+        finally:
+            self._signal_workload('CONT')
         self._check_luns()
+
+    def _signal_workload(self, signal):
+        in_parallel(lambda node: node.run(f'systemctl kill --signal {signal} lab-writer'), self.nodes)
 
     def _acknowledged(self):
         return {name for node in self.nodes for name in node.acknowledged()}
