@@ -57,7 +57,7 @@ internal sealed class SanFaultTests
         {
             var leader = LeaderOf(world);
             var failing = faults.FailAsync(leader, fault, TimeSpan.FromSeconds(35));
-            Assert.That(await faults.WriteAsync(FollowerOf(world), isSynced: true), Is.Null.Or.Contains("Io"));
+            Assert.That(await faults.WriteAsync(FollowerOf(world), isSynced: true), Is.Null);
             await failing;
             await Task.Delay(TimeSpan.FromSeconds(60), world.Time);
             Assert.That(world.Living.Select(static one => one.Node!.StorageNotice), Is.All.Empty);

@@ -17,6 +17,8 @@ public sealed class InodeNumbers : IPrerequisite
     // Each request costs the leader a commit, which should not happen for every tenth inode.
     private const ulong SpreadRequestCount = 64 * FormatConstants.LockGroupSize;
 
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate;
     private readonly ILeader _leader;
     private ulong _next;
@@ -42,6 +44,10 @@ public sealed class InodeNumbers : IPrerequisite
 
     /// <summary>Decides when to start a new lock group early; null: never.</summary>
     public InodeSpreading? Spreading { get; init; }
+
+    /// <summary>The clock with which a request is repeated after an I/O error of the leader, whose host may have lost
+    /// its storage; null: the caller gets the error.</summary>
+    public TimeProvider? RetryClock { get; init; }
 
     /// <summary>Takes a number. If it returns false, the operation must wait on this pool as its
     /// prerequisite.</summary>
@@ -76,7 +82,10 @@ public sealed class InodeNumbers : IPrerequisite
             _hasSpread = false;
         }
 
-        return await request.OrCancelledAsync(cancellationToken);
+        var error = await request.OrCancelledAsync(cancellationToken);
+        if (error != FsError.Io || RetryClock is null)
+            return error;
+        return await RetryClock.DelayAsync(RetryDelay, cancellationToken) ? FsError.None : FsError.Cancelled;
     }
 
     private async Task<FsError> RequestAsync(ulong count)

@@ -112,6 +112,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         InodeNumbers CreateNumbers() => new(_gate, parts.Leader, options.InoAllocPerLock)
         {
             Spreading = spread == 0 ? null : new InodeSpreading(_items, Locks, parts.Time, spread),
+            RetryClock = parts.Shares is null ? null : parts.Time,
         };
         DirectoryNumbers = CreateNumbers();
         FileNumbers = CreateNumbers();
