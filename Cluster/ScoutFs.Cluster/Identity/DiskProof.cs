@@ -199,6 +199,9 @@ internal sealed class DiskProof : IDisposable
         return obstacle;
     }
 
+    /// <summary>Writes a challenge only to find out whether both disks accept writes.</summary>
+    public async Task<bool> TestWritesAsync() => (await _challenger.WriteAsync()).Serial != 0;
+
     /// <summary>Responds to another node.</summary>
     public async Task<DiskResponse> RespondAsync(DiskChallenge challenge)
     {

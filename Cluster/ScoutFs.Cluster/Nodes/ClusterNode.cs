@@ -495,7 +495,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             _voting = GuardAsync(VoteAsync(_voter), "The voter");
         _seeking = GuardAsync(_connector.RunAsync(_stop.Token), "The leader connector");
         _monitoring = GuardAsync(
-            _parts.Storage.RunAsync(FindPeers, () => Role == QuorumRole.Leader, Isolate, _stopMonitor.Token),
+            _parts.Storage.RunAsync(
+                FindPeers, () => Role == QuorumRole.Leader, _disks.TestWritesAsync, Isolate, _stopMonitor.Token),
             "The storage monitor");
         var error = await _channel.GreetAsync(cancellationToken);
         if (error != FsError.None)

@@ -104,11 +104,13 @@ internal sealed class StorageMonitor(NodeContext parts)
     /// <summary>Watches the devices until it is canceled.</summary>
     /// <param name="findPeers">Returns the slots of the user-mode nodes that this node is in contact with.</param>
     /// <param name="isLeader">Returns whether this node is the leader.</param>
+    /// <param name="writeDisks">Writes to both disks, and returns whether that succeeded.</param>
     /// <param name="isolate">Isolates the node with a message.</param>
     /// <param name="cancellationToken">Ends the loop.</param>
     public async Task RunAsync(
         Func<IEnumerable<QuorumSlot>> findPeers,
         Func<bool> isLeader,
+        Func<Task<bool>> writeDisks,
         Action<string> isolate,
         CancellationToken cancellationToken)
     {
@@ -117,7 +119,7 @@ internal sealed class StorageMonitor(NodeContext parts)
             long start = parts.Time.GetTimestamp();
             var (fault, isSettled, asked) = Sample();
             if (asked is not null)
-                _probe.Start();
+                _probe.Start(writeDisks);
             if (!isSettled)
             {
                 _aloneTime = default;

@@ -2,9 +2,6 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
-using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Storage;
 
@@ -21,22 +18,21 @@ internal sealed class StorageProbe(NodeContext parts)
     public Task Running { get; private set; } = Task.CompletedTask;
 
     /// <summary>Whether a test has begun within this time and succeeded.</summary>
-    public bool HasSucceededWithin(TimeSpan time) => parts.Pulse.IsYoungerThan(time)
-        && Volatile.Read(ref _succeededAt) is not Never and var at && parts.Time.GetElapsedTime(at) < time;
+    public bool HasSucceededWithin(TimeSpan time) =>
+        Volatile.Read(ref _succeededAt) is not Never and var at && parts.Time.GetElapsedTime(at) < time;
 
     /// <summary>Starts a test unless one is running.</summary>
-    public void Start()
+    /// <param name="writeDisks">Writes to both disks, and returns whether that succeeded.</param>
+    public void Start(Func<Task<bool>> writeDisks)
     {
-        parts.Pulse.Request();
         if (Running.IsCompleted)
-            Running = RunAsync();
+            Running = RunAsync(writeDisks);
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(Func<Task<bool>> writeDisks)
     {
         long start = parts.Time.GetTimestamp();
-        var block = AlignedBuffer.Create(FormatConstants.SmallBlockBytes);
-        if (await SmallBlocks.ReadAsync(parts.Data, FormatConstants.SuperBlkno, block, default) == FsError.None)
+        if (await writeDisks())
             Volatile.Write(ref _succeededAt, start);
     }
 }

@@ -77,7 +77,7 @@ internal sealed class SanFaultTests
 
     // The idle nodes can still read, which must not count as proof that their storage works.
     [Test]
-    public void Array_RefusesAllWrites_NoNodeGivesWay([Values(false)] bool isDataOnly) => Run(3, async (world, faults) =>
+    public void Array_RefusesAllWrites_NoNodeGivesWay([Values] bool isDataOnly) => Run(3, async (world, faults) =>
     {
         var length = TimeSpan.FromSeconds(90);
         Assert.That(await faults.WriteAsync(FollowerOf(world), isSynced: false), Is.Null);
