@@ -17,6 +17,9 @@ from .node import MOUNT_POINT, UNIT, Node
 FAILOVER_S = 120
 MOUNT_S = 300
 
+# The mount option with which an isolated node mounts again by itself.
+UNATTENDED = 'exit_when_isolated=1'
+
 
 def _list(nodes):
     return ' and '.join(map(str, nodes))
@@ -53,6 +56,8 @@ class Cluster:
 
         say('creating the cluster')
         place = f'{multipath_device(META)} {multipath_device(DATA)} {MOUNT_POINT}'
+        if not earlier:
+            place = f'-o {UNATTENDED} {place}'
         addresses = ','.join(node.address for node in self.nodes)
         output = self.nodes[0].run(f'scoutfs cluster init --node {addresses} --fence scsi {place}')
         token = re.search(r'join token: +(\w+)', output)[1]

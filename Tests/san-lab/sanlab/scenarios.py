@@ -4,7 +4,7 @@ import re
 import time
 
 from .array import DATA, META, SPARE, multipath_device
-from .cluster import MOUNT_S
+from .cluster import MOUNT_S, UNATTENDED
 from .host import Failure, require, say
 from .image import KERNELS
 from .machines import CLUSTER, FABRICS
@@ -70,6 +70,7 @@ def upgrade(cluster):
             node.run(f'systemctl stop lab-writer; systemctl stop {UNIT}')
             cluster.await_writes([other])
             node.install(cluster.package)
+            node.run(f"sed -i 's/cluster,allow_other/&,{UNATTENDED}/' /etc/scoutfs/scoutfs.json")
             node.run(f'systemctl start {UNIT}; systemctl start lab-writer', MOUNT_S)
         with cluster.undisturbed(cluster.nodes):
             cluster.await_writes(cluster.nodes)
