@@ -130,6 +130,10 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         if (paths.Length == 0)
             return;
         var (error, item) = await _fs.GetAttributesAsync(ino, _end.Token);
+
+        // Other nodes may change the file from now on, so Windows must drop its mapped pages.
+        if (error == FsError.Isolated)
+            Array.ForEach(paths, Changed);
         if (error != FsError.None)
             return;
         var before = _known.GetValueOrDefault(ino);

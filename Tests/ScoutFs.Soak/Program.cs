@@ -480,11 +480,13 @@ internal static class Program
                     var cluster = new ClusterOptions { CountOperations = CountOps, HasLinux = Machine == "mixed" };
                     cluster = cluster with { CountRounds = Rounds ?? cluster.CountRounds };
                     cluster = cluster with { HasClones = !cluster.HasLinux };
-                    var sound = new ClusterMachine(cluster);
-                    cluster = cluster with { HasFaults = true, HasSanFaults = true };
-                    var faulty = new ClusterMachine(cluster);
-                    var administered = new ClusterMachine(cluster with { HasAdministrator = true });
-                    return seed => (seed % 2 == 0 ? sound : seed % 4 == 1 ? faulty : administered).Run(seed);
+                    return seed => new ClusterMachine(cluster with
+                    {
+                        HasFaults = seed % 2 != 0,
+                        HasSanFaults = seed % 2 != 0,
+                        HasAdministrator = seed % 4 == 3,
+                        Bystander = new StaleReadBystander(seed).RunAsync,
+                    }).Run(seed);
                 case "threads":
                     var watch = Stopwatch.StartNew();
                     var threads = new ThreadsOptions

@@ -20,6 +20,7 @@ internal static class NodeStatusText
         string state = status.State switch
         {
             NodeState.Starting => "starting",
+            NodeState.Mounted when status.Cluster?.IsSuspended == true => "mounted but SUSPENDED",
             NodeState.Mounted => "mounted",
             NodeState.Isolated => "ISOLATED from its volume",
             NodeState.Stopping => "unmounting",
@@ -197,6 +198,7 @@ internal static class NodeStatusText
         writer.WriteStartObject("cluster");
         writer.WriteString("role", cluster.Role);
         writer.WriteBoolean("is_leading", cluster.IsLeading);
+        writer.WriteBoolean("is_suspended", cluster.IsSuspended);
         writer.WriteNumber("term", cluster.Term);
         writer.WriteNumber("locks", cluster.Locks);
         writer.WriteNumber("lock_waits", cluster.LockWaits);

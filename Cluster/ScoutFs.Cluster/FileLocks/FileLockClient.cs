@@ -141,11 +141,14 @@ public sealed partial class FileLockClient : IFileLocks
         // The leader cancels the delegation when it receives a request that is in flight now.
         if (file.InFlight.Count == 0)
             file.Delegation = response.Delegation;
+        bool isGrant = call.Op is FileLockOp.Try or FileLockOp.Wait && response.Result == FileLockResult.Granted;
+        bool isWithheld = isGrant && TryWithhold(call);
         if (call.Op == FileLockOp.Reduce)
             file.Reduce(call.Lock);
-        else if (call.Op != FileLockOp.Test && response.Result == FileLockResult.Granted)
+        else if (isGrant)
             OnGranted(call);
-        call.Complete(response.Result, response.Lock);
+        if (!isWithheld)
+            call.Complete(response.Result, response.Lock);
         SendUndo(file);
         return true;
     }
@@ -172,11 +175,7 @@ public sealed partial class FileLockClient : IFileLocks
         foreach (var call in _sent.Values)
             CompleteWithoutLeader(call);
         EndQuestions();
-        if (!_isServed)
-            return;
-        foreach (var file in _files.Values.Where(static file => file.Waiters.Count > 0).ToList())
-            Return(file);
-        FlushReport();
+        HandOverWaiters();
     }
 
     /// <summary>Reports all locks to a new leader and repeats the requests. The session must have dropped the old
@@ -225,14 +224,24 @@ public sealed partial class FileLockClient : IFileLocks
         _isEnded = true;
         foreach (var call in TakeAllCalls())
             call.Complete(FileLockResult.Isolated);
+        CompleteWithheld(FileLockResult.Isolated);
         _files.Clear();
+    }
+
+    private void HandOverWaiters()
+    {
+        if (!_isServed)
+            return;
+        foreach (var file in _files.Values.Where(static file => file.Waiters.Count > 0).ToList())
+            Return(file);
+        FlushReport();
     }
 
     private FileLockResult? FindRefusal() =>
         _isEnded ? FileLockResult.Isolated : !_isServed && IsStrict ? FileLockResult.Unavailable : null;
 
     private bool MayGrant(ClientFile file, FileLockMode mode) =>
-        !_isServed || (file.Delegation >= mode && _port.IsConnected);
+        !_isServed || (file.Delegation >= mode && _port.IsConnected && !IsSuspended);
 
     // Returns null if the request must wait or go to the leader.
     private FileLockResult? TryDecide(ClientFile file, FileLockOp op, in FileLock wanted, out FileLock holder)
@@ -420,7 +429,7 @@ public sealed partial class FileLockClient : IFileLocks
     {
         lock (_mutex)
         {
-            if (call.Outcome.Task.IsCompleted)
+            if (call.Outcome.Task.IsCompleted || TryCancelWithheld(call))
                 return;
             call.IsCancelled = true;
             if (_waits.Remove(call))

@@ -26,6 +26,12 @@ public enum ClusterEventKind
     /// <summary>With two slots: the leader is unreachable but still writes to the disk, so this node starts no
     /// election.</summary>
     Partitioned,
+
+    /// <summary>The lease of this node's mount expired, so that its calls wait.</summary>
+    Suspended,
+
+    /// <summary>This node's mount renewed its expired lease. The detail is the length of the suspension.</summary>
+    Resumed,
 }
 
 /// <summary>A change of leadership, for the log.</summary>

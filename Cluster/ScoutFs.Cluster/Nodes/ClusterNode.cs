@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
+using ScoutFs.Cluster.Leases;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
@@ -50,6 +51,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private readonly LeaderChannel _channel;
     private readonly Mount _mount;
     private readonly LeaderConnector _connector;
+    private readonly LeaseRenewer _renewer;
+    private Task _renewing = Task.CompletedTask;
     private Task _voting = Task.CompletedTask;
     private Task _seeking = Task.CompletedTask;
     private Task _monitoring = Task.CompletedTask;
@@ -72,7 +75,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _channel = new LeaderChannel(
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
         _disks = new DiskProof(parts, slot?.Nr, node.DisksCompared);
-        _connector = new LeaderConnector(parts, _channel, _disks) { Fenced = Isolate, Connected = OnConnected };
+        _connector = new LeaderConnector(parts, _channel, _disks)
+        {
+            Fenced = Isolate,
+            Connected = OnConnected,
+            Disconnected = OnDisconnected,
+        };
         if (slot is { } own)
         {
             if (QuorumSlot.Of(parts.Super.QuorumConfig) is [var first, var second])
@@ -100,6 +108,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             OptionsChanged = changed => _leadership.SetLogMergeWait(changed.LogMergeWaitTimeout),
         };
         _mount.Locks.MayHaveLinux = () => parts.Admission.MayHaveLinux;
+        _renewer = new LeaseRenewer(parts, _mount, _channel, new TermCheck(parts, slot is not null, _leadership));
         cut.Refused = Isolate;
         var messages = new MountMessageDispatcher(_mount);
         _channel.Attach(messages, messages);
@@ -155,12 +164,15 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <summary>A message that names the host or the array whose storage fails; empty if none is known to.</summary>
     public string StorageNotice => _parts.Storage.Notice;
 
+    /// <summary>A message that says why calls wait for the mount's lease; empty if they do not.</summary>
+    public string Suspension => _renewer.Suspension;
+
     /// <summary>Kernel-module nodes whose connections this node has recently refused.</summary>
     public IReadOnlyList<RefusedLinuxNode> RefusedLinuxNodes => _parts.Admission.Refused;
 
     /// <summary>A message that says what <see cref="UnmountAsync"/> is waiting for; empty if it is not
     /// waiting.</summary>
-    public string UnmountStep => _mount.UnmountStep is { Length: > 0 } step ? step : _step;
+    public string UnmountStep => _mount.UnmountStep is { Length: > 0 } step ? $"{step} {Suspension}".TrimEnd() : _step;
 
     /// <summary>The leader that this node runs; null if it is not the leader.</summary>
     internal LeaderServer? Leader => _leadership.Term?.Leader;
@@ -254,6 +266,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         var error = await _mount.UnmountAsync();
         if (error != FsError.None)
             return error;
+        _renewer.Stop();
         _step = "Waiting for the leader to reclaim this mount, or for other nodes to unmount.";
         error = await _channel.FarewellAsync(CancellationToken.None);
         if (error != FsError.None)
@@ -298,12 +311,14 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         StopMonitoring();
         await _monitoring;
         await _disks.StopAsync();
+        await _renewing;
         await _parts.Exits.StopAsync();
         await _mount.DisposeAsync();
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();
         _connector.Dispose();
         _disks.Dispose();
+        _renewer.Dispose();
         _stop.Dispose();
         _stopMonitor.Dispose();
     }
@@ -505,6 +520,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         if (_disks.Refusal.IsCompleted)
             return FsError.Invalid;
 
+        _renewing = _renewer.RunAsync(loop => GuardAsync(loop, "The renewal of the lease"));
+
         // Until the setting has been read, the mount assumes that there are kernel-module nodes.
         await _parts.Admission.PrefetchAsync(cancellationToken);
         return await _mount.StartAsync(cancellationToken);
@@ -555,11 +572,14 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     private void OnConnected(QuorumLeader leader)
     {
+        _renewer.OnConnectionChanged(isConnected: true);
         if (leader.Slot.Nr == _slot?.Nr)
             return;
         _parts.Fencing.OnFollowing();
         _parts.Report(new(ClusterEventKind.Following, leader.Term, $"mount {leader.Rid:x16} in slot {leader.Slot}"));
     }
+
+    private void OnDisconnected() => _renewer.OnConnectionChanged(isConnected: false);
 
     // Not CancelAsync, which would resume the waiters on thread pool threads.
     private static void Cancel(CancellationTokenSource source) => source.Cancel();
@@ -576,6 +596,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _ = _disks.StopAsync();
         _voter?.Isolate();
         _channel.Isolate();
+        _renewer.Stop();
         _leadership.Stop($"the node is isolated. {IsolationReason}");
     }
 

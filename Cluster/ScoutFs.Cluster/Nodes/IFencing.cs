@@ -38,6 +38,10 @@ public interface IFencing
     /// <summary>Like <see cref="IsDead"/>, but a <see cref="DeathClaim"/> alone does not count.</summary>
     bool IsProvenDead(ulong rid) => IsDead(rid);
 
+    /// <summary>Whether a mount's process is known to have ended, so that its lease does not matter. A fence does not
+    /// show that, because a fenced node may keep running. Must not block.</summary>
+    bool HasStopped(ulong rid) => false;
+
     /// <summary>A mount was alive <paramref name="age"/> ago, which refutes an earlier confirmation. Must not block.
     /// </summary>
     void OnAlive(ulong rid, TimeSpan age)

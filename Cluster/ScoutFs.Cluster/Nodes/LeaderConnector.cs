@@ -53,6 +53,9 @@ internal sealed class LeaderConnector : IDisposable
     /// <summary>Called when a leader has accepted the connection.</summary>
     public Action<QuorumLeader> Connected { get; init; } = static _ => { };
 
+    /// <summary>Called when that connection has closed.</summary>
+    public Action Disconnected { get; init; } = static () => { };
+
     /// <summary>Whether the most recently contacted leader is a kernel-module node.</summary>
     public bool IsLinux => _channel.IsLedByLinux;
 
@@ -77,6 +80,7 @@ internal sealed class LeaderConnector : IDisposable
                 long start = _parts.Time.GetTimestamp();
                 await StayAsync(end, cancellationToken);
                 _leaderNr = -1;
+                Disconnected();
                 bool wasShort = _parts.Time.GetElapsedTime(start) < SuccessorPollInterval;
                 _lostAt = IsLinux && _channel.HasLostSession && wasShort ? _parts.Time.GetTimestamp() : null;
                 eager = IsLinux || wasShort ? 0 : EagerPolls;

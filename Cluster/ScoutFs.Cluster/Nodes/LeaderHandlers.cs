@@ -20,6 +20,9 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
     /// <summary>Called with the sender of each greeting, before the leader records or recognizes it.</summary>
     public Action<ulong> Greeted { get; init; } = static _ => { };
 
+    /// <summary>Called with the sender of each greeting or request that may renew its lease.</summary>
+    public Action<ulong> Renewed { get; init; } = static _ => { };
+
     /// <summary>The leader.</summary>
     public LeaderServer Leader { get; set; } = null!;
 
@@ -40,6 +43,7 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
         ulong rid, WireGreeting greeting, InetAddress peer, CancellationToken cancellationToken)
     {
         Greeted(rid);
+        Renewed(rid);
         if (greeting.ServerTerm == 0UL)
         {
             bool isMember = (greeting.Flags & WireGreeting.FlagQuorum) != 0;
@@ -52,6 +56,9 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
         bool isLeaving = (greeting.Flags & WireGreeting.FlagFarewell) != 0;
         return Leader.TryRecognise(rid) || isLeaving ? FsError.None : FsError.Isolated;
     }
+
+    /// <inheritdoc/>
+    public void OnRenewal(ulong rid) => Renewed(rid);
 
     /// <inheritdoc/>
     public void OnLocksRecovered(ulong rid, bool isLast) => Leader.OnLocksRecovered(rid);

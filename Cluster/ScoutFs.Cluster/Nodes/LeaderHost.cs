@@ -40,6 +40,9 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     /// <summary>Called with the sender of each greeting.</summary>
     public Action<ulong> Greeted { get; init; } = static _ => { };
 
+    /// <summary>See <see cref="LeaderHandlers.Renewed"/>.</summary>
+    public Action<ulong> Renewed { get; init; } = static _ => { };
+
     /// <summary>See <see cref="LeaderServer.MayHaveLinux"/>; null keeps its default.</summary>
     public Func<bool>? MayHaveLinux { get; init; }
 
@@ -61,7 +64,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     public async ValueTask<FsError> StartAsync(
         IBlockDevice meta, IBlockDevice data, LeaderOptions options, Prng prng, CancellationToken cancellationToken)
     {
-        var handlers = new LeaderHandlers(Broken) { Greeted = Greeted };
+        var handlers = new LeaderHandlers(Broken) { Greeted = Greeted, Renewed = Renewed };
         var (error, server, fault) = await LeaderServer.StartAsync(
             meta, data, term, prng, handlers, options, time, counters, cancellationToken);
         if (server is null)

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
+using ScoutFs.Cluster.Leases;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
@@ -27,6 +28,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private readonly NodeContext _parts;
     private readonly ulong _term;
     private readonly LeaderHost _host;
+    private readonly GrantedLeases _leases;
     private readonly ReclaimedSlots _reclaimed;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -49,11 +51,13 @@ internal sealed class LeaderTerm : IAsyncDisposable
     {
         _parts = parts;
         _term = term;
+        _leases = new GrantedLeases(parts);
         _reclaimed = new ReclaimedSlots(parts);
         _host = new LeaderHost(term, parts.Time, parts.Counters)
         {
             Broken = End,
             Damaged = damaged,
+            Renewed = _leases.OnRenewed,
             Greeted = rid =>
             {
                 parts.Fencing.OnAlive(rid, TimeSpan.Zero);
@@ -95,6 +99,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         var (fault, former) = await FenceFormerLeadersAsync();
         if (fault.Length > 0)
             return fault;
+        _leases.OnFormerLeaders(former, _quorumAtStart);
         var error = await _host.StartAsync(
             _parts.Meta.Open(), _parts.Data, _parts.Leader, _parts.Prng.Fork("leader " + _term), _host.Stopping);
         if (Leader is not { } leader)
@@ -356,6 +361,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
             }
         }
 
+        // A fence stops only writes. The mount may read under its locks until its lease expires.
+        Sessions!.Close(rid);
+        if (!await _leases.WaitForExpiryAsync(rid, _host.Stopping))
+            return;
         FsError error, reported = FsError.None;
         while ((error = await _host.ReclaimAsync(rid)) is not (FsError.None or FsError.Isolated))
         {

@@ -1,5 +1,6 @@
 using System;
 using ScoutFs.Cluster.Leader;
+using ScoutFs.Cluster.Leases;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Storage;
@@ -12,6 +13,8 @@ namespace ScoutFs.Cluster.Nodes;
 /// <summary>Dependencies shared by all components of a node.</summary>
 internal sealed class NodeContext
 {
+    private volatile LeaseChallenge? _challenge;
+
     /// <summary>Creates the context.</summary>
     public NodeContext()
     {
@@ -87,6 +90,9 @@ internal sealed class NodeContext
 
     /// <summary>The tie-breaker; null unless this node has one of exactly two quorum slots.</summary>
     public DiskWitness? Witness { get; set; }
+
+    /// <summary>This node's latest challenge of a leader; null if there was none. Thread-safe.</summary>
+    public LeaseChallenge? Challenge { get => _challenge; set => _challenge = value; }
 
     /// <summary>Opens a separate accessor for the quorum blocks, so that readers never block the voter.</summary>
     public QuorumRecords OpenRecords() => new(Meta.Open(), Super);

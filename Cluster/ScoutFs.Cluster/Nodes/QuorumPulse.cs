@@ -1,5 +1,7 @@
 using System;
 using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
@@ -13,6 +15,10 @@ internal sealed class QuorumPulse(TimeProvider time)
 
     private bool _isRequested;
     private long _writtenAt = Never;
+    private TaskCompletionSource<FsError>? _awaited;
+
+    // Used by the voter only: those who wait for the pulse in progress.
+    private TaskCompletionSource<FsError>? _taken;
 
     /// <summary>Wakes the voter.</summary>
     public Action Requested { get; set; } = static () => { };
@@ -30,9 +36,31 @@ internal sealed class QuorumPulse(TimeProvider time)
         Requested();
     }
 
-    /// <summary>Whether a pulse was requested since the last call.</summary>
-    public bool TakeRequest() => Interlocked.Exchange(ref _isRequested, false);
+    /// <summary>Asks for a pulse that begins after this call.</summary>
+    /// <returns>Its result. The task never completes if no voter runs.</returns>
+    public Task<FsError> RequestAsync()
+    {
+        var created = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var awaited = Interlocked.CompareExchange(ref _awaited, created, null) ?? created;
+        Request();
+        return awaited.Task;
+    }
 
-    /// <summary>Records a successful pulse and the timestamp at which it began.</summary>
-    public void OnWritten(long start) => Volatile.Write(ref _writtenAt, start);
+    /// <summary>Whether a pulse was requested since the last call. If so, the voter must begin one.</summary>
+    public bool TakeRequest()
+    {
+        if (!Interlocked.Exchange(ref _isRequested, false))
+            return false;
+        _taken = Interlocked.Exchange(ref _awaited, null);
+        return true;
+    }
+
+    /// <summary>Records the result of a pulse and the timestamp at which it began.</summary>
+    public void OnEnded(FsError error, long start)
+    {
+        if (error == FsError.None)
+            Volatile.Write(ref _writtenAt, start);
+        _taken?.SetResult(error);
+        _taken = null;
+    }
 }

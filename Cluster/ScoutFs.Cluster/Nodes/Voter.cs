@@ -330,8 +330,7 @@ internal sealed class Voter : IDisposable
     {
         using var records = _parts.OpenRecords();
         long start = _parts.Time.GetTimestamp();
-        if (await records.WriteAsync(_slot.Nr, _parts.Rid, QuorumEventKind.Term, term, Now) == FsError.None)
-            _parts.Pulse.OnWritten(start);
+        _parts.Pulse.OnEnded(await records.WriteAsync(_slot.Nr, _parts.Rid, QuorumEventKind.Term, term, Now), start);
     }
 
     // Called after a step, with the role and term from before it.

@@ -78,6 +78,36 @@ public sealed class QuorumRecords : IDisposable
         return (FsError.None, new QuorumSnapshot(slots));
     }
 
+    /// <summary>Reads the blocks of all configured slots with a single I/O request.</summary>
+    /// <returns>None; Corrupt; or the device's error.</returns>
+    public async ValueTask<(FsError Error, QuorumSnapshot Snapshot)> ReadTogetherAsync(
+        CancellationToken cancellationToken)
+    {
+        const int blockBytes = FormatConstants.SmallBlockBytes;
+        if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
+            return (FsError.Cancelled, new QuorumSnapshot([]));
+        var block = _pool.TryRent()!;
+        try
+        {
+            var all = block.Memory[..((Slots[^1].Nr + 1) * blockBytes)];
+            var error = await _meta.ReadAsync((long)BlknoOf(0) * blockBytes, all, cancellationToken);
+            var slots = new List<(QuorumSlot Slot, QuorumBlock Block)>();
+            for (int i = 0; i < Slots.Count && error == FsError.None; i++)
+            {
+                var bytes = all.Span.Slice(Slots[i].Nr * blockBytes, blockBytes);
+                error = Verify(Slots[i].Nr, bytes);
+                slots.Add((Slots[i], Disk.Ref<QuorumBlock>(bytes)));
+            }
+
+            return (error, new QuorumSnapshot(error == FsError.None ? slots : []));
+        }
+        finally
+        {
+            _pool.Return(block);
+            _mutex.Leave();
+        }
+    }
+
     /// <summary>Records an event durably.</summary>
     /// <param name="slot">The mount's own slot.</param>
     /// <param name="rid">The mount.</param>
@@ -140,10 +170,9 @@ public sealed class QuorumRecords : IDisposable
     {
         Invariant.Require(slot is >= 0 and < FormatConstants.QuorumSlots);
         var error = await SmallBlocks.ReadAsync(_meta, BlknoOf(slot), into, cancellationToken);
-        if (error != FsError.None)
-            return error;
-        var fault = SmallBlocks.Verify(
-            into.Span[..FormatConstants.SmallBlockBytes], BlockMagic.Quorum, BlknoOf(slot), _fsid);
-        return fault.IsFound ? FsError.Corrupt : FsError.None;
+        return error != FsError.None ? error : Verify(slot, into.Span[..FormatConstants.SmallBlockBytes]);
     }
+
+    private FsError Verify(int slot, ReadOnlySpan<byte> block) =>
+        SmallBlocks.Verify(block, BlockMagic.Quorum, BlknoOf(slot), _fsid).IsFound ? FsError.Corrupt : FsError.None;
 }

@@ -28,6 +28,11 @@ public interface ILeaderHandlers
     ValueTask<FsError> GreetAsync(
         ulong rid, WireGreeting greeting, InetAddress peer, CancellationToken cancellationToken);
 
+    /// <summary>Reports a request whose response may renew the mount's lease. Must not block.</summary>
+    void OnRenewal(ulong rid)
+    {
+    }
+
     /// <summary>Serves all other requests.</summary>
     ILeaderRequests Requests { get; }
 

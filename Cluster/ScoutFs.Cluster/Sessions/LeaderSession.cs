@@ -305,6 +305,7 @@ internal sealed class LeaderSession
                     _table.OnOpenMapRequest(Rid, id, Disk.Ref<WireOpenInoArgs>(payload).Group);
                     return true;
                 case WireCommand.GetVolumeOptions when payload.IsEmpty:
+                    _table.Handlers.OnRenewal(Rid);
                     _ = AnswerAsync(command, id, requests.GetVolumeOptionsAsync(Rid, stopping));
                     return true;
                 case WireCommand.SetVolumeOptions when IsExactly<VolumeOptions>(received):

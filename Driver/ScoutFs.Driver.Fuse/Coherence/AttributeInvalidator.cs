@@ -47,9 +47,11 @@ internal sealed class AttributeInvalidator(
         pages.Sizes.MarkStale(inos);
         leases.OnLockLost(inos);
 
-        // Unless the mount is isolated, the pages have already been dropped.
+        // Before a lock is released, its pages have already been dropped.
         if (fs.IsIsolated)
             _ = pages.FlushAndDropAsync(inos);
+        else if (fs.IsSuspended)
+            _ = pages.DropWhileSuspendedAsync(inos);
 
         // If one worker blocks, another continues with the remaining inodes.
         int next = -1;

@@ -90,7 +90,7 @@ internal sealed class PageCacheCoherence(
             var (error, read) = await FetchAsync(file, offset, target, isAccess, checksSize, interrupted);
             if (error == FsError.None)
                 return (error, read);
-            if ((error == FsError.Stale && checksSize)
+            if (error == FsError.WouldBlock || (error == FsError.Stale && checksSize)
                 || (error == FsError.Cancelled && !interrupted.IsCancellationRequested))
             {
                 continue;
@@ -152,8 +152,8 @@ internal sealed class PageCacheCoherence(
     /// truncated the file.</summary>
     public async ValueTask<int> CountWithinAsync(ulong ino, ulong offset, int bytes)
     {
-        var (error, item) = await fs.GetAttributesAsync(ino, CancellationToken.None);
-        return error == FsError.None ? (int)Math.Min((ulong)bytes, item.Size - Math.Min(item.Size, offset)) : bytes;
+        var (error, size) = await fs.GetSizeForWriteBackAsync(ino);
+        return error == FsError.None ? (int)Math.Min((ulong)bytes, size - Math.Min(size, offset)) : bytes;
     }
 
     /// <inheritdoc/>
@@ -167,6 +167,33 @@ internal sealed class PageCacheCoherence(
         {
             foreach (var file in Files.SelectForDrop(inos))
                 await DropAllAsync(file);
+        }
+        catch (Exception failure)
+        {
+            fs.Isolate($"Cannot invalidate the cached pages of mapped files: {failure.Message}");
+        }
+    }
+
+    /// <summary>Makes the kernel write back and drop the pages of the given files, because the mount is suspended.
+    /// </summary>
+    /// <remarks>The mount may resume and supply new pages at any time, so the files stay recorded as having pages. A
+    /// writeback may wait for the leader, and must not delay the other files.</remarks>
+    public async Task DropWhileSuspendedAsync(ulong[] inos)
+    {
+        try
+        {
+            var writable = new List<Task>();
+            foreach (var file in Files.SelectForDrop(inos))
+            {
+                if (!fs.IsSuspended)
+                    break;
+                if (file.WriterCount > 0)
+                    writable.Add(DropAsync(file, (0, OpenFileState.End)));
+                else
+                    await DropAsync(file, (0, OpenFileState.End));
+            }
+
+            await Task.WhenAll(writable);
         }
         catch (Exception failure)
         {
@@ -229,6 +256,7 @@ internal sealed class PageCacheCoherence(
     }
 
     // Stale: the kernel's size is too large, so read(2) would return the zeros that fill a short reply.
+    // WouldBlock: the mount was suspended meanwhile, and its invalidation may have skipped these pages.
     private async ValueTask<(FsError Error, int Read)> FetchAsync(
         OpenFileState file,
         ulong offset,
@@ -260,7 +288,10 @@ internal sealed class PageCacheCoherence(
             if (mode == LockMode.Write)
                 Files.OnSupplying(file);
             file.OnReadReady(pages);
-            return (error, read);
+            if (!fs.IsSuspended)
+                return (error, read);
+            file.OnReadBegun(pages);
+            return (FsError.WouldBlock, 0);
         }
         finally
         {

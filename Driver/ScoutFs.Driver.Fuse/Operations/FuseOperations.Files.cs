@@ -135,7 +135,11 @@ internal sealed partial class FuseOperations
             return (FsError.Cancelled, 0);
 
         // With FOPEN_DIRECT_IO, the kernel also leaves the removal of file capabilities to us.
-        var (_, item) = clearsSetId || _options.IsShared ? await _fs.GetAttributesAsync(ino, default) : default;
+        var (found, item) = clearsSetId || _options.IsShared
+            ? await _fs.GetAttributesAsync(ino, request.Interrupted)
+            : default;
+        if (found == FsError.Cancelled)
+            return (found, 0);
         long startedMs = Environment.TickCount64;
         var writing = _writes is null
             ? _fs.WriteAsync(ino, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted)

@@ -151,6 +151,12 @@ internal static class ClusterMount
             case ClusterEventKind.Partitioned:
                 log.Partitioned(change.Term, change.Detail);
                 break;
+            case ClusterEventKind.Suspended:
+                log.Suspended(change.Detail);
+                break;
+            case ClusterEventKind.Resumed:
+                log.Resumed(change.Detail);
+                break;
         }
     }
 

@@ -26,6 +26,7 @@ internal static class ClusterStatusText
         {
             Role = (node ?? joining)?.Role?.ToString().ToLowerInvariant() ?? "",
             IsLeading = node?.IsLeading ?? false,
+            IsSuspended = node?.Suspension.Length > 0,
             Term = (node ?? joining)?.CurrentTerm ?? 0,
             LeaderFault = node?.LeaderFault ?? "",
             Locks = (ulong)(node?.Mount.Locks.Count ?? 0),

@@ -182,6 +182,10 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     public bool IsProvenDead(ulong rid) => IsKnownDead(rid) || _records.IsDead(rid, _areLocalImages);
 
     /// <inheritdoc/>
+    public bool HasStopped(ulong rid) =>
+        _records.IsDead(rid, _areLocalImages) || (Ledger.IsVouchedFor(rid) && Ledger.IsDead(rid));
+
+    /// <inheritdoc/>
     public void OnAlive(ulong rid, TimeSpan age)
     {
         if (Ledger.OnAlive(rid, age))

@@ -140,6 +140,8 @@ internal sealed class VolumeNode : IAsyncDisposable
             if (state != NodeState.Isolated && node?.StorageNotice is { Length: > 0 } notice)
                 return (state, notice);
             var pending = Fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
+            if (state is NodeState.Starting or NodeState.Mounted && node?.Suspension is { Length: > 0 } suspension)
+                message = $"{message} {suspension}".TrimStart();
             if (pending is null || state == NodeState.Isolated)
                 return (state, message);
             return (state, $"Mount {pending.Request.Rid:x16} at {pending.Address} is unresponsive and must be fenced "

@@ -109,6 +109,12 @@ internal static partial class NodeMessages
         "The fenced host at {Address} may still be off; power it on manually. {Reason}")]
     public static partial void NotPoweredOn(this ILogger log, string address, string reason);
 
+    [LoggerMessage(2176, LogLevel.Warning, "This node is suspended, and calls on its mount wait, because {Cause}")]
+    public static partial void Suspended(this ILogger log, string cause);
+
+    [LoggerMessage(2076, LogLevel.Information, "This node continues after a suspension of {Duration}")]
+    public static partial void Resumed(this ILogger log, string duration);
+
     [LoggerMessage(2021, LogLevel.Information, "{Path}: {Line}")]
     public static partial void FenceProgramSays(this ILogger log, string path, string line);
 

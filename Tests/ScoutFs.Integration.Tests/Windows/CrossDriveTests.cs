@@ -323,11 +323,11 @@ internal sealed partial class CrossDriveTests
 
     private static void Expect(params uint[] errors) => Assert.That(errors, Is.All.Zero);
 
-    private static async Task<CliImages> FormatAsync()
+    private static async Task<CliImages> FormatAsync(int slots = Nodes)
     {
         var images = CliImages.Empty(24L << 30, 24L << 30);
         var format = new List<string> { "mkfs", "-A" };
-        foreach (var (port, slot) in LoopbackPorts.Reserve(Nodes).Select(static (port, slot) => (port, slot)))
+        foreach (var (port, slot) in LoopbackPorts.Reserve(slots).Select(static (port, slot) => (port, slot)))
             format.AddRange(["-Q", $"{slot},127.0.0.1,{port}"]);
         _ = (await CliRun.RunAsync([.. format, images.Meta, images.Data])).Expect(0);
         return images;

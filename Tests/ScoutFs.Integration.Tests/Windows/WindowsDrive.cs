@@ -70,7 +70,9 @@ internal sealed class WindowsDrive : IAsyncDisposable
     /// <param name="images">The volume.</param>
     /// <param name="slot">Its quorum slot; null: none.</param>
     /// <param name="log">Receives the messages of the front end.</param>
-    public static async Task<WindowsDrive> JoinAsync(CliImages images, int? slot, ILogger? log = null)
+    /// <param name="wrapMeta">Returns the metadata device that the node uses.</param>
+    public static async Task<WindowsDrive> JoinAsync(
+        CliImages images, int? slot, ILogger? log = null, Func<IBlockDevice, IBlockDevice>? wrapMeta = null)
     {
         var options = DeviceOpenOptions.ForWriting with { Exclusive = false };
         var meta = TestDisk.OpenPath(images.Meta, options);
@@ -81,7 +83,7 @@ internal sealed class WindowsDrive : IAsyncDisposable
         var network = new GrpcNodeNetwork(own, super.Header.Fsid, credentials: null, NullLogger.Instance);
         await network.ListenAsync(CancellationToken.None);
         var (error, node, message) = await ClusterNode.StartAsync(
-            meta,
+            wrapMeta?.Invoke(meta) ?? meta,
             data,
             new ClusterNodeOptions { Slot = slot },
             network,

@@ -28,6 +28,7 @@ internal static class PlantedFaults
     private const string Proof = "Cluster/ScoutFs.Cluster/Identity/DiskProof.cs";
     private const string Challenger = "Cluster/ScoutFs.Cluster/Identity/DiskChallenger.cs";
     private const string Stamps = "Cluster/ScoutFs.Cluster/Identity/PairStamps.cs";
+    private const string Leases = "Cluster/ScoutFs.Cluster/Leases/GrantedLeases.cs";
     private const string Freeing = "Cluster/ScoutFs.Cluster/Leader/LogTreeFreer.cs";
     private const string Monitor = "Cluster/ScoutFs.Cluster/Storage/StorageMonitor.cs";
 
@@ -587,5 +588,26 @@ internal static class PlantedFaults
                 Sessions,
                 "return IsServed(rid) && _locks.OnRequest",
                 "return (PLANTED || IsServed(rid)) && _locks.OnRequest")),
+        new(
+            "L-1",
+            "A node uses its cached locks without a lease, and so after it was fenced.",
+            "LeaseTests",
+            new SourceChange(
+                "Volume/ScoutFs.Volume/Transactions/MountLease.cs",
+                "&& time.GetTimestamp() >= endsAt;",
+                "&& time.GetTimestamp() >= endsAt && !PLANTED;")),
+        new(
+            "L-2",
+            "The leader reclaims a fenced mount before its lease has expired.",
+            "LeaseTests",
+            new SourceChange(Leases, "while (!HasPassed(renewedAt)", "while (!PLANTED && !HasPassed(renewedAt)")),
+        new(
+            "L-3",
+            "A deposed leader still renews leases.",
+            "LeaseTests",
+            new SourceChange(
+                "Cluster/ScoutFs.Cluster/Leases/LeaseRenewer.cs",
+                "_response.Term == 0 || _response.Term != _checked.Term)",
+                "_response.Term == 0 || (!PLANTED && _response.Term != _checked.Term))")),
     ];
 }

@@ -117,6 +117,9 @@ public sealed partial class ClusterWorld
     /// <summary>Quorum slots of the volume.</summary>
     public int SlotCount => _slots.Length;
 
+    /// <summary>A fenced node can still read the disks.</summary>
+    public bool FencesOnlyWrites { get; set; }
+
     /// <summary>How much faster or slower the clock of a node may go, in thousandths.</summary>
     public int SkewPerMille { get; init; }
 
@@ -404,6 +407,7 @@ public sealed partial class ClusterWorld
         {
             // Also one that has cut itself off: its last writes may still be on their way.
             Note($"{leader.Name} fences {member.Name}: {request.Reason}");
+            member.Meta.ReadsWhenFenced = member.Data.ReadsWhenFenced = FencesOnlyWrites;
             member.Meta.Fence();
             member.Data.Fence();
             if (!member.IsGone)
@@ -482,6 +486,9 @@ public sealed class ClusterMember
     /// <summary>Nothing that runs on it ends any more.</summary>
     internal bool IsKilled { get; set; }
 
+    /// <summary>A bystander's call, which must end before the node unmounts.</summary>
+    internal Task Visit { get; set; } = Task.CompletedTask;
+
     internal bool IsReplaced { get; set; }
 
     /// <summary>It led when it was looked at last.</summary>
@@ -505,6 +512,7 @@ public sealed class ClusterMember
     public async Task UnmountAsync()
     {
         IsExiting = true;
+        await Visit;
         var error = await Node!.UnmountAsync();
         if (error != FsError.None)
             throw new VolumeException(error, $"{Name} cannot unmount: {error}. {Node.IsolationReason}");

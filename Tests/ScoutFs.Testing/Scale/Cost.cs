@@ -3,7 +3,8 @@ using System;
 namespace ScoutFs.Testing.Scale;
 
 /// <summary>What all nodes of a <see cref="ScaleWorld"/> spent together, in total or per operation.</summary>
-/// <param name="Reads">64 KiB blocks read from the metadata device; a 4 KiB block counts as a sixteenth.</param>
+/// <param name="Reads">64 KiB blocks read from the metadata device; a 4 KiB block counts as a sixteenth. The two
+/// reads per second with which each mount renews its lease do not count.</param>
 /// <param name="Writes">The same for blocks written.</param>
 /// <param name="CpuMicroseconds">CPU time of the process, without the time that the devices took.</param>
 /// <param name="AllocatedBytes">Managed allocations, without those of the devices.</param>

@@ -31,6 +31,7 @@ public sealed class ScaleWorld : IFencing
     private readonly MeteredDevice _data;
     private int _mounts;
     private int _names;
+    private long _renewalBytes;
 
     /// <summary>Creates a world without nodes.</summary>
     /// <param name="shape">The volume; its slots are replaced.</param>
@@ -64,7 +65,7 @@ public sealed class ScaleWorld : IFencing
 
     private Cost Spent => Cost.OfProcess().Minus(_meta.Spent).Minus(_data.Spent) with
     {
-        Reads = (double)Volume.Meta.BytesRead / FormatConstants.LargeBlockBytes,
+        Reads = (double)(Volume.Meta.BytesRead - _renewalBytes) / FormatConstants.LargeBlockBytes,
         Writes = (double)Volume.Meta.BytesWritten / FormatConstants.LargeBlockBytes,
         Milliseconds = (double)Scheduler.NowTicks / TimeSpan.TicksPerMillisecond,
     };
@@ -178,7 +179,18 @@ public sealed class ScaleWorld : IFencing
     {
         public override ValueTask<FsError> ReadAsync(
             long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
-            RunAsync(() => Inner.ReadAsync(offsetBytes, buffer, cancellationToken));
+            RunAsync(() =>
+            {
+                // Only lease renewals read several quorum blocks at once. They follow the clock, not an operation.
+                const long quorumBytes = (long)FormatConstants.QuorumBlkno * FormatConstants.SmallBlockBytes;
+                if (Inner == world._meta && offsetBytes == quorumBytes
+                    && buffer.Length > FormatConstants.SmallBlockBytes)
+                {
+                    world._renewalBytes += buffer.Length;
+                }
+
+                return Inner.ReadAsync(offsetBytes, buffer, cancellationToken);
+            });
 
         public override ValueTask<FsError> ReadAsync(
             long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken) =>

@@ -212,7 +212,7 @@ public sealed class SimDisk
         _scheduler?.Trace(Name + " read", offsetBytes);
         if (_latency is null)
             return new(Transfer(offsetBytes, buffers, fails));
-        return new(LaterAsync(view, () => Transfer(offsetBytes, buffers, fails)));
+        return new(LaterAsync(view, () => Transfer(offsetBytes, buffers, fails), view.ReadsWhenFenced));
     }
 
     internal ValueTask<FsError> WriteAsync(
@@ -423,7 +423,7 @@ public sealed class SimDisk
         return prng.NextInt32(16) >= tornOf16 ? [write] : write.Torn(prng, AtomicBytes, WholePage, below);
     }
 
-    private Task<FsError> LaterAsync(SimDiskView view, Func<FsError> end)
+    private Task<FsError> LaterAsync(SimDiskView view, Func<FsError> end, bool passesFence = false)
     {
         var latency = _latency!.Value;
         long stalled = view.StalledUntilTicks - _scheduler!.NowTicks;
@@ -435,7 +435,7 @@ public sealed class SimDisk
         {
             if (view.IsDead)
                 return;
-            _ = done.TrySetResult(view.Error != FsError.None ? view.Error : end());
+            _ = done.TrySetResult(view.Error != FsError.None && !passesFence ? view.Error : end());
         });
         return done.Task;
     }

@@ -56,6 +56,9 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
     /// <summary>What everything completes with after a fence.</summary>
     internal FsError Error { get; private set; }
 
+    /// <summary>A fence stops only writes, as a reservation of the type "write exclusive" does.</summary>
+    public bool ReadsWhenFenced { get; set; }
+
     /// <summary>Cuts the node off from the disk: from now on every operation gives an error and does nothing.</summary>
     /// <param name="error">What the node sees, <see cref="FsError.Io"/> where a disk refuses.</param>
     public void Fence(FsError error = FsError.Isolated)
@@ -90,7 +93,8 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
 
         if (IsDead)
             return NeverAsync();
-        if (Check(offsetBytes, total, bits, cancellationToken) is var error and not FsError.None)
+        var error = Check(offsetBytes, total, bits, cancellationToken);
+        if (error != FsError.None && !(ReadsWhenFenced && error == Error))
             return new(error);
         return _disk.ReadAsync(this, offsetBytes, buffers);
     }

@@ -212,6 +212,8 @@ public struct WriteOperation : IOperation
         return true;
     }
 
+    readonly bool IOperation.IsWriteBack => Has(WriteFlags.IsWriteBack);
+
     private readonly bool Has(WriteFlags flag) => (_flags & flag) != 0;
 
     private readonly FsError Check(in InodeItem item)

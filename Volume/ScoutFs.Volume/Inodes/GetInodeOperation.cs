@@ -16,6 +16,9 @@ public struct GetInodeOperation(ulong ino) : IOperation
     public InodeItem Item { get; private set; }
 
     /// <inheritdoc/>
+    public bool IsWriteBack { get; init; }
+
+    /// <inheritdoc/>
     public bool Attempt(OperationContext context)
     {
         if (!InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error))

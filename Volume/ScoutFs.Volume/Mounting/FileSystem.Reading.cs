@@ -80,6 +80,10 @@ public sealed partial class FileSystem
             error = await _dataReader.ReadAsync(reads, target, cancellationToken);
             lock (_mount.Gate)
                 _mount.Data.EndRead(ino);
+
+            // If the mount was reclaimed during the I/O, the blocks may belong to another file.
+            if (error == FsError.None)
+                error = await _mount.Lease.ResolveAsync(cancellationToken);
         }
 
         if (state is not null)

@@ -31,6 +31,9 @@ public sealed partial class FileSystem
     /// <summary>Whether the mount is isolated from the volume, so that every operation fails.</summary>
     public bool IsIsolated => _mount.Transaction.IsIsolated;
 
+    /// <summary>Whether the mount's lease has expired, so that operations wait.</summary>
+    public bool IsSuspended => _mount.Lease.IsExpired;
+
     /// <summary>Share modes between mounts; null in standalone mode.</summary>
     public IShareModes? Shares { get; internal init; }
 
@@ -108,10 +111,10 @@ public sealed partial class FileSystem
     public bool TryRepeatLookup(long stamp, ulong ino, bool isOpening)
     {
         if (!isOpening)
-            return stamp == ChangeStamp && !IsIsolated;
+            return stamp == ChangeStamp && !IsIsolated && !IsSuspended;
         lock (_runner.Gate)
         {
-            if (stamp != ChangeStamp || IsIsolated)
+            if (stamp != ChangeStamp || IsIsolated || IsSuspended)
                 return false;
             _mount.OpenInodes.Open(ino);
             return true;

@@ -323,6 +323,14 @@ public sealed partial class FileSystem : IDisposable
         }
     }
 
+    /// <summary>Reads the size of a file for <see cref="WriteBackAsync"/>, also while the mount is suspended.</summary>
+    public async ValueTask<(FsError Error, ulong SizeBytes)> GetSizeForWriteBackAsync(ulong ino)
+    {
+        var (error, done) = await _runner.RunAsync(
+            new GetInodeOperation(ino) { IsWriteBack = true }, CancellationToken.None);
+        return (error, done.Item.Size);
+    }
+
     /// <summary>Updates the atime of a directory or symlink that an application has read, if that is due.</summary>
     public async ValueTask UpdateAtimeAsync(ulong ino, CancellationToken cancellationToken) =>
         _ = await _runner.RunAsync(new UpdateAtimeOperation(ino, Now), cancellationToken);

@@ -10,7 +10,8 @@ namespace ScoutFs.Volume.Mounting;
 /// </remarks>
 public interface IInodeCaches
 {
-    /// <summary>Invalidates the OS's cached state of inodes whose lock is about to be released.</summary>
+    /// <summary>Invalidates the OS's cached state of inodes whose lock is about to be released, or whose mount is
+    /// suspended or isolated.</summary>
     /// <remarks>Called without the mount-wide lock. Nothing more is read under the cluster lock, and new requests block
     /// until it is released. To avoid deadlock, this method must not wait for any OS request except with a timeout. It
     /// must not throw.</remarks>

@@ -86,7 +86,11 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         // Any mount may grow the volume at run time, so only the device limits block numbers.
         _cache = new BlockCache(meta, blocks, constants.Fsid, ulong.MaxValue, BtreeShape.Verify, parts.Counters);
         _items = new ItemCache(parts.Counters);
-        Runner = new OperationRunner(constants, _gate, _items, _cache, parts.Leader, options.ItemCacheBytes);
+        Lease = new MountLease(parts.Time);
+        Runner = new OperationRunner(constants, _gate, _items, _cache, parts.Leader, options.ItemCacheBytes)
+        {
+            Lease = Lease,
+        };
         Locks = new LockClient(
             _gate, parts.LockTransport, this, options.LockIdleCount, parts.Time, parts.Counters);
         _buffers = new DataBuffers(_gate, parts.DataDevice, options.DataBufferBytes);
@@ -134,6 +138,9 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
 
     /// <summary>The mount's cluster locks. The session delivers lock messages here, under <see cref="Gate"/>.</summary>
     public LockClient Locks { get; }
+
+    /// <summary>The time until which the mount may use its locks.</summary>
+    public MountLease Lease { get; }
 
     /// <summary>The mount-wide lock.</summary>
     public Lock Gate => _gate;
@@ -339,12 +346,25 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             if (!Transaction.IsClean)
                 return false;
             Locks.ShutDown();
+            Lease.Close();
             return true;
         }
     }
 
     /// <summary>Isolates the mount immediately. Nothing more is written.</summary>
     public void Isolate(string reason) => Transaction.Isolate(reason);
+
+    /// <summary>Invalidates the OS caches of all inodes, because the lease has expired. Ends early if the lease is
+    /// extended, which shows that the mount has kept its locks.</summary>
+    public async Task InvalidateCachesWhileSuspendedAsync()
+    {
+        const int maxBatch = 4096;
+        if (InodeCaches is not { } caches)
+            return;
+        ulong[] inos = ListCachedInodes();
+        for (int from = 0; from < inos.Length && Lease.IsExpired && !Transaction.IsIsolated; from += maxBatch)
+            await caches.InvalidateAsync(inos[from..Math.Min(from + maxBatch, inos.Length)]);
+    }
 
     /// <inheritdoc/>
     public async ValueTask InvalidateAsync(ClusterLock clusterLock, LockMode from, LockMode to)
@@ -397,6 +417,10 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         if (range.Start.Zone == KeyZone.Fs)
             await Data.DrainReadsAsync(range.Start.First, range.End.First);
     }
+
+    private ulong[] ListCachedInodes() => OpenInodes.List() is var inos && inos is [FormatConstants.RootIno, ..]
+        ? inos
+        : [FormatConstants.RootIno, .. inos];
 
     private Task InvalidateInodesAsync(LockRange range) => InodeCaches is { } caches && range.Start.Zone == KeyZone.Fs
         ? caches.InvalidateAsync(OpenInodes.List(range.Start.First, range.End.First, FormatConstants.RootIno))
@@ -454,12 +478,13 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         lock (_gate)
         {
             Locks.Isolate();
+            Lease.Close();
             Data.Waiters.FailAll(FsError.Isolated);
             _buffers.Stop();
         }
 
         // Other nodes may change anything from now on.
-        _ = InodeCaches?.InvalidateAsync(OpenInodes.List());
+        _ = InodeCaches?.InvalidateAsync(ListCachedInodes());
         Isolated?.Invoke(Transaction.IsolationReason);
     }
 

@@ -17,6 +17,10 @@ public interface IOperation
     /// NoSpace if the transaction cannot be held.</summary>
     FsError Error { get; }
 
+    /// <summary>Whether the operation serves writeback from the OS page cache. It then runs while the mount is
+    /// suspended, because the OS drops a dirty page only after its writeback.</summary>
+    bool IsWriteBack => false;
+
     /// <summary>Attempts the operation. Returns false if the prerequisite recorded in the context must be resolved
     /// first.</summary>
     bool Attempt(OperationContext context);

@@ -74,6 +74,9 @@ public sealed class OperationRunner
     /// <summary>The mount's locks.</summary>
     public LockClient Locks { get; set; } = null!;
 
+    /// <summary>The mount's lease. Operations wait while it is expired; null: they never do.</summary>
+    public MountLease? Lease { get; init; }
+
     /// <summary>The mount's transaction.</summary>
     public Transaction Transaction { get; set; } = null!;
 
@@ -203,6 +206,13 @@ public sealed class OperationRunner
             context.Resume();
             if (error == FsError.None && Transaction.IsIsolated)
                 error = FsError.Isolated;
+            if (error == FsError.None && Lease is { IsExpired: true } lease && !operation.IsWriteBack)
+            {
+                context.Need(lease, releasesLocks: false);
+                context.Pause();
+                return false;
+            }
+
             if (error == FsError.None && !operation.Attempt(context))
             {
                 context.Pause();
