@@ -138,7 +138,7 @@ internal sealed class DiskWitness(NodeContext parts, int other)
     {
         var poll = FirstPoll;
         long? last = parts.Pulse.WrittenAt;
-        parts.Pulse.Request();
+        parts.Pulse.Trigger();
         while (await parts.Time.DelayAsync(poll, cancellationToken))
         {
             poll = TimeSpan.FromTicks(Math.Min(poll.Ticks * 2, parts.Timing.Connect.Ticks));
@@ -157,7 +157,7 @@ internal sealed class DiskWitness(NodeContext parts, int other)
             }
 
             if (poll == parts.Timing.Connect)
-                parts.Pulse.Request();
+                parts.Pulse.Trigger();
         }
 
         return TimeSpan.Zero;

@@ -30,7 +30,7 @@ internal sealed class QuorumPulse(TimeProvider time)
     public bool IsYoungerThan(TimeSpan age) => WrittenAt is { } at && time.GetElapsedTime(at) < age;
 
     /// <summary>Asks for a pulse; does not wait.</summary>
-    public void Request()
+    public void Trigger()
     {
         Volatile.Write(ref _isRequested, true);
         Requested();
@@ -42,7 +42,7 @@ internal sealed class QuorumPulse(TimeProvider time)
     {
         var created = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
         var awaited = Interlocked.CompareExchange(ref _awaited, created, null) ?? created;
-        Request();
+        Trigger();
         return awaited.Task;
     }
 

@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
-using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
