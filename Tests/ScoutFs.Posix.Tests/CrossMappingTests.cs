@@ -286,7 +286,7 @@ public sealed class CrossMappingTests : ClusterFixture
         using OpenFile watcher = Roots[sourceNode].Open($"{name}.source");
         Assert.That(SpinWait.SpinUntil(() => watcher.Waiting(ino).Count > 0, 60_000), Is.True);
         _ = Roots[2].Stat(name);
-        agent.Stage(bytes - Page, data[^Page..], agent.StatMore().Version).Ok();
+        agent.Stage(bytes - Page, data.AsSpan(^Page), agent.StatMore().Version).Ok();
         await read;
 
         using OpenFile result = Roots[2].Open(name);

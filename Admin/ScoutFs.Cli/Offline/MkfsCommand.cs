@@ -210,7 +210,8 @@ internal static class MkfsCommand
     }
 
     // mkfs overwrites only a few blocks, so other tools may still recognize old signatures.
-    private static void WarnOfSignatures(CliConsole console, IBlockDevice device, IReadOnlyList<DeviceSignature> found)
+    private static void WarnOfSignatures(
+        CliConsole console, RawBlockDevice device, IReadOnlyList<DeviceSignature> found)
     {
         var left = found.Where(signature => !CliSignatures.IsScoutFs(signature)).ToList();
         if (left.Count == 0)

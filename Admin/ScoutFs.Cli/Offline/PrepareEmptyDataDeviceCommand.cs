@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
@@ -56,7 +57,7 @@ internal static class PrepareEmptyDataDeviceCommand
         CliConsole console, string metaPath, string? dataPath, CancellationToken cancellationToken)
     {
         await using var meta = await CliDevices.OpenForReadingAsync(metaPath, cancellationToken);
-        IBlockDevice? data = dataPath is null
+        RawBlockDevice? data = dataPath is null
             ? null
             : await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
         var problems = await VolumeEdits.CheckForEmptyDataDeviceAsync(meta, data, cancellationToken);
@@ -77,7 +78,7 @@ internal static class PrepareEmptyDataDeviceCommand
 
     // The volume's own data device may be prepared again, because the checks ensure that it holds no file data.
     private static async Task RequireNothingToLoseAsync(
-        IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+        IBlockDevice meta, RawBlockDevice data, CancellationToken cancellationToken)
     {
         var found = await CliSignatures.FindAsync(data, cancellationToken);
         if (found.Count == 0)

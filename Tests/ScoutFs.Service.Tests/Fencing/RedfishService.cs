@@ -149,7 +149,7 @@ internal sealed class RedfishService : IAsyncDisposable
 
         // Only the service root needs no authentication.
         if (path == Root && request.Method == "GET")
-            return (200, new() { ["Systems"] = Link("/Systems"), ["AccountService"] = Link("/AccountService") });
+            return (200, new() { [nameof(Systems)] = Link("/Systems"), ["AccountService"] = Link("/AccountService") });
         string credentials = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{User}:{AccountPassword}"));
         if (request.Headers.Authorization != $"Basic {credentials}")
             return Error(401, "NoValidSession", "There is no valid session.");
@@ -189,7 +189,7 @@ internal sealed class RedfishService : IAsyncDisposable
         {
             ["UserName"] = User,
             ["RoleId"] = Role,
-            ["Links"] = new JsonObject { ["Role"] = Link($"/AccountService/Roles/{Role}") },
+            ["Links"] = new JsonObject { [nameof(Role)] = Link($"/AccountService/Roles/{Role}") },
         }),
         ["Roles", var role] => (200, new()
         {
@@ -242,7 +242,7 @@ internal sealed class RedfishService : IAsyncDisposable
                 ["@odata.id"] = $"{Root}/Systems/{id}",
                 ["Id"] = id,
                 ["UUID"] = Uuid?.ToString(),
-                ["PowerState"] = PowerState,
+                [nameof(PowerState)] = PowerState,
                 ["Actions"] = new JsonObject
                 {
                     ["#ComputerSystem.Reset"] = new JsonObject
