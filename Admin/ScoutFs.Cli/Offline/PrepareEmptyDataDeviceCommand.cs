@@ -57,7 +57,7 @@ internal static class PrepareEmptyDataDeviceCommand
         CliConsole console, string metaPath, string? dataPath, CancellationToken cancellationToken)
     {
         await using var meta = await CliDevices.OpenForReadingAsync(metaPath, cancellationToken);
-        RawBlockDevice? data = dataPath is null
+        IBlockDevice? data = dataPath is null
             ? null
             : await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
         var problems = await VolumeEdits.CheckForEmptyDataDeviceAsync(meta, data, cancellationToken);
