@@ -83,7 +83,11 @@ public sealed class MountCountRun(int mounts)
     private async Task MountAllAsync()
     {
         await World.MountVotersAsync(Default);
-        await Task.WhenAll(Enumerable.Range(0, Math.Max(0, mounts - 4)).Select(_ => World.MountAsync(Small)));
+
+        // The figures assume that these mount at the same instant, so that their periodic commits coincide. Comparisons
+        // of disks would back off from each other and spread them out.
+        await Task.WhenAll(
+            Enumerable.Range(0, Math.Max(0, mounts - 4)).Select(_ => World.MountAsync(Small, comparesDisks: false)));
         _node = mounts == 1 ? World.Nodes.Single() : await World.MountAsync(Default);
     }
 

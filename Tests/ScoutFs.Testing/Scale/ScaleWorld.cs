@@ -89,9 +89,10 @@ public sealed class ScaleWorld : IFencing
         Task.WhenAll(Volume.Shape.Slots.Select(slot => MountAsync(options, slot)));
 
     /// <summary>Mounts one more node.</summary>
-    public async Task<ClusterNode> MountAsync(MountOptions options, QuorumSlot? slot = null)
+    public async Task<ClusterNode> MountAsync(MountOptions options, QuorumSlot? slot = null, bool comparesDisks = true)
     {
         var peer = _network.Join(slot);
+        peer.IsEarlierRelease = !comparesDisks;
         var (error, node, message) = await ClusterNode.StartAsync(
             new NodeDevice(this, _meta, peer),
             new NodeDevice(this, _data, peer),
