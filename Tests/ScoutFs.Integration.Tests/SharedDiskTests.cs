@@ -17,6 +17,9 @@ internal sealed class SharedDiskTests
     // O_DSYNC.
     private const int WriteThrough = 0x1000;
 
+    // O_ACCMODE.
+    private const int AccessMode = 3;
+
     [TestCase("cluster", WriteThrough)]
     [TestCase("rw", 0)]
     public async Task Disks_BesideOtherNodes_AreWrittenPastTheirCache(string options, int flag)
@@ -36,9 +39,12 @@ internal sealed class SharedDiskTests
             string process = $"/proc/{(int)status["process_id"]!}";
             var flags = new DirectoryInfo(process + "/fd").EnumerateFileSystemInfos()
                 .Where(handle => handle.LinkTarget == meta.Path || handle.LinkTarget == data.Path)
-                .Select(handle => File.ReadAllLines($"{process}/fdinfo/{handle.Name}")[1].Split('\t')[1]);
+                .Select(handle => File.ReadAllLines($"{process}/fdinfo/{handle.Name}")[1].Split('\t')[1])
+                .Select(static octal => Convert.ToInt32(octal, 8));
 
-            Assert.That(flags.Select(octal => Convert.ToInt32(octal, 8) & WriteThrough), Is.EqualTo([flag, flag]));
+            // The claims that keep other programs off the disks are read-only.
+            var writable = flags.Where(static bits => (bits & AccessMode) != 0);
+            Assert.That(writable.Select(static bits => bits & WriteThrough), Is.EqualTo([flag, flag]));
         }
         finally
         {

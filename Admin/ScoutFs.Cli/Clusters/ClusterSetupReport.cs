@@ -64,7 +64,7 @@ internal sealed class ClusterSetupReport(CliConsole console, ClusterHost host, C
             if (status?.State == NodeState.Mounted)
                 return ClusterSetupState.Mounted;
 
-            // A quorum member has a role once it has loaded its certificate and listens. Other nodes never have one.
+            // A quorum member has a role once it listens and the disk records it. Other nodes never have one.
             if (status is { State: NodeState.Starting, Cluster: { } cluster } && membership.CountMissing > 0
                 && (cluster.Role.Length > 0 || !membership.IsQuorumMember))
                 return ClusterSetupState.Waiting;

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Liveness;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -142,6 +143,7 @@ internal static class RepairCommand
         await using var devices = await OpenVolumeAsync(console, request, options, cancellationToken);
         var (meta, data) = devices;
         await RequireNoOtherUseAsync(data, options.Force, cancellationToken);
+        await RequireCurrentDataAsync(meta, data, cancellationToken);
         using var created = new MkfsImages();
         bool isCreated = request is { CreateBytes: not null, Target: not null } && !Path.Exists(request.Target);
         if (isCreated && !options.IsDryRun)
@@ -278,6 +280,18 @@ internal static class RepairCommand
             $"{data.Name} has no scoutfs super block and holds other data: {CliSignatures.TextOf(foreign)}. Check the "
             + "path; --force does not override this. If it is the volume's data device and was formatted by mistake, "
             + $"set its first {ReservedDataBytes >> 10} KiB to zeros. Files may then be damaged without being listed.");
+    }
+
+    // A repair pairs its result with the data device, after which no mount would notice that files have stale data.
+    private static async Task RequireCurrentDataAsync(
+        RawBlockDevice meta, RawBlockDevice data, CancellationToken cancellationToken)
+    {
+        var (error, super, _) = await SmallBlocks.ReadSuperAsync(data, cancellationToken);
+        if (error == FsError.None && !RunningNodes.IsCopy
+            && await new PairStamps(meta, data, super.Header.Fsid).FindOlderDataAsync() is { Length: > 0 } older)
+        {
+            throw new VolumeException(FsError.Invalid, older);
+        }
     }
 
     // The repair itself judges scoutfs super blocks, because it accepts its own unfinished result.

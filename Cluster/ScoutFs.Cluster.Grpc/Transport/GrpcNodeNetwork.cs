@@ -219,6 +219,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             return FsError.Io;
         }
 
+        if (leader == _own && _dialer.LacksOwnAddress())
+            return ConnectInProcess(mount, leader, address);
+
         // Register the link first, so that closing the network also aborts the attempt.
         var link = new GrpcFrameLink(address, _journal, Timeout.InfiniteTimeSpan);
         if (!TryAdd(link))
@@ -492,6 +495,35 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     // The node was just elected or has just stepped down, which is not worth logging.
     private static bool IsRefusal(Exception exception) =>
         exception is RpcException { StatusCode: StatusCode.Unavailable, Status.Detail: PeersService.NotLeading };
+
+    // Otherwise a leader whose link is down would fence its own mount as well as the other nodes.
+    private FsError ConnectInProcess(LeaderChannel mount, QuorumSlot own, string address)
+    {
+        if (Accept(PeerAddresses.ToVolume(PeerAddresses.AddressOf(own), own.Port)) is not { } endpoint)
+            return FsError.Io;
+        var link = InProcessLink.Connect(mount, endpoint);
+        if (!TryAdd(link.MountEnd))
+            link.Close();
+        _journal.Log.OwnAddressLost(address);
+        _ = CarryAsync(link, address);
+        return FsError.None;
+    }
+
+    private async Task CarryAsync(InProcessLink link, string address)
+    {
+        string reason = "This node closed it.";
+        try
+        {
+            await link.Completion;
+        }
+        catch (Exception exception)
+        {
+            reason = "Internal error: " + exception;
+        }
+
+        Remove(link.MountEnd);
+        _journal.Log.ConnectionEnded(address, reason);
+    }
 
     private async Task CarryAsync(LinuxFrameLink link, LeaderChannel mount, Stream stream)
     {

@@ -59,6 +59,13 @@ internal static partial class NetworkMessages
         "Another process is using UDP port {Address}, so messages from kernel-module nodes cannot be received")]
     public static partial void DatagramsTaken(this ILogger log, string address);
 
+    [LoggerMessage(
+        5105,
+        LogLevel.Warning,
+        "This host has lost the address of its quorum slot, {Address}. This node is the leader and serves its own "
+        + "mount, but other nodes cannot reach it. Check the network link")]
+    public static partial void OwnAddressLost(this ILogger log, string address);
+
     [LoggerMessage(5900, LogLevel.Error, "Internal error on the connection with {Address}")]
     public static partial void ConnectionFault(this ILogger log, Exception exception, string address);
 }

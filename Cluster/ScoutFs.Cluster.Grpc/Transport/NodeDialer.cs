@@ -21,6 +21,25 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
     /// <summary>False if the slot is on another host and there are no TLS credentials.</summary>
     public bool MayReach(in QuorumSlot slot) => credentials is not null || PeerAddresses.IsLoopback(slot);
 
+    /// <summary>Whether the host has lost the address of this node's slot, as Windows and some Linux network managers
+    /// make it do while the link is down.</summary>
+    public bool LacksOwnAddress()
+    {
+        if (own is not { } slot)
+            return false;
+        try
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+            socket.Bind(new IPEndPoint(PeerAddresses.AddressOf(slot), 0));
+            socket.Connect(PeerAddresses.EndPointOf(slot));
+            return false;
+        }
+        catch (SocketException)
+        {
+            return true;
+        }
+    }
+
     /// <summary>Creates a channel with its own connection, which opens on the first call and reopens as
     /// needed.</summary>
     public GrpcChannel Open(in QuorumSlot to)

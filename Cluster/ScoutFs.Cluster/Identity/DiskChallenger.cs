@@ -65,7 +65,7 @@ internal sealed class DiskChallenger(IBlockDevice meta, IBlockDevice data, ulong
         var (metaError, onMeta) = await _meta.ReadAsync(BlknoOf(writer), writer);
         var (dataError, onData) = await _data.ReadAsync(BlknoOf(writer), writer);
         return metaError is FsError.None or FsError.Corrupt && dataError is FsError.None or FsError.Corrupt
-            ? (onMeta, onData)
+            ? (onMeta.Header.Seq.Value, onData.Header.Seq.Value)
             : null;
     }
 }

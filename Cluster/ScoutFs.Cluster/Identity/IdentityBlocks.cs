@@ -14,29 +14,31 @@ internal sealed class IdentityBlocks(IBlockDevice device, ulong fsid)
     /// <summary>The device.</summary>
     public IBlockDevice Device => device;
 
-    /// <summary>Reads the seq of a block.</summary>
-    /// <returns>None and the seq, which is 0 unless the block has this owner; Corrupt; or the device's error.</returns>
-    public async ValueTask<(FsError Error, ulong Seq)> ReadAsync(ulong blkno, ulong owner)
+    /// <summary>Reads a block.</summary>
+    /// <returns>None and the block, which is zero unless it has this owner; Corrupt; or the device's error.</returns>
+    public async ValueTask<(FsError Error, IdentityBlock Block)> ReadAsync(ulong blkno, ulong owner)
     {
         var buffer = AlignedBuffer.Create(FormatConstants.SmallBlockBytes);
         var error = await SmallBlocks.ReadAsync(device, blkno, buffer, CancellationToken.None);
         if (error != FsError.None)
-            return (error, 0);
+            return (error, default);
         var fault = SmallBlocks.Verify(buffer.Span, (BlockMagic)IdentityBlock.Magic, blkno, fsid);
         if (fault.Site == CorruptionSite.SmallBlockCrc)
-            return (FsError.Corrupt, 0);
+            return (FsError.Corrupt, default);
         var block = Disk.Ref<IdentityBlock>(buffer.Span);
-        return (FsError.None, !fault.IsFound && block.Owner == owner ? block.Header.Seq.Value : 0);
+        return (FsError.None, !fault.IsFound && block.Owner == owner ? block : default);
     }
 
     /// <summary>Writes a block, without a flush.</summary>
-    public ValueTask<FsError> WriteAsync(ulong blkno, ulong owner, ulong seq)
+    public ValueTask<FsError> WriteAsync(ulong blkno, ulong owner, ulong seq, ulong id = 0, ulong previousId = 0)
     {
         var buffer = AlignedBuffer.Create(FormatConstants.SmallBlockBytes);
         Disk.Ref<IdentityBlock>(buffer.Span) = new IdentityBlock
         {
             Header = new BlockHeader { Magic = IdentityBlock.Magic, Fsid = fsid, Seq = seq, Blkno = blkno },
             Owner = owner,
+            Id = id,
+            PreviousId = previousId,
         };
         return SmallBlocks.WriteAsync(device, blkno, buffer, CancellationToken.None);
     }

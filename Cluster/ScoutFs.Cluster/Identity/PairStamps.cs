@@ -8,15 +8,16 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Identity;
 
-/// <summary>Detects that one device is an older copy, by stamps that the leader writes to both
+/// <summary>Detects that one device is an older or diverged copy, by stamps that the leader writes to both
 /// (docs/internals/protocol.md, "Disk identity").</summary>
-/// <remarks>Invariant: stamp of the metadata device ≤ stamp of the data device ≤ seq of the superblock. It survives
-/// crashes, and leaders that write no stamps.</remarks>
+/// <remarks>Invariant: stamp of the metadata device ≤ stamp of the data device ≤ seq of the superblock, and the
+/// metadata device has the data device's stamp or its predecessor. It survives crashes, and leaders that write no
+/// stamps.</remarks>
 /// <param name="meta">Metadata device.</param>
-/// <param name="data">Data device. For <see cref="RunAsync"/> it must be a view of a <see cref="SharedDevice"/>, or a
+/// <param name="data">Data device. For <see cref="RunAsync"/> both must be views of a <see cref="SharedDevice"/>, or a
 /// failed flush would go unnoticed by the mount.</param>
 /// <param name="fsid">The volume.</param>
-internal sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
+public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
 {
     private const ulong Blkno = IdentityBlock.StampBlkno;
 
@@ -26,26 +27,39 @@ internal sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsi
     private readonly IdentityBlocks _data = new(data, fsid);
 
     /// <summary>Compares the stamps. A leader may be running.</summary>
-    /// <returns>An error message; empty if neither device is older, or if a stamp is unreadable.</returns>
-    public async ValueTask<string> FindOlderAsync()
+    /// <returns>An error message; empty if the devices are a pair, or if a stamp is unreadable.</returns>
+    public async ValueTask<string> FindMismatchAsync()
     {
-        if (await ReadOwnerAsync() is not { } owner)
+        if (await ReadAsync() is not var (onMeta, onData))
+            return "";
+        if (onData.Header.Seq.Value < onMeta.Header.Seq.Value)
+            return DescribeOlder("data", data, "metadata", meta);
+        var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, CancellationToken.None);
+        if (error == FsError.None && super.Seq < onData.Header.Seq.Value)
+            return DescribeOlder("metadata", meta, "data", data);
+        if (onMeta.Id.Value == 0 || onMeta.Id == onData.Id || onMeta.Id == onData.PreviousId)
             return "";
 
-        // In the reverse order of the leader's writes.
-        var (metaError, metaSeq) = await _meta.ReadAsync(Blkno, owner);
-        var (dataError, dataSeq) = await _data.ReadAsync(Blkno, owner);
-        if (metaError != FsError.None || dataError != FsError.None)
-            return "";
-        if (dataSeq < metaSeq)
-            return Describe("data", data, "metadata", meta);
-        var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, CancellationToken.None);
-        return error == FsError.None && super.Seq < dataSeq ? Describe("metadata", meta, "data", data) : "";
+        // A running leader may have written two stamps between the reads.
+        return await ReadAsync() is var (again, _) && again.Id == onMeta.Id
+            ? $"The metadata device {meta.Name} and the data device {data.Name} belong to different copies (clones or "
+                + "snapshots) of the volume, and each copy has changed since they were separated. This is not damage, "
+                + "and nothing was changed. Use both devices of one copy. If they are all that is left, see "
+                + "docs/how-to/move-to-new-disks.md."
+            : "";
     }
+
+    /// <summary>Checks only the data device, and ignores a stamp that damage may have erased.</summary>
+    /// <returns>An error message if it is an older copy; otherwise empty.</returns>
+    public async ValueTask<string> FindOlderDataAsync() =>
+        await ReadAsync() is var (onMeta, onData) && onData.Id.Value != 0
+        && onData.Header.Seq.Value < onMeta.Header.Seq.Value
+            ? DescribeOlder("data", data, "metadata", meta)
+            : "";
 
     /// <summary>Stamps both devices at intervals while a leader commits, and once more when it stops.</summary>
     /// <remarks>Start it before the leader's first commit; no successor may start until it has completed.</remarks>
-    public async Task RunAsync(LeaderServer leader, TimeProvider time, CancellationToken stopping)
+    internal async Task RunAsync(LeaderServer leader, ulong rid, TimeProvider time, CancellationToken stopping)
     {
         // Only this leader's own commits are known to be durable.
         ulong stamped = leader.Super.Seq;
@@ -53,23 +67,39 @@ internal sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsi
         {
             isRunning = await time.DelayAsync(Interval, stopping);
             ulong seq = leader.Super.Seq;
-            if (seq != stamped && await TryStampAsync(seq))
+            if (seq != stamped && await TryStampAsync(rid, seq))
                 stamped = seq;
         }
     }
 
-    private static string Describe(string role, IBlockDevice older, string otherRole, IBlockDevice other) =>
+    private static string DescribeOlder(string role, IBlockDevice older, string otherRole, IBlockDevice other) =>
         $"The {role} device {older.Name} is an older copy (a clone or snapshot): the volume has changed on the "
         + $"{otherRole} device {other.Name} since the copy was made. This is not damage, and nothing was changed. "
-        + $"Mount with the current {role} device, or with copies of both devices from the same moment. If this copy "
+        + $"Use the current {role} device, or with copies of both devices from the same moment. If this copy "
         + "is all that is left, see docs/how-to/move-to-new-disks.md.";
 
-    // The stamp of the metadata device needs no flush: if it is lost, an earlier one remains.
-    private async ValueTask<bool> TryStampAsync(ulong seq) =>
-        await ReadOwnerAsync() is { } owner
-        && await _data.WriteAsync(Blkno, owner, seq) == FsError.None
-        && await data.FlushAsync(CancellationToken.None) == FsError.None
-        && await _meta.WriteAsync(Blkno, owner, seq) == FsError.None;
+    private async ValueTask<bool> TryStampAsync(ulong rid, ulong seq)
+    {
+        // The new stamp names its predecessor, so a power failure must not bring back an earlier one.
+        if (await ReadOwnerAsync() is not { } owner || await meta.FlushAsync(CancellationToken.None) != FsError.None)
+            return false;
+        var (error, previous) = await _meta.ReadAsync(Blkno, owner);
+        ulong id = unchecked(rid + seq);
+        return error is FsError.None or FsError.Corrupt
+            && await _data.WriteAsync(Blkno, owner, seq, id, previous.Id.Value) == FsError.None
+            && await data.FlushAsync(CancellationToken.None) == FsError.None
+            && await _meta.WriteAsync(Blkno, owner, seq, id, previous.Id.Value) == FsError.None;
+    }
+
+    // Reads in the reverse order of the leader's writes. Null: a stamp is unreadable.
+    private async ValueTask<(IdentityBlock Meta, IdentityBlock Data)?> ReadAsync()
+    {
+        if (await ReadOwnerAsync() is not { } owner)
+            return null;
+        var (metaError, onMeta) = await _meta.ReadAsync(Blkno, owner);
+        var (dataError, onData) = await _data.ReadAsync(Blkno, owner);
+        return metaError == FsError.None && dataError == FsError.None ? (onMeta, onData) : null;
+    }
 
     // Tools that pair devices again rewrite the data device's superblock, which invalidates both stamps.
     private async ValueTask<ulong?> ReadOwnerAsync()

@@ -138,7 +138,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <summary>Mount ID.</summary>
     public ulong Rid => _parts.Rid;
 
-    /// <summary>The node's election role; null if it has no quorum slot.</summary>
+    /// <summary>The node's election role; null if it has no quorum slot, or has not yet taken it.</summary>
     public QuorumRole? Role => _voter?.Role;
 
     /// <summary>True while the node is the leader and serves requests.</summary>

@@ -106,7 +106,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             return _host.Damage.Length > 0 ? _host.Damage : $"the leader cannot start: {FsErrorTable.TextOf(error)}";
         var stamps = new PairStamps(_parts.Meta.Open(), _parts.SharedData.Open(), _parts.Super.Header.Fsid);
         if (_parts.Network.ComparesDisks)
-            _host.Track(stamps.RunAsync(leader, _parts.Time, _host.Stopping));
+            _host.Track(stamps.RunAsync(leader, _parts.Rid, _parts.Time, _host.Stopping));
         var expected = leader.Recovery.PendingRids;
         if (expected.Count > 0)
             ReportRecovery("waiting for the locks of " + string.Join(", ", expected.Select(rid => $"{rid:x16}")));

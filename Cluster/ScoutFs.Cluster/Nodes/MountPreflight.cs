@@ -12,7 +12,7 @@ namespace ScoutFs.Cluster.Nodes;
 /// <summary>Checks that a node performs before it mounts.</summary>
 internal static class MountPreflight
 {
-    /// <summary>Validates the options, reads both superblocks, and checks that neither device is older.</summary>
+    /// <summary>Validates the options, reads both superblocks, and checks that the devices are a pair.</summary>
     /// <returns>None and the superblock; or the error and an error message.</returns>
     public static async ValueTask<(FsError Error, SuperBlock Super, string Message)> ReadAsync(
         IBlockDevice meta,
@@ -27,8 +27,9 @@ internal static class MountPreflight
         {
             var super = await OfflineVolume.ReadSupersAsync(
                 meta, data, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
-            string older = acceptsOlderDisk ? "" : await new PairStamps(meta, data, super.Header.Fsid).FindOlderAsync();
-            return (older.Length == 0 ? FsError.None : FsError.Invalid, super, older);
+            var stamps = new PairStamps(meta, data, super.Header.Fsid);
+            string mismatch = acceptsOlderDisk ? "" : await stamps.FindMismatchAsync();
+            return (mismatch.Length == 0 ? FsError.None : FsError.Invalid, super, mismatch);
         }
         catch (VolumeException exception)
         {

@@ -252,7 +252,7 @@ public sealed class StandaloneNode : IMountedNode
                 new IsolatableDevice(meta.Open(), leaderSwitch),
                 new IsolatableDevice(sharedData.Open(), leaderSwitch),
                 super.Header.Fsid);
-            _host.Track(stamps.RunAsync(leader, time, _host.Stopping));
+            _host.Track(stamps.RunAsync(leader, rid, time, _host.Stopping));
         }
 
         // All these mounts are confirmed dead. Their commits remain; their locks and allocators are reclaimed.

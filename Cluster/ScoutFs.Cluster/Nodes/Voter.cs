@@ -55,6 +55,7 @@ internal sealed class Voter : IDisposable
     private readonly QuorumSlot[] _slots;
     private readonly QuorumEffects _effects = new();
     private readonly ITimer _timer;
+    private volatile bool _hasBegun;
     private bool _hasYielded;
     private TimeSpan _lastSent;
     private QuorumMessage? _lastOfLeader;
@@ -99,8 +100,8 @@ internal sealed class Voter : IDisposable
         parts.Pulse.Requested = Wake;
     }
 
-    /// <summary>Role in the current term, for status output.</summary>
-    public QuorumRole Role => _member.Role;
+    /// <summary>Role in the current term; null until the slot's quorum block records this node.</summary>
+    public QuorumRole? Role => _hasBegun ? _member.Role : null;
 
     /// <summary>Current term, for status output.</summary>
     public ulong Term => _member.Term;
@@ -206,6 +207,7 @@ internal sealed class Voter : IDisposable
         _linux.Learn(snapshot);
         _member.Start(snapshot, Now, _effects);
         await CarryOutAsync(successor: null);
+        _hasBegun = true;
         while (!_member.IsEnded)
         {
             WatchLeader();

@@ -33,6 +33,9 @@ public sealed class InProcessLink
     /// </summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
 
+    /// <summary>The link as the mount sees it.</summary>
+    public IFrameLink MountEnd => _mount;
+
     /// <summary>Connects a mount to a leader and starts its greeting.</summary>
     /// <param name="mount">The mount's end.</param>
     /// <param name="leader">The result of <see cref="SessionTable.Accept"/> for this connection.</param>

@@ -165,6 +165,19 @@ internal sealed class CloneTests
     });
 
     [Test]
+    public void StandaloneMount_WithDisksOfTwoCopiesThatWereBothUsed_IsRefused() => Run(1, async world =>
+    {
+        var original = world.Clone(VolumeDisks.None);
+        Assert.That(await UseAloneAsync(world, original), Is.Empty);
+        var clone = world.Clone(Both);
+        Assert.That(await UseAloneAsync(world, original), Is.Empty);
+        Assert.That(await UseAloneAsync(world, clone), Is.Empty);
+
+        Assert.That(await UseAloneAsync(world, (original.Meta, clone.Data)), Does.Contain("different copies"));
+        Assert.That(await UseAloneAsync(world, (clone.Meta, original.Data)), Does.Contain("different copies"));
+    });
+
+    [Test]
     public void Mount_WithANewEmptyDataDevice_IsAccepted() => Run(1, async world =>
     {
         var disks = world.Clone(VolumeDisks.None);
@@ -197,7 +210,7 @@ internal sealed class CloneTests
         while (!use.IsCompleted)
         {
             var cut = new PairStamps(meta.ForkAfterCut(prng).Open("cut"), data.ForkAfterCut(prng).Open("cut"), fsid);
-            Assert.That(await cut.FindOlderAsync(), Is.Empty);
+            Assert.That(await cut.FindMismatchAsync(), Is.Empty);
             var next = new TaskCompletionSource();
             _ = world.Scheduler.Schedule(300, next.SetResult);
             await next.Task;

@@ -3,9 +3,9 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Format;
 
-/// <summary>A challenge or stamp that tells a device from its copies: the first 40 bytes of a small block, then zeros
+/// <summary>A challenge or stamp that tells a device from its copies: the first 56 bytes of a small block, then zeros
 /// (format §2).</summary>
-[OnDisk(40)]
+[OnDisk(56)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct IdentityBlock
 {
@@ -29,4 +29,12 @@ public struct IdentityBlock
     /// <summary>In a challenge, the writer's rid; in a stamp, the checksum of the data device's super block.</summary>
     [At(32)]
     public Le64 Owner;
+
+    /// <summary>In a stamp, a value that no other stamp has; otherwise 0.</summary>
+    [At(40)]
+    public Le64 Id;
+
+    /// <summary>In a stamp, the ID of the stamp that the metadata device had before it; otherwise 0.</summary>
+    [At(48)]
+    public Le64 PreviousId;
 }

@@ -60,6 +60,7 @@ internal sealed class VolumeMount : IPathNodes
         {
             Rid = record.Rid,
             Fencing = record.IsDeadAsync,
+            StampsDisks = true,
             AcceptsOlderDisk = RunningNodes.IsCopy,
         };
         var (error, node, message) = await StandaloneNode.StartAsync(
