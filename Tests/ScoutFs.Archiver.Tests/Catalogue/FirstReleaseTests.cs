@@ -37,7 +37,8 @@ internal sealed class FirstReleaseTests
         Assert.That(mark.Format, Is.EqualTo(1));
         if (isUpgraded)
         {
-            Assert.That(await FormatUpgrade.RunAsync(archive.Store, archive.Time, None));
+            var time = new InstantTimers(static () => Task.CompletedTask);
+            Assert.That(await FormatUpgrade.RunAsync(archive.Store, time, None));
             Assert.That(await StoreMark.ReadAsync(archive.Store, None), Is.EqualTo(mark with { Format = 2 }));
         }
 

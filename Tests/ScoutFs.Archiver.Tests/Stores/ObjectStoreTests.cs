@@ -56,7 +56,7 @@ internal sealed class ObjectStoreTests(string kind)
         byte[] bytes = Bytes(length);
         await WriteAsync("a/b/c", bytes);
         Assert.That(await _store.FindLengthAsync("a/b/c", CancellationToken.None), Is.EqualTo(length));
-        Assert.That(await ReadAsync("a/b/c", 0, null), Is.EqualTo(bytes));
+        Assert.That((await ReadAsync("a/b/c", 0, null)).SequenceEqual(bytes), "The contents differ");
         await _store.FlushAsync(CancellationToken.None);
         if (length > 1)
             Assert.That(await ReadAsync("a/b/c", length - 1, 1), Is.EqualTo(bytes[^1..]));
