@@ -63,24 +63,6 @@ internal sealed class CliRepairTests
     }
 
     [Test]
-    public async Task RepairAndEdit_WithAnOlderCopyOfTheDataDevice_AreRefused()
-    {
-        using var images = await CliImages.FormattedAsync();
-        _ = (await CliRun.RunAsync("volume", "mkdir", images.Meta, images.Data, "/first")).Expect(0);
-        byte[] older = await CliImages.HeadAsync(images.Data);
-        _ = (await CliRun.RunAsync("volume", "mkdir", images.Meta, images.Data, "/second")).Expect(0);
-        CliImages.Write(images.Data, 0, older);
-
-        string target = images.InDirectory("new.img");
-        var repair = await CliRun.RunAsync("repair", images.Meta, images.Data, "--to", target, "--create", "8G");
-        var edit = await CliRun.RunAsync("volume", "mkdir", images.Meta, images.Data, "/third");
-
-        Assert.That(repair.Expect(2).Error, Does.Contain("is an older copy"));
-        Assert.That(edit.Expect(1).Error, Does.Contain("is an older copy"));
-        Assert.That(target, Does.Not.Exist);
-    }
-
-    [Test]
     public async Task Repair_DryRunWithTheRootLost_ListsItAndWritesNothing()
     {
         using var images = await CliImages.FormattedAsync();

@@ -91,6 +91,8 @@ internal static class CheckCommand
         await using var meta = await CliDevices.OpenForReadingAsync(metaPath, cancellationToken);
         await using var data = await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
         await CheckOperands.RequirePairAsync(meta, data, cancellationToken);
+        if (await CliDevices.FindCopyMismatchAsync(meta, data, cancellationToken) is { Length: > 0 } mismatch)
+            console.Note($"warning: {mismatch} The check covers only the metadata.");
         var report = await CliProgress.RunAsync(
             console,
             isShown: true,

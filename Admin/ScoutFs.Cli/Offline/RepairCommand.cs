@@ -7,7 +7,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Liveness;
-using ScoutFs.Cluster.Identity;
 using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -74,8 +73,8 @@ internal static class RepairCommand
                 + "interrupted repair leaves the volume unchanged: run the same command again.",
                 "Exit codes: 0 no file is damaged; 1 the repair succeeded, and the files listed are damaged; 2 it "
                 + "failed or was refused.",
-                "If META is a copy, it must be newer than the last write to the volume. A repair cannot detect an "
-                + "older one, after which files may hold the data of other files.",
+                "If META is a copy, it must be newer than the last write to the volume. A repair refuses an older "
+                + "one only if this release made that write. Otherwise files may hold the data of other files.",
             },
         };
         command.Add(meta);
@@ -143,7 +142,9 @@ internal static class RepairCommand
         await using var devices = await OpenVolumeAsync(console, request, options, cancellationToken);
         var (meta, data) = devices;
         await RequireNoOtherUseAsync(data, options.Force, cancellationToken);
-        await RequireCurrentDataAsync(meta, data, cancellationToken);
+
+        // A repair pairs its result with the data device, after which no mount would notice a mismatch.
+        await CliDevices.RequireSameCopyAsync(meta, data, cancellationToken);
         using var created = new MkfsImages();
         bool isCreated = request is { CreateBytes: not null, Target: not null } && !Path.Exists(request.Target);
         if (isCreated && !options.IsDryRun)
@@ -280,18 +281,6 @@ internal static class RepairCommand
             $"{data.Name} has no scoutfs super block and holds other data: {CliSignatures.TextOf(foreign)}. Check the "
             + "path; --force does not override this. If it is the volume's data device and was formatted by mistake, "
             + $"set its first {ReservedDataBytes >> 10} KiB to zeros. Files may then be damaged without being listed.");
-    }
-
-    // A repair pairs its result with the data device, after which no mount would notice that files have stale data.
-    private static async Task RequireCurrentDataAsync(
-        RawBlockDevice meta, RawBlockDevice data, CancellationToken cancellationToken)
-    {
-        var (error, super, _) = await SmallBlocks.ReadSuperAsync(data, cancellationToken);
-        if (error == FsError.None && !RunningNodes.IsCopy
-            && await new PairStamps(meta, data, super.Header.Fsid).FindOlderDataAsync() is { Length: > 0 } older)
-        {
-            throw new VolumeException(FsError.Invalid, older);
-        }
     }
 
     // The repair itself judges scoutfs super blocks, because it accepts its own unfinished result.

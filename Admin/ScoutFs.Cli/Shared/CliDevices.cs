@@ -1,6 +1,7 @@
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Liveness;
+using ScoutFs.Cluster.Identity;
 using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
@@ -18,6 +19,26 @@ internal static class CliDevices
         var opened = BlockDevices.Open(path, DeviceOpenOptions.ForReading);
         IBlockDevice device = opened.Device ?? throw new VolumeException(opened.Error, opened.Message);
         return Task.FromResult(device);
+    }
+
+    /// <summary>Detects that one device is an older or diverged copy, unless the user has accepted that.</summary>
+    /// <returns>An error message, or empty.</returns>
+    public static async Task<string> FindCopyMismatchAsync(
+        IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    {
+        var (error, super, _) = await SmallBlocks.ReadSuperAsync(data, cancellationToken);
+        return error != FsError.None || RunningNodes.IsCopy
+            ? ""
+            : await new PairStamps(meta, data, super.Header.Fsid).FindMismatchAsync(acceptsStaleSuper: true);
+    }
+
+    /// <summary>Refuses devices on which files may have stale data or the data of other files.</summary>
+    /// <exception cref="VolumeException">One device is an older or diverged copy.</exception>
+    public static async Task RequireSameCopyAsync(
+        IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    {
+        if (await FindCopyMismatchAsync(meta, data, cancellationToken) is { Length: > 0 } mismatch)
+            throw new VolumeException(FsError.Invalid, mismatch);
     }
 
     /// <summary>Returns the guard that opens devices for exclusive writing.</summary>

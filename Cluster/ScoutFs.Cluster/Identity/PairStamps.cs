@@ -27,13 +27,17 @@ public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
     private readonly IdentityBlocks _data = new(data, fsid);
 
     /// <summary>Compares the stamps. A leader may be running.</summary>
+    /// <param name="acceptsStaleSuper">Accept a superblock that is older than the stamp on its own device. That is
+    /// damage, such as a lost write, and no copy.</param>
     /// <returns>An error message; empty if the devices are a pair, or if a stamp is unreadable.</returns>
-    public async ValueTask<string> FindMismatchAsync()
+    public async ValueTask<string> FindMismatchAsync(bool acceptsStaleSuper = false)
     {
         if (await ReadAsync() is not var (onMeta, onData))
             return "";
         if (onData.Header.Seq.Value < onMeta.Header.Seq.Value)
             return DescribeOlder("data", data, "metadata", meta);
+        if (acceptsStaleSuper && onMeta.Id == onData.Id)
+            return "";
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, CancellationToken.None);
         if (error == FsError.None && super.Seq < onData.Header.Seq.Value)
             return DescribeOlder("metadata", meta, "data", data);
@@ -48,14 +52,6 @@ public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
                 + "docs/how-to/move-to-new-disks.md."
             : "";
     }
-
-    /// <summary>Checks only the data device, and ignores a stamp that damage may have erased.</summary>
-    /// <returns>An error message if it is an older copy; otherwise empty.</returns>
-    public async ValueTask<string> FindOlderDataAsync() =>
-        await ReadAsync() is var (onMeta, onData) && onData.Id.Value != 0
-        && onData.Header.Seq.Value < onMeta.Header.Seq.Value
-            ? DescribeOlder("data", data, "metadata", meta)
-            : "";
 
     /// <summary>Stamps both devices at intervals while a leader commits, and once more when it stops.</summary>
     /// <remarks>Start it before the leader's first commit; no successor may start until it has completed.</remarks>

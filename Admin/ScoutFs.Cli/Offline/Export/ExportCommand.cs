@@ -74,6 +74,7 @@ internal static class ExportCommand
         {
             string[] given = parse.GetValue(paths) ?? [];
             await using var session = await operands.OpenAsync(parse, console, cancellationToken);
+            await session.RequireSameCopyAsync(cancellationToken);
             bool hasPath = given.Length == (parse.GetValue(isManifest) ? 1 : 2);
             var top = await operands.FindAsync(
                 parse, session, hasPath ? given[0] : "/", followsLast: false, cancellationToken);

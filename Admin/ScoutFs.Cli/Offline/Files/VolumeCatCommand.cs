@@ -37,6 +37,7 @@ internal static class VolumeCatCommand
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             await using var session = await operands.OpenAsync(parse, console, cancellationToken);
+            await session.RequireSameCopyAsync(cancellationToken);
             var file = await operands.FindAsync(parse, session, followsLast: true, cancellationToken);
             RequireReadable(file);
             await console.Output.FlushAsync(cancellationToken);

@@ -78,6 +78,11 @@ internal sealed class VolumeSession : IAsyncDisposable
         }
     }
 
+    /// <summary>Call this before reading file data.</summary>
+    /// <exception cref="VolumeException">One device is an older or diverged copy.</exception>
+    public Task RequireSameCopyAsync(CancellationToken cancellationToken) =>
+        CliDevices.RequireSameCopyAsync(_meta, _data, cancellationToken);
+
     /// <summary>Reports a skipped path. The command continues and exits with status 1.</summary>
     public void ReportProblem(VolumeException failure)
     {

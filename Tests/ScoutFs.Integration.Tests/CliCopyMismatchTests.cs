@@ -1,0 +1,85 @@
+using System;
+using System.Diagnostics;
+using System.IO;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Integration.Tests;
+
+/// <summary>Offline commands on two devices that are not from the same copy and moment.</summary>
+internal sealed class CliCopyMismatchTests
+{
+    [Test]
+    public async Task Commands_WithAnOlderCopyOfOneDevice_RefuseOrWarn([Values] bool isMetaOlder)
+    {
+        using var images = await CliImages.FormattedAsync();
+        string older = isMetaOlder ? images.Meta : images.Data;
+        await PutAsync(images, "/first");
+        await CopySparseAsync(older, images.InDirectory("copy"));
+        await PutAsync(images, "/second");
+        await CopySparseAsync(images.InDirectory("copy"), older);
+
+        await AssertRefusedAsync(images, $"{older} is an older copy");
+    }
+
+    [Test]
+    public async Task Commands_WithDevicesOfTwoUsedCopies_RefuseOrWarn()
+    {
+        using var images = await CliImages.FormattedAsync();
+        using var copy = await CliImages.FormattedAsync();
+        await PutAsync(images, "/first");
+        await CopySparseAsync(images.Meta, copy.Meta);
+        await CopySparseAsync(images.Data, copy.Data);
+        await PutAsync(images, "/second");
+        await PutAsync(copy, "/second");
+        await CopySparseAsync(copy.Data, images.Data);
+
+        await AssertRefusedAsync(images, "(clones or snapshots)");
+    }
+
+    [Test]
+    public async Task Repair_AfterALostWriteOfTheSuperblock_Runs()
+    {
+        const int Offset = (int)FormatConstants.SuperBlkno * FormatConstants.SmallBlockBytes;
+        using var images = await CliImages.FormattedAsync();
+        await PutAsync(images, "/first");
+        byte[] head = await CliImages.HeadAsync(images.Meta);
+        await PutAsync(images, "/second");
+        CliImages.Write(images.Meta, Offset, head.AsSpan(Offset, FormatConstants.SmallBlockBytes));
+
+        var repair = await CliRun.RunAsync("repair", images.Meta, images.Data, "--dry-run");
+
+        Assert.That(repair.ExitCode, Is.LessThan(2), repair.Error);
+    }
+
+    private static async Task PutAsync(CliImages images, string path)
+    {
+        string source = images.InDirectory("source");
+        await File.WriteAllTextAsync(source, path);
+        _ = (await CliRun.RunAsync("volume", "put", images.Meta, images.Data, source, path)).Expect(0);
+    }
+
+    private static async Task CopySparseAsync(string source, string target)
+    {
+        using var copy = Process.Start("cp", ["--sparse=always", source, target]);
+        await copy.WaitForExitAsync();
+        Assert.That(copy.ExitCode, Is.Zero);
+    }
+
+    private static async Task AssertRefusedAsync(CliImages images, string message)
+    {
+        string target = images.InDirectory("target");
+        (int ExitCode, string[] Arguments)[] commands =
+        [
+            (2, ["repair", images.Meta, images.Data, "--to", target, "--create", "8G"]),
+            (1, ["volume", "mkdir", images.Meta, images.Data, "/third"]),
+            (1, ["volume", "cat", images.Meta, images.Data, "/first"]),
+            (1, ["volume", "export", images.Meta, images.Data, "/", target]),
+        ];
+        foreach (var (exitCode, arguments) in commands)
+            Assert.That((await CliRun.RunAsync(arguments)).Expect(exitCode).Error, Does.Contain(message));
+        Assert.That((await CliRun.RunAsync("check", images.Meta, images.Data)).Error, Does.Contain(message));
+        Assert.That(target, Does.Not.Exist);
+    }
+}
