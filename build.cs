@@ -107,7 +107,7 @@ void FormatCheck() => Dotnet("format", Solution, "--verify-no-changes", "--no-re
 // Runs the selected test projects concurrently, through a solution filter.
 void Test(Func<string, bool> isSelected, string[] options)
 {
-    var projects = Directory.GetDirectories("Tests").SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
+    var projects = Directory.GetFiles("Tests/Suites", "*.csproj", SearchOption.AllDirectories)
         .Where(project => isSelected(Path.GetFileNameWithoutExtension(project))
             && File.ReadAllText(project).Contains("NUnit3TestAdapter", StringComparison.Ordinal))
         .Order(StringComparer.Ordinal)
@@ -126,13 +126,13 @@ void Test(Func<string, bool> isSelected, string[] options)
 void FormatDoc()
 {
     Environment.SetEnvironmentVariable("TIDY_REWRITE", "1");
-    Dotnet("test", "--project", "Tests/Tidy", "-c", "Release", "--filter", "FullyQualifiedName~Tables_Document");
+    Dotnet("test", "--project", "Tests/Suites/Tidy", "-c", "Release", "--filter", "FullyQualifiedName~Tables_Document");
 
     // One at a time, because some pages have parts from two projects.
     foreach (string project in (string[])["Service", "Archiver", "PowerShell"])
     {
         Dotnet(
-            "test", "--project", $"Tests/ScoutFs.{project}.Tests", "-c", "Release",
+            "test", "--project", $"Tests/Suites/ScoutFs.{project}.Tests", "-c", "Release",
             "--filter", "FullyQualifiedName~Reference_Page|FullyQualifiedName~Help_Document");
     }
 }
@@ -144,7 +144,7 @@ void Bench(string[] filter)
 }
 
 void Soak(string[] arguments)
-    => Dotnet(["run", "--project", "Tests/ScoutFs.Soak", "-c", "Release", "--", .. arguments]);
+    => Dotnet(["run", "--project", "Tests/Labs/ScoutFs.Soak", "-c", "Release", "--", .. arguments]);
 
 void Pack()
 {
@@ -224,7 +224,7 @@ void CopyFiles(string from, string to)
 
 void Wine()
 {
-    Publish("Tests/ScoutFs.Volume.Tests", "win-x64", "artifacts/wine/tests");
+    Publish("Tests/Suites/ScoutFs.Volume.Tests", "win-x64", "artifacts/wine/tests");
     RunWindows(Path.GetFullPath("artifacts/wine/tests/ScoutFs.Volume.Tests.exe"));
 }
 
@@ -236,7 +236,7 @@ void RunWindows(string program)
     if (OperatingSystem.IsWindows())
         Run(program);
     else
-        Run("bash", "Tests/wine/run", program);
+        Run("bash", "Tests/Labs/wine/run", program);
 }
 
 static void Dotnet(params string[] arguments) => Run("dotnet", arguments);

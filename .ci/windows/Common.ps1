@@ -1,4 +1,4 @@
-# Test logic that does not depend on Windows. Tests/ScoutFs.PowerShell.Tests runs it on Linux too.
+# Test logic that does not depend on Windows. Tests/Suites/ScoutFs.PowerShell.Tests runs it on Linux too.
 # All scripts in this folder must work in Windows PowerShell 5.1, which reads them as ASCII.
 
 function Assert-That($Condition, [string] $Failure) {

@@ -1,0 +1,127 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text.RegularExpressions;
+using NUnit.Framework;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Testing.Pages;
+using static ScoutFs.Testing.Pages.ReferencePage;
+
+namespace ScoutFs.Archiver.Tests;
+
+/// <summary>The reference pages of scoutfs-archiver match the code.</summary>
+internal sealed partial class ReferencePageTests
+{
+    private const string Project = "Admin/ScoutFs.Archiver";
+
+    private const string Sample = """
+        {
+          "volume": "v",
+          "store": { "s3": { "bucket": "one" } },
+          "stores": [ { "name": "two", "s3": { "bucket": "two" } } ],
+          "policies": [ { "path": "/", "release": true, "minAgeHours": 1 } ]
+        }
+        """;
+
+    private static readonly (string Key, string Text, string? Default)[] Keys =
+    [
+        ("volume", "Mount point of the volume.", null),
+        ("name", "Name of this archiver among those of the volume.", "host name and mount point"),
+        ("metricsAddress", "Loopback address and port for [metrics](metrics.md) and health.", null),
+        ("status.overdueSeconds", "The archiver is unhealthy if a change is still unarchived this long after its "
+            + "quiet time.", null),
+        .. StoreKeys("store", null),
+        .. StoreKeys("stores[]", "required"),
+        ("archive.quietSeconds", "A file is copied when it has not changed for this long.", null),
+        ("archive.maxDelaySeconds", "Longest wait for a copy of a file that keeps changing. 0: five times "
+            + "`quietSeconds` but at least 30 seconds for the first copy, then one copy a day.", null),
+        ("archive.exclude", "Names (`*.tmp`) and paths (`/scratch/*`) of files whose data is neither copied nor "
+            + "released.", null),
+        ("archive.parallel", "Number of files that are copied concurrently.", null),
+        ("archive.smallFileSize", "Files up to this size, at most `4M`, are packed into containers. 0: none.", null),
+        ("archive.readBack", "Reads and verifies each new copy before it counts as a copy.", null),
+        ("release.startPercent", "Usage of the data device at which releasing starts.", null),
+        ("release.stopPercent", "Usage at which releasing stops; at most `startPercent`.", null),
+        ("release.emergencyPercent", "Usage from which `minAgeHours` is ignored if no other file can be released. "
+            + "0: never.", null),
+        ("release.minAgeHours", "Files that were written, read or recalled more recently stay online.", null),
+        ("release.minSize", "Smaller files stay online.", null),
+        ("release.order", "Which files are released first: the least recently used, or the largest.", null),
+        ("release.copies", "Number of stores that must have a verified copy before a release, or `all`.", null),
+        ("release.stores", "Names of stores that must be among them.", null),
+        ("release.linuxReadersServed", "Releases files even if the volume allows kernel-module nodes. Set it only if "
+            + "another agent stages files for those nodes.", null),
+        ("policies[].path", "Directory that the policy applies to, from the root of the volume.", "required"),
+        ("policies[].release", "`false` keeps the files below the directory online.", "inherited"),
+        ("policies[].copies", "Overrides `release.copies`.", "inherited"),
+        ("policies[].stores", "Overrides `release.stores`.", "inherited"),
+        ("policies[].minAgeHours", "Overrides `release.minAgeHours`.", "inherited"),
+        ("policies[].minSize", "Overrides `release.minSize`.", "inherited"),
+        ("recall.parallel", "Number of concurrent recalls.", null),
+        ("recall.perProgram", "Number of concurrent recalls for one application.", null),
+        ("recall.first", "Names of applications that are served before all others.", null),
+        ("recall.last", "Names of applications that are served after all others.", null),
+        ("scrub.everyHours", "Interval between the starts of background scrubs, which verify all copies. 0: never.",
+            null),
+        ("scrub.bandwidth", "Bytes per second that a scrub reads from all stores together. 0: unlimited.", null),
+        ("clean.everyHours", "Interval at which `run` deletes expired copies. 0: never.", null),
+        ("clean.keepDays", "How long copies of deleted or overwritten data stay in the archive.", null),
+    ];
+
+    [Test]
+    public void Reference_Page_Commands()
+    {
+        const string Name = "scoutfs-archiver";
+        var commands = Program.CreateRoot().Subcommands.Where(command => !command.Hidden).ToList();
+        Check("archiver-commands.md", "commands", [
+            CommandReference.Index(Name, commands),
+            .. commands.SelectMany(command => CommandReference.Sections(Name, command, _ => [])).Select(
+                block => block.Replace(
+                    Plain(ArchiverConfiguration.DefaultFile), "/etc/scoutfs/archiver.json", StringComparison.Ordinal)),
+        ]);
+    }
+
+    [Test]
+    public void Reference_Page_Configuration() => Check("archiver-configuration.md", "keys", SettingReference.Keys(
+        Project + "/archiver-defaults.json", Sample, reader => ArchiverConfiguration.Read(reader), Keys));
+
+    // Components register their metrics on first use, so only the sources have the complete list.
+    [Test]
+    public void Reference_Page_Metrics()
+    {
+        var metrics = Directory.EnumerateFiles(Path.Combine(Root, Project), "*.cs", SearchOption.AllDirectories)
+            .SelectMany(file => Metric().Matches(File.ReadAllText(file)))
+            .Select(match => (
+                Name: match.Groups["name"].Value,
+                IsCounter: match.Groups["type"].Value == "Counter",
+                Text: string.Concat(match.Groups["text"].Captures.Select(capture => Regex.Unescape(capture.Value)))))
+            .Distinct()
+            .OrderBy(metric => metric.Name, StringComparer.Ordinal)
+            .ToList();
+        Assert.That(metrics.Where(metric => metric.Text.Length == 0), Is.Empty, "Give a literal name and description");
+        Check("metrics.md", "scoutfs-archiver", Table(["Metric", "Type", "Description"], metrics.Select(metric => new[]
+        {
+            Code($"scoutfs_archiver_{metric.Name}{(metric.IsCounter ? "_total" : "")}"),
+            metric.IsCounter ? "counter" : "gauge",
+            Plain(metric.Text),
+        })));
+    }
+
+    private static (string Key, string Text, string? Default)[] StoreKeys(string group, string? name) =>
+    [
+        ($"{group}.name", "Name of the store in policies, commands and messages.", name),
+        ($"{group}.directory", "Absolute path of a directory store. Give either this or `s3.bucket`.", null),
+        ($"{group}.bandwidth", "Bytes per second of file data for one process, at least `64K`.", "unlimited"),
+        ($"{group}.s3.bucket", "Bucket of an S3 store.", null),
+        ($"{group}.s3.prefix", "Key prefix in the bucket.", null),
+        ($"{group}.s3.endpoint", "URL of the S3 service.", "Amazon S3"),
+        ($"{group}.s3.region", "Region for request signatures.", null),
+        ($"{group}.s3.credentialsFile", "File with the access keys.", "the environment, then `~/.aws/credentials`"),
+        ($"{group}.s3.profile", "Section of the credentials file.", null),
+    ];
+
+    [GeneratedRegex("""
+        (?<!Figure\ )\b(?<type>Counter|Gauge)\(\s*("(?<name>\w+)",(\s*\+?\s*"(?<text>(\\.|[^"\\])*)")*)?
+        """)]
+    private static partial Regex Metric();
+}

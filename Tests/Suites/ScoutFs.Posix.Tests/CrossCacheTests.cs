@@ -1,0 +1,218 @@
+using System;
+using System.Diagnostics;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Posix.Tests.Kernel;
+using static ScoutFs.Testing.Syscalls.OpenFlags;
+
+namespace ScoutFs.Posix.Tests;
+
+/// <summary>Dentries, listings and pages that the kernel caches under cluster locks. Caching resumes immediately after
+/// a handoff here, so that every change on node 1 meets a filled cache on node 0.</summary>
+[OnMount(NeedsRoot = true, NeedsOwnVolume = true)]
+public sealed class CrossCacheTests : ClusterFixture
+{
+    private const int Page = 4096;
+
+    private Folder Here => Roots[0];
+
+    private Folder There => Roots[1];
+
+    private protected override string Options => ",cluster_cache_delay_ms=0";
+
+    [Test]
+    public async Task RepeatedCalls_WhileTheDaemonIsStopped_AreServedByTheKernel()
+    {
+        using Folder top = Here.Make("stopped");
+        using Folder inner = top.Make("inner");
+        inner.Write("file", new string('x', 3 * Page));
+        inner.Symlink("file", "link").Ok();
+        using OpenFile file = inner.Open("file");
+
+        // On a busy machine a timeout may pass between filling the caches and using them.
+        bool isServed = false;
+        for (int attempt = 0; attempt < 10 && !isServed; attempt++)
+        {
+            Use();
+            Use();
+            Cluster.SetStopped(0, true);
+            var used = Task.Run(Use);
+            isServed = await Task.WhenAny(used, Task.Delay(500)) == used;
+            Cluster.SetStopped(0, false);
+            await used;
+        }
+
+        Assert.That(isServed);
+
+        void Use()
+        {
+            Assert.That(inner.List(), Is.EqualTo(["file", "link"]));
+            Assert.That(file.TextAt(Page, 3), Is.EqualTo("xxx"));
+            Assert.That(Here.Stat("stopped/inner/link", follows: true).Size, Is.EqualTo(3 * Page));
+            Assert.That(Here.Exists("stopped/inner/missing"), Is.False);
+        }
+    }
+
+    [Test]
+    public void CachedName_ThatAnotherNodeChanges_ResolvesToTheNewFile()
+    {
+        using Folder here = Here.Make("names");
+        using Folder there = There.Enter("names");
+        for (int round = 0; round < 5; round++)
+        {
+            Expect(null);
+            there.Write("name", $"created {round}");
+            Expect($"created {round}");
+            there.Write("temporary", $"replaced {round}");
+            there.Rename("temporary", "name").Ok();
+            Expect($"replaced {round}");
+            there.Unlink("name").Ok();
+        }
+
+        void Expect(string? contents)
+        {
+            for (int use = 0; use < 3; use++)
+            {
+                Assert.That(here.Exists("name") ? here.Read("name") : null, Is.EqualTo(contents));
+                Assert.That(here.List(), Has.Count.EqualTo(contents is null ? 0 : 1));
+            }
+        }
+    }
+
+    [Test]
+    public void CachedPath_WhoseDirectoryAnotherNodeSwaps_LeadsIntoTheOtherDirectory()
+    {
+        const uint exchange = 2;
+        using Folder here = Here.Make("swapped");
+        foreach (string name in new[] { "a", "b" })
+        {
+            using Folder directory = here.Make(name);
+            directory.Write("file", name);
+        }
+
+        using Folder there = There.Enter("swapped");
+        for (int round = 0; round < 4; round++)
+        {
+            Assert.That(here.Read("a/file"), Is.EqualTo(round % 2 == 0 ? "a" : "b"));
+            there.Rename("a", "b", flags: exchange).Ok();
+        }
+    }
+
+    [Test]
+    public void RenamedDentry_ThatAnotherNodeThenRemoves_IsGone()
+    {
+        using Folder from = Here.Make("from");
+        using Folder to = Here.Make("to");
+        from.Write("old");
+        from.Rename("old", "new", to).Ok();
+        Assert.That(to.Exists("new"));
+        There.Unlink("to/new").Ok();
+        Assert.That(to.Exists("new"), Is.False);
+    }
+
+    [Test]
+    public void Listing_ThatIsRewound_ShowsAnotherNodesChanges()
+    {
+        using Folder here = Here.Make("rewound");
+        using var listing = new Listing(here);
+        for (int round = 0; round < 5; round++)
+        {
+            for (int use = 0; use < 3; use++)
+            {
+                listing.Seek(0);
+                Assert.That(listing.Rest().Count(), Is.EqualTo(2 + round));
+            }
+
+            There.Write($"rewound/{round}");
+        }
+    }
+
+    [Test]
+    public void CachedPages_ThatAnotherNodeChanges_AreReadAgain([Values] bool staysOpen)
+    {
+        string name = $"pages{staysOpen}";
+        Here.Write(name, new string('a', Page + 10));
+        using OpenFile? kept = staysOpen ? Here.Open(name) : null;
+        using OpenFile writer = There.Open(name, O_WRONLY);
+        Expect(new string('a', Page + 10));
+        writer.WriteAt(Page + 5, "bbbbbbbbbb").Ok();
+        Expect(new string('a', Page + 5) + "bbbbbbbbbb");
+        writer.Truncate(3).Ok();
+        Expect("aaa");
+        writer.WriteAt(5, "c").Ok();
+        Expect("aaa\0\0c");
+
+        void Expect(string contents)
+        {
+            for (int use = 0; use < 3; use++)
+                Assert.That(kept?.TextAt(0, 2 * Page) ?? Here.Read(name), Is.EqualTo(contents));
+        }
+    }
+
+    [Test]
+    public async Task CachedReader_OfAFileThatAnotherNodeKeepsRewriting_NeverGetsZeros()
+    {
+        Here.Write("rewritten", new string('x', 100));
+        using OpenFile reader = Here.Open("rewritten");
+        using OpenFile writer = There.Open("rewritten", O_WRONLY);
+        var rewriting = Task.Run(() =>
+        {
+            for (int round = 0; round < 40; round++)
+            {
+                writer.WriteAt(0, new string('x', 3000)).Ok();
+                writer.Truncate(10).Ok();
+            }
+        });
+        while (!rewriting.IsCompleted)
+        {
+            Assert.That(reader.TextAt(0, 2000), Does.Match("^x+$"));
+            await Task.Delay(1);
+        }
+
+        await rewriting;
+    }
+
+    /// <summary>The caller holds the directory's inode lock, which the invalidation of the stale dentry needs.
+    /// </summary>
+    [Test]
+    public async Task Calls_ThatLockADirectoryWithStaleDentries_DoNotWaitForTheirTimeout(
+        [Values("create", "mkdir", "rename", "chmod", "setxattr")] string call)
+    {
+        using Folder here = Here.Make(call);
+        here.Write("0");
+        const int rounds = 4;
+        using var stop = new CancellationTokenSource();
+        var longest = Task.Run(Repeat);
+        for (int round = 0; round < rounds; round++)
+        {
+            here.Write("removed");
+            There.Unlink($"{call}/removed").Ok();
+            Assert.That(here.Exists("removed"), Is.False);
+        }
+
+        await stop.CancelAsync();
+        Assert.That(await longest, Is.LessThan(TimeSpan.FromSeconds(9)));
+
+        TimeSpan Repeat()
+        {
+            var worst = TimeSpan.Zero;
+            for (int i = 1; !stop.IsCancellationRequested; i++)
+            {
+                long start = Stopwatch.GetTimestamp();
+                (call switch
+                {
+                    "create" => here.TryOpen($"{i}", O_CREAT | O_WRONLY),
+                    "mkdir" => here.Mkdir($"{i}"),
+                    "rename" => here.Rename($"{i - 1}", $"{i}"),
+                    "chmod" => here.Chmod(".", 755),
+                    _ => here.SetXattr(".", "user.a", "b"),
+                }).Ok();
+                worst = TimeSpan.FromTicks(Math.Max(worst.Ticks, Stopwatch.GetElapsedTime(start).Ticks));
+            }
+
+            return worst;
+        }
+    }
+}

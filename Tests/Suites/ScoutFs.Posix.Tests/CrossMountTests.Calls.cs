@@ -1,0 +1,323 @@
+using System;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using NUnit.Framework;
+using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Syscalls;
+using static ScoutFs.Testing.Syscalls.Errno;
+using static ScoutFs.Testing.Syscalls.OpenFlags;
+
+namespace ScoutFs.Posix.Tests;
+
+/// <content>Calls that the kernel splits or answers from its own caches, and the limits in
+/// docs/reference/posix-compatibility.md.</content>
+public sealed partial class CrossMountTests
+{
+    private const int RwfAppend = 0x10, RwfNoAppend = 0x20;
+
+    [Test]
+    public void AppendFlagOfOneCall_ByTurns_LosesNothing([Values(10, 1000)] int length) => OnTwo((here, there) =>
+    {
+        using OpenFile first = here.Open("log", O_WRONLY | O_CREAT), second = there.Open("log", O_WRONLY);
+        var expected = new StringBuilder();
+        for (int i = 0; i < 10; i++)
+        {
+            string record = new((char)('a' + i), length);
+            (i % 2 == 0 ? first : second).WriteParts(0, Encoding.Latin1.GetBytes(record), 1, RwfAppend).Ok();
+            _ = expected.Append(record);
+        }
+
+        Assert.That(here.Read("log"), Is.EqualTo(expected.ToString()));
+    });
+
+    [Test]
+    public void Write_AtTheOldEndWithoutAppending_Overwrites() => OnTwo((here, there) =>
+    {
+        using OpenFile plain = here.Open("file", O_WRONLY | O_CREAT), appender = here.Open("file", O_WRONLY | O_APPEND);
+        there.Write("file", "0123456789");
+        plain.WriteAt(0, "ab").Ok();
+
+        // Linux has RWF_NOAPPEND since 6.9.
+        Errno error = appender.WriteParts(2, "cd"u8, 1, RwfNoAppend).Error;
+        Assert.That(there.Read("file"), Is.EqualTo(error == EOPNOTSUPP ? "ab23456789" : "abcd456789"));
+    });
+
+    [TestCase(3 * Mib, 1, 4, O_APPEND, 0)]
+    [TestCase(3000, 300, 60, O_APPEND, 0)]
+    [TestCase(3000, 300, 60, O_WRONLY, RwfAppend)]
+    public void Appends_ThatTheKernelSplits_AreNotInterleaved(int size, int parts, int count, OpenFlags mode, int flags)
+    {
+        Folder[] dirs = MakeFolder();
+        dirs[0].Write("log");
+        AtOnce(dirs.Length, node =>
+        {
+            using OpenFile log = dirs[node].Open("log", O_WRONLY | mode);
+            byte[] record = [.. Enumerable.Repeat((byte)('a' + node), size)];
+            for (int i = 0; i < count; i++)
+                Assert.That(log.WriteParts(-1, record, parts, flags).Ok(), Is.EqualTo(size));
+        });
+        byte[][] records = [.. dirs[0].ReadBytes("log").Chunk(size)];
+        Assert.That(records, Has.Length.EqualTo(dirs.Length * count));
+        Assert.That(records.Count(static record => record.AsSpan().ContainsAnyExcept(record[0])), Is.Zero, "torn");
+        dirs[0].Unlink("log").Ok();
+        Close(dirs);
+    }
+
+    [Test]
+    public void Append_CutShortByABadAddress_ReleasesTheFile() => OnTwo((here, there) =>
+    {
+        using OpenFile source = OpenFile.Own(Result.Of(Libc.MemfdCreate("source", 1)).Ok());
+        source.Truncate(Mib).Ok();
+        using Mapping halfValid = Mapping.Of(source, 2 * Mib);
+        using OpenFile log = here.Open("log", O_WRONLY | O_CREAT | O_APPEND);
+        Assert.That(log.Write(halfValid.Memory).Ok(), Is.EqualTo(Mib));
+        Assert.That(there.Stat("log").Size, Is.EqualTo(Mib));
+        log.Write("end").Ok();
+        Assert.That(there.Stat("log").Size, Is.EqualTo(Mib + 3));
+    });
+
+    [Test]
+    public void SeekEnd_AfterATruncationBesideOtherWrites_IsTheNewEnd([Values(O_WRONLY, O_RDWR)] OpenFlags mode) =>
+        OnTwo((here, there) =>
+        {
+            using OpenFile writer = here.Open("file", O_WRONLY | O_CREAT), seeker = there.Open("file", mode);
+            using OpenFile neighbor = here.Open("neighbor", O_WRONLY | O_CREAT);
+            using var busy = new Repeater(0, _ => neighbor.WriteAt(0, "x").Ok());
+            for (int i = 0; i < 15; i++)
+            {
+                writer.WriteAt(0, new byte[1000]).Ok();
+                Assert.That(seeker.Seek(0, Whence.End).Ok(), Is.EqualTo(1000));
+                writer.Truncate(10).Ok();
+                Assert.That(seeker.Seek(0, Whence.End).Ok(), Is.EqualTo(10));
+            }
+        });
+
+    [Test]
+    public unsafe void CallsThatStopAtTheCachedSize_AfterGrowthElsewhere_SeeAll() => OnTwo((here, there) =>
+    {
+        using OpenFile writer = here.Open("file", O_WRONLY | O_CREAT), reader = there.Open("file");
+        using OpenFile copy = there.Open("copy", O_WRONLY | O_CREAT);
+        int* ends = stackalloc int[2];
+        Result.Of(Libc.Pipe2(ends, 0)).Ok();
+        using OpenFile pipeOut = OpenFile.Own(ends[0]), pipeIn = OpenFile.Own(ends[1]);
+        using Mapping mapping = Mapping.Of(reader, Mib, isWritable: false);
+        Func<long, long>[] calls =
+        [
+            at => Libc.Sendfile(copy.Number, reader.Number, &at, Mib),
+            at => Splice(reader, at, pipeIn, pipeOut),
+            at => reader.CopyTo(copy, at, 0, Mib).Value,
+            at => reader.CountReadable() - at,
+            at => mapping.Read(at, new byte[Page]).Value,
+        ];
+        Action<long>[] extensions =
+        [
+            at => writer.WriteAt(at, new byte[Page]).Ok(),
+            at => writer.Truncate(at + Page).Ok(),
+            at => writer.Fallocate(Allocation.Extend, at, Page).Ok(),
+        ];
+        long size = 0;
+        foreach (Action<long> extend in extensions)
+        {
+            for (int call = 0; call < calls.Length; call++, size += Page)
+            {
+                extend(size);
+                Assert.That(calls[call](size), Is.EqualTo(Page), $"call {call} at {size}");
+            }
+        }
+
+        writer.Truncate(10).Ok();
+        Assert.That(reader.CountReadable(), Is.EqualTo(10));
+    });
+
+    [Test]
+    public void Reader_ThatOpensBetweenTwoAppends_LearnsOfTheSecond() => OnTwo((here, there) =>
+    {
+        using OpenFile writer = here.Open("file", O_WRONLY | O_CREAT | O_APPEND);
+        writer.Write("one").Ok();
+        using OpenFile reader = there.Open("file");
+        writer.Write("two").Ok();
+        writer.Write("three").Ok();
+        Assert.That(reader.CountReadable(), Is.EqualTo(11));
+    });
+
+    [Test]
+    public void Create_RacingWithUnlink_AlwaysOpensAndTruncates()
+    {
+        Folder[] dirs = MakeFolder();
+        AtOnce(dirs.Length, node =>
+        {
+            for (int i = 0; i < 60; i++)
+            {
+                using OpenFile file = dirs[node].Open("name", O_RDWR | O_CREAT | O_TRUNC);
+                if (node == 0)
+                {
+                    Assert.That(file.Stat().Size, Is.Zero);
+                    file.Write("only this node writes").Ok();
+                }
+                else
+                {
+                    Assert.That(dirs[node].Unlink("name").Error, Is.AnyOf(OK, ENOENT));
+                }
+            }
+        });
+        Close(dirs);
+    }
+
+    [Test]
+    public void Create_RacingWithAnotherUser_NeverOpensWhatItMayNot() => OnTwo((here, there) =>
+    {
+        const int Uid = 1001;
+        here.Chmod(".", 777).Ok();
+        using var root = new Repeater(0, _ =>
+        {
+            here.TryOpen("name", O_WRONLY | O_CREAT | O_EXCL, 600);
+            here.Unlink("name");
+        });
+        Caller.User(Uid).Run(() =>
+        {
+            for (int i = 0; i < 40; i++)
+            {
+                int opened = Libc.OpenAt(there.Number, "name", (O_RDWR | O_CREAT).ForKernel(), Octal.Bits(600));
+                if (opened < 0)
+                    continue;
+                using OpenFile file = OpenFile.Own(opened);
+                Assert.That(file.Stat().Uid, Is.EqualTo(Uid));
+            }
+        });
+    });
+
+    [Test]
+    public void OpenDirectory_MovedElsewhere_HasItsNewParentAndPath() => OnTwo((here, there) =>
+    {
+        foreach (string name in new[] { "p", "p/d", "q" })
+            here.Mkdir(name).Ok();
+        using Folder open = there.Enter("p/d");
+        void Expect(string parent)
+        {
+            Assert.That(open.Stat("..").Ino, Is.EqualTo(here.Stat(parent).Ino));
+            Assert.That(open.FullPathOf(""), Is.EqualTo(there.FullPathOf($"{parent}/d/")));
+        }
+
+        here.Rename("p/d", "q/d").Ok();
+        Expect("q");
+        here.Rename("q", "p/r").Ok();
+        Expect("p/r");
+        here.Mkdir("s").Ok();
+        here.Rename("s", "p/r", flags: 2).Ok();
+        Expect("s");
+    });
+
+    [Test]
+    public void OpenDirectory_MovedWhileABindMountHidesTheRoot_HasItsNewParent()
+    {
+        const int bind = 0x1000, detach = 2;
+        foreach (string name in new[] { "bound", "bound/p", "bound/p/d", "bound/q" })
+            Roots[0].Mkdir(name).Ok();
+        using Folder open = Roots[1].Enter("bound/p/d");
+        string place = Cluster.PlaceOf(1);
+        Result.Of(Libc.Mount($"{place}/bound", place, "", bind, 0)).Ok();
+        try
+        {
+            Roots[0].Rename("bound/p/d", "bound/q/d").Ok();
+            Assert.That(open.Stat("..").Ino, Is.EqualTo(Roots[0].Stat("bound/q").Ino));
+        }
+        finally
+        {
+            Result.Of(Libc.Umount2(place, detach)).Ok();
+        }
+    }
+
+    [Test]
+    public void Limit_AsyncAppendFlagAtAnOldEnd_FailsInsteadOfOverwriting() => OnTwo((here, there) =>
+    {
+        using OpenFile file = here.Open("file", O_WRONLY | O_CREAT);
+        using var queue = new AsyncQueue();
+        using var page = new PageBuffer(Page);
+        there.Write("file", "theirs");
+        queue.SubmitWrite(file, 0, page, RwfAppend).Ok();
+        queue.Await().Is(ESTALE);
+        queue.SubmitWrite(file, 0, page, RwfAppend).Ok();
+        queue.Await().Ok();
+        Assert.That(there.Read("file"), Is.EqualTo("theirs" + new string('\0', Page)));
+
+        // Nodes that write disjoint ranges lose nothing, and get no error.
+        using (OpenFile other = there.Open("file", O_WRONLY))
+            other.WriteAt(6 + 2 * Page, "far").Ok();
+        queue.SubmitWrite(file, 6 + Page, page).Ok();
+        queue.Await().Ok();
+    });
+
+    [Test]
+    public void Limit_OffsetAfterAnAppend_IsExactOnlyForReaders([Values(O_WRONLY, O_RDWR)] OpenFlags mode) =>
+        OnTwo((here, there) =>
+        {
+            using OpenFile log = here.Open("log", mode | O_CREAT | O_APPEND);
+            there.Write("log", "theirs");
+            log.Write("ours").Ok();
+            Assert.That(log.Seek(0, Whence.Current).Ok(), Is.EqualTo(mode == O_RDWR ? 10 : 4));
+            Assert.That(log.Seek(0, Whence.End).Ok(), Is.EqualTo(10));
+        });
+
+    [Test]
+    public void Limit_InotifyDirectoryLocksAndTextBusy_ApplyToOneNode() => OnTwo((here, there) =>
+    {
+        const int Created = 0x100, ExclusiveNow = 2 | 4;
+        using OpenFile watches = OpenFile.Own(Result.Of(Libc.InotifyInit1(O_NONBLOCK.ForKernel())).Ok());
+        Result.Of(Libc.InotifyAddWatch(watches.Number, here.PathOf("."), Created)).Ok();
+        there.Write("sleep", File.ReadAllBytes("/bin/sleep"), 755);
+        watches.Read(new byte[Page]).Is(EAGAIN);
+        here.Write("local");
+        watches.Read(new byte[Page]).Ok();
+
+        using OpenFile first = here.Open("."), second = there.Open(".");
+        first.Flock(ExclusiveNow).Ok();
+        second.Flock(ExclusiveNow).Ok();
+
+        using Process running = Process.Start(here.FullPathOf("sleep"), "60");
+        Errno[] errors = [here.TryOpen("sleep", O_WRONLY).Error, there.TryOpen("sleep", O_WRONLY).Error];
+        running.Kill();
+        running.WaitForExit();
+        Assert.That(errors, Is.EqualTo(new[] { ETXTBSY, OK }));
+    });
+
+    private static unsafe long Splice(OpenFile file, long offset, OpenFile pipeIn, OpenFile pipeOut)
+    {
+        long moved = Libc.Splice(file.Number, &offset, pipeIn.Number, null, Mib, 0);
+        return moved <= 0 ? moved : pipeOut.Read(new byte[moved]).Value;
+    }
+
+    private static void AtOnce(int count, Action<int> work)
+    {
+        var failures = new Exception?[count];
+        Thread[] threads = [.. Enumerable.Range(0, count).Select(i => new Thread(() =>
+        {
+            try
+            {
+                work(i);
+            }
+            catch (Exception e)
+            {
+                failures[i] = e;
+            }
+        }))];
+        Array.ForEach(threads, static thread => thread.Start());
+        Array.ForEach(threads, static thread => thread.Join());
+        Assert.That(failures, Is.All.Null);
+    }
+
+    private void OnTwo(Action<Folder, Folder> test)
+    {
+        Folder[] dirs = MakeFolder();
+        try
+        {
+            test(dirs[0], dirs[1]);
+        }
+        finally
+        {
+            Close(dirs);
+        }
+    }
+}

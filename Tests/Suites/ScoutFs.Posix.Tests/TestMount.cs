@@ -1,0 +1,83 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Syscalls;
+
+namespace ScoutFs.Posix.Tests;
+
+/// <summary>
+/// Where the tests run: any directory of any mounted filesystem, named by the environment variable SCOUTFS_TEST_DIR, or
+/// else a volume that is made and mounted for them. Where that is not possible either, the tests are not there
+/// (<see cref="OnMountAttribute"/>).
+/// </summary>
+[SetUpFixture]
+public sealed class TestMount
+{
+    private static readonly string Wanted = Environment.GetEnvironmentVariable("SCOUTFS_TEST_DIR") ?? "";
+
+    private static Folder? _folder;
+
+    private TestVolume? _volume;
+
+    /// <summary>Whether the tests may become other users.</summary>
+    public static bool IsRoot { get; } = OperatingSystem.IsLinux() && Libc.Geteuid() == 0;
+
+    /// <summary>Whether there is, or will be, a filesystem to test. Known before any test is set up.</summary>
+    public static bool IsThere { get; } = OperatingSystem.IsLinux() && (Wanted.Length > 0 || TestVolume.CanMount);
+
+    /// <summary>Whether the tests make their volume themselves, and may make others.</summary>
+    public static bool IsOwnVolume { get; } = IsThere && Wanted.Length == 0;
+
+    /// <summary>Whether the filesystem knows the calls of archive agents.</summary>
+    public static bool HasArchive { get; } = IsOwnVolume || (IsRoot && IsThere && Directory.Exists(Wanted) &&
+        new Traits(TypeOf(Wanted)).ArchiveCalls == Errno.OK);
+
+    /// <summary>The directory that everything happens below.</summary>
+    public static Folder Folder => _folder ?? throw new InvalidOperationException("No filesystem is mounted.");
+
+    /// <summary>What the filesystem can do.</summary>
+    public static Traits Traits { get; private set; } = new("");
+
+    [OneTimeSetUp]
+    public async Task OpenAsync()
+    {
+        if (!IsThere)
+            return;
+        _ = Libc.Umask(Octal.Bits(22));
+        if (Wanted.Length == 0)
+            _volume = await TestVolume.MountAsync();
+        string path = _volume?.MountPoint ?? Path.GetFullPath(Wanted);
+        _folder = Open(path);
+        Traits = new Traits(TypeOf(path));
+        await TestContext.Progress.WriteLineAsync($"Testing {path}, a filesystem of type {Traits.Type}");
+    }
+
+    [OneTimeTearDown]
+    public async Task CloseAsync()
+    {
+        _folder?.Dispose();
+        if (_volume is null)
+            return;
+        await using (_volume)
+            await _volume.CheckAsync();
+    }
+
+    private static Folder Open(string path) => Folder.At(Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(path)));
+
+    /// <summary>Type of the filesystem, as the table of mounts has it.</summary>
+    private static string TypeOf(string path)
+    {
+        using Folder folder = Open(path);
+        (uint major, uint minor) = folder.Stat().Volume;
+        // 36 35 98:0 /root /mount\040point rw,noatime shared:1 - ext4 /dev/sdb1 rw
+        return File.ReadLines("/proc/self/mountinfo")
+            .Select(line => line.Split(' '))
+            .Where(fields => fields[2] == $"{major}:{minor}")
+            .Select(fields => fields[Array.IndexOf(fields, "-") + 1])
+            .FirstOrDefault("unknown");
+    }
+}

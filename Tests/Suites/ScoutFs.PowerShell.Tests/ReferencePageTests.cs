@@ -1,0 +1,98 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.Linq;
+using System.Management.Automation;
+using System.Text.RegularExpressions;
+using NUnit.Framework;
+using ScoutFs.Cli;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Testing.Pages;
+using static ScoutFs.Testing.Pages.ReferencePage;
+
+namespace ScoutFs.PowerShell.Tests;
+
+/// <summary>The reference pages of the cmdlets, and of the commands whose help they share, match the code.</summary>
+internal sealed partial class ReferencePageTests
+{
+    [Test]
+    public void Reference_Page_Commands()
+    {
+        // The groups, unlike Command.Hidden, are the same on every OS.
+        var commands = Program.CreateRoot().Subcommands.ToDictionary(command => command.Name, StringComparer.Ordinal);
+        Check("commands.md", "scoutfs", CliCommandGroups.All.SelectMany(group => (IEnumerable<string>)
+        [
+            $"## {group.Heading.TrimEnd(':')}",
+            CommandReference.Index("scoutfs", group.Names.Select(name => commands[name])),
+            .. group.Names.SelectMany(name => CommandReference.Sections("scoutfs", commands[name], NotesOf)),
+        ]));
+    }
+
+    [Test]
+    public void Reference_Page_Cmdlets()
+    {
+        using var shell = new Shell();
+        var cmdlets = shell.Run("Get-Command -Module ScoutFs")
+            .Select(cmdlet => (CmdletInfo)cmdlet.BaseObject)
+            .OrderBy(cmdlet => cmdlet.Noun, StringComparer.Ordinal)
+            .ThenBy(cmdlet => cmdlet.Verb, StringComparer.Ordinal)
+            .ToList();
+        string index = Table(["Cmdlet", "Purpose"], cmdlets.Select(cmdlet => new[]
+        {
+            $"[{Code(cmdlet.Name)}](#{cmdlet.Name.ToLowerInvariant()})",
+            Plain(HelpDocument.DescriptionOf(cmdlet).Split('\n')[0].Split(". ")[0].TrimEnd('.')),
+        }));
+        Check("cmdlets.md", "cmdlets", [index, .. cmdlets.SelectMany(Section)]);
+    }
+
+    private static IEnumerable<string> NotesOf(Command command) => command is not CliCommand known ? [] :
+    [
+        .. known.Notes.Select(note => Paragraphs(DaemonHelp().Replace(note, "\"scoutfsd --help\""))),
+        known.Examples.Count == 0 ? "" : Block(
+            "sh",
+            known.Examples.SelectMany(example => new[] { $"# {example.Meaning}", $"scoutfs {example.CommandLine}" }),
+            " \\"),
+    ];
+
+    private static IEnumerable<string> Section(CmdletInfo cmdlet) =>
+    [
+        $"### {cmdlet.Name}",
+        Block("text", cmdlet.ParameterSets.Select(
+            set => string.Join(' ', set.Parameters.Where(IsOwn).Select(UsageOf).Prepend(cmdlet.Name)))),
+        Paragraphs(HelpDocument.DescriptionOf(cmdlet)),
+        Table(
+            ["Parameter", "Description"],
+            cmdlet.ParameterSets.SelectMany(set => set.Parameters)
+                .Where(parameter => IsOwn(parameter) && parameter.Name is not ("WhatIf" or "Confirm"))
+                .DistinctBy(parameter => parameter.Name)
+                .Select(parameter => new[]
+                {
+                    string.Join(", ", parameter.Aliases.Prepend(parameter.Name).Select(name => Code("-" + name))),
+                    Plain(HelpDocument.DescriptionOf(cmdlet, parameter.Name))
+                        + (parameter.ValueFromPipeline || parameter.ValueFromPipelineByPropertyName
+                            ? " Accepts pipeline input."
+                            : ""),
+                })),
+        cmdlet.OutputType.Count == 0
+            ? ""
+            : $"Output: {string.Join(", ", cmdlet.OutputType.Select(type => Code(type.Name.Split('.')[^1])))}.",
+        Block(
+            "powershell",
+            HelpDocument.ExamplesOf(cmdlet).SelectMany(example => new[] { $"# {example.Meaning}", example.Code }),
+            " `"),
+    ];
+
+    private static bool IsOwn(CommandParameterInfo parameter) => !Cmdlet.CommonParameters.Contains(parameter.Name);
+
+    private static string UsageOf(CommandParameterInfo parameter)
+    {
+        var type = Nullable.GetUnderlyingType(parameter.ParameterType) ?? parameter.ParameterType;
+        string name = parameter.Position < 0 ? $"-{parameter.Name}" : $"[-{parameter.Name}]";
+        string usage = type == typeof(SwitchParameter) ? name : $"{name} <{type.Name}>";
+        return parameter.IsMandatory ? usage : $"[{usage}]";
+    }
+
+    // Help quotes the full path of the daemon unless it is in PATH.
+    [GeneratedRegex("""(?<= )"((?! ").)*?scoutfsd(\.exe)?['"]? --help"(?= )""")]
+    private static partial Regex DaemonHelp();
+}

@@ -1,0 +1,315 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Cluster.Grpc.Wire;
+using ScoutFs.Devices.Reservations;
+using ScoutFs.Service.Fencing;
+using ScoutFs.Service.Tests.Network;
+using ScoutFs.Testing.Fencing;
+
+namespace ScoutFs.Service.Tests.Fencing;
+
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+internal sealed class DiskReservationTests
+{
+    private const ulong A = 0xaaaa;
+    private const ulong B = 0xbbbb;
+    private const ulong C = 0xcccc;
+
+    private readonly ReservableDisk _disk = new();
+
+    [Test]
+    public void Register_First_LetsOnlyRegisteredMachinesWrite()
+    {
+        _ = Join("a", A);
+        _ = Join("b", B);
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(_disk.Reservation, Is.EqualTo((A, PersistentReserve.WriteRegistrantsOnly)));
+            Assert.That(_disk.TakesWriteFrom("b"), Is.True);
+            Assert.That(_disk.TakesWriteFrom("c"), Is.False);
+        }
+    }
+
+    [Test]
+    public void Register_SeveralPaths_RegistersEach()
+    {
+        var reservation = new DiskReservation("disk", [_disk.Connect("a1"), _disk.Connect("a2")], A);
+        Assert.That(reservation.Register(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
+        Assert.That(_disk.TakesWriteFrom("a1") && _disk.TakesWriteFrom("a2"), Is.True);
+        Assert.That(Join("b", B).Fence(A).IsHeld, Is.True);
+        Assert.That(_disk.TakesWriteFrom("a1") || _disk.TakesWriteFrom("a2"), Is.False);
+    }
+
+    [Test]
+    public void Register_APathIsBroken_WorksAndWarns()
+    {
+        _ = _disk.Broken.Add("a1");
+        var answer = new DiskReservation("disk", [_disk.Connect("a1"), _disk.Connect("a2")], A).Register();
+        Assert.That(answer.IsHeld, Is.True);
+        Assert.That(answer.Text, Does.Contain("a1: it does not answer").And.Contain("mount again"));
+    }
+
+    [Test]
+    public void Register_AfterACrash_ReplacesTheMachinesOldKey()
+    {
+        _ = Join("a", A);
+        _ = Join("a", C);
+        Assert.That(_disk.Keys, Is.EqualTo(new[] { C }));
+        Assert.That(_disk.Reservation?.Key, Is.EqualTo(C));
+    }
+
+    [Test]
+    public void Register_DiskForgetsWithoutPower_Works()
+    {
+        var disk = new ReservableDisk { IsLasting = false };
+        Assert.That(new DiskReservation("disk", [disk.Connect("a")], A).Register().IsHeld, Is.True);
+    }
+
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task Join_DiskWithoutAptpl_Warns(bool isLasting)
+    {
+        var disk = new ReservableDisk { IsLasting = isLasting };
+        using var data = new DiskReservation("data", [disk.Connect("a")], A);
+        Assert.That(data.ProbePersistence(), Is.EqualTo(isLasting));
+        var log = new ListLog();
+        await using var fence = new ReservationFence(
+            new DiskReservation("meta", [_disk.Connect("a")], A), data, TimeProvider.System, log);
+        await fence.JoinAsync([], CancellationToken.None);
+        Assert.That(fence.Warnings, Has.Exactly(isLasting ? 0 : 1).Items.And.All.StartsWith("data does not keep"));
+        Assert.That(log.Lines, Has.Exactly(isLasting ? 0 : 1).Contains("(APTPL)"));
+        Assert.That((await fence.CheckAsync(B, "", CancellationToken.None)).Verdict, Is.EqualTo(FenceVerdict.Verified));
+        disk.Restart();
+        Assert.That((await fence.CheckAsync(B, "", CancellationToken.None)).Verdict, Is.EqualTo(FenceVerdict.Failed));
+    }
+
+    [TestCase("restart", "has restarted and lost all reservations")]
+    [TestCase("restart and another mount", "has restarted, and no longer has this node's registration")]
+    [TestCase("clear", "has lost all reservations, or an administrator cleared them")]
+    [TestCase("fence", "it was fenced")]
+    public void Poll_KeyIsMissing_NamesTheCause(string cause, string expected)
+    {
+        var (a, b) = (Join("a", A), Join("b", B));
+        Assert.That(a.Poll().IsHeld, Is.True);
+        if (cause.StartsWith("restart", StringComparison.Ordinal))
+            _disk.Restart();
+        else
+            _ = cause == "clear" ? b.Clear() : b.Fence(A);
+        if (cause.EndsWith("mount", StringComparison.Ordinal))
+            _ = Join("c", C);
+        var answer = a.Poll();
+        Assert.That(answer.State, Is.EqualTo(ReservationState.Lost));
+        Assert.That(answer.Text, Does.Contain(expected));
+        Assert.That(answer.Text.StartsWith("The array", StringComparison.Ordinal), Is.EqualTo(cause != "fence"));
+    }
+
+    [Test]
+    public void Register_DiskWithoutReservations_SaysSo()
+    {
+        var disk = new ReservableDisk { IsReservable = false };
+        var answer = new DiskReservation("disk 7", [disk.Connect("a")], A).Register();
+        Assert.That(answer.State, Is.EqualTo(ReservationState.Impossible));
+        Assert.That(answer.Text, Is.EqualTo(
+            "disk 7 does not support persistent reservations (illegal request, 20h/00h)."));
+    }
+
+    [Test]
+    public void Register_ReservedByOtherSoftware_SaysSo()
+    {
+        _disk.ReserveFor("x", 77, type: 3);
+        var answer = new DiskReservation("disk", [_disk.Connect("a")], A).Register();
+        Assert.That(answer.State, Is.EqualTo(ReservationState.Impossible));
+        Assert.That(answer.Text, Does.Contain("reserved by another program (type 3)"));
+    }
+
+    [Test]
+    public void Register_FailsAfterTheKeyWasRegistered_RemovesIt()
+    {
+        // Other software reserves the disk once this host has registered.
+        _disk.Before = _ =>
+        {
+            if (_disk.Keys.Contains(A))
+                _disk.ReserveFor("x", 77, type: 3);
+        };
+        Assert.That(new DiskReservation("disk", [_disk.Connect("a")], A).Register().IsHeld, Is.False);
+        Assert.That(_disk.Keys, Is.EqualTo(new[] { 77UL }));
+    }
+
+    [Test]
+    public void Register_ReservedByOtherSoftwareOnThisHost_LeavesItsKey()
+    {
+        _disk.ReserveFor("a", 77, type: 3);
+        Assert.That(new DiskReservation("disk", [_disk.Connect("a")], A).Register().IsHeld, Is.False);
+        Assert.That(_disk.Reservation?.Key, Is.EqualTo(77));
+    }
+
+    [Test]
+    public void Look_KeyReturnsAfterTheFenceWasSeen_StaysLost()
+    {
+        var dsm = _disk.ConnectThroughDsm("a");
+        var a = new DiskReservation("disk", [dsm], A);
+        Assert.That(a.Register().IsHeld && Join("b", B).Fence(A).IsHeld, Is.True);
+        Assert.That(a.Poll().State, Is.EqualTo(ReservationState.Lost));
+        dsm.RestorePath("a");
+        Assert.That((a.Poll().State, a.Fence(B).State), Is.EqualTo((ReservationState.Lost, ReservationState.Lost)));
+    }
+
+    [TestCase(true)]
+    [TestCase(false)]
+    public void Fence_Holder_IsRefusedFromThenOn(bool canAbort)
+    {
+        var disk = new ReservableDisk { CanAbort = canAbort };
+        var a = Join("a", A, disk);
+        var b = Join("b", B, disk);
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(b.Fence(A), Is.EqualTo(new ReservationResult(ReservationState.Held)));
+            Assert.That(b.CannotAbort, Is.Not.EqualTo(canAbort));
+            Assert.That(disk.TakesWriteFrom("a"), Is.False);
+            Assert.That(disk.Reservation?.Key, Is.EqualTo(B));
+            Assert.That(a.Poll().State, Is.EqualTo(ReservationState.Lost));
+            Assert.That(a.Fence(B).State, Is.EqualTo(ReservationState.Lost), "the victim fences nobody");
+            Assert.That(disk.TakesWriteFrom("b"), Is.True);
+        }
+    }
+
+    [Test]
+    public void Fence_Again_IsTheSame()
+    {
+        _ = Join("a", A);
+        var b = Join("b", B);
+        var c = Join("c", C);
+        Assert.That(b.Fence(A).IsHeld && b.Fence(A).IsHeld && c.Fence(A).IsHeld, Is.True);
+        Assert.That(_disk.Keys, Is.EquivalentTo(new[] { B, C }));
+    }
+
+    [Test]
+    public void Fence_ByTwoAtATime_WorksForBoth([Range(0, 4)] int at)
+    {
+        _ = Join("a", A);
+        var b = Join("b", B);
+        var c = Join("c", C);
+        MeetAt(at, () => Assert.That(c.Fence(A).IsHeld, Is.True));
+        Assert.That(b.Fence(A).IsHeld, Is.True);
+        Assert.That(_disk.Keys, Is.EquivalentTo(new[] { B, C }));
+        Assert.That(_disk.Reservation, Is.Not.Null);
+    }
+
+    [Test]
+    public void Fence_EachOther_OneWins([Range(0, 4)] int at)
+    {
+        var a = Join("a", A);
+        var b = Join("b", B);
+        bool isAFenced = false;
+        MeetAt(at, () => isAFenced = b.Fence(A).IsHeld);
+        bool isBFenced = a.Fence(B).IsHeld;
+        Assert.That(isAFenced ^ isBFenced, Is.True);
+        Assert.That(_disk.Keys, Is.EqualTo(new[] { isAFenced ? B : A }));
+    }
+
+    [Test]
+    public void Fence_DiskDoesNotAnswer_IsNotCertain()
+    {
+        _ = Join("a", A);
+        var b = Join("b", B);
+        _ = _disk.Broken.Add("b");
+        Assert.That(b.Fence(A).State, Is.EqualTo(ReservationState.Failed));
+    }
+
+    [Test]
+    public void Leave_Holder_KeepsTheDiskReservedUntilAnotherTakesOver()
+    {
+        var a = Join("a", A);
+        var b = Join("b", B);
+        Assert.That(a.Leave().IsHeld, Is.True);
+        Assert.That(_disk.TakesWriteFrom("c"), Is.False);
+        Assert.That(b.Poll().IsHeld, Is.True);
+        Assert.That(_disk.Keys, Is.EqualTo(new[] { B }));
+        Assert.That(_disk.Reservation?.Key, Is.EqualTo(B));
+        Assert.That(b.Leave().IsHeld, Is.True);
+        Assert.That(_disk.Keys, Is.Empty);
+        Assert.That(_disk.Reservation, Is.Null);
+    }
+
+    [Test]
+    public void Leave_Together_FreesTheDisk([Range(0, 4)] int at, [Values] bool isHolderFirst)
+    {
+        var a = Join("a", A);
+        var b = Join("b", B);
+        var (first, second) = isHolderFirst ? (a, b) : (b, a);
+        MeetAt(at, () => Assert.That(second.Leave().IsHeld, Is.True));
+        Assert.That(first.Leave().IsHeld, Is.True);
+        _disk.Before = static _ => { };
+        Assert.That(_disk.Keys, Is.Empty);
+        Assert.That(_disk.Reservation, Is.Null);
+    }
+
+    [Test]
+    public void Leave_AfterAFence_StillRefusesTheVictim()
+    {
+        _ = Join("a", A);
+        var b = Join("b", B);
+        var c = Join("c", C);
+        _ = b.Fence(A);
+        Assert.That(b.Leave().IsHeld && c.Leave().IsHeld, Is.True);
+        Assert.That(_disk.TakesWriteFrom("a"), Is.False);
+
+        // The next mount of that machine, and its end, set the disk free.
+        b = Join("b", 0xb0b0);
+        Assert.That(b.Leave().IsHeld, Is.True);
+        Assert.That(_disk.Keys, Is.Empty);
+    }
+
+    [Test]
+    public void FindNames_OfTheKernelsFolder_AreTheWaysToOneDisk()
+    {
+        var folder = System.IO.Directory.CreateTempSubdirectory("scoutfs-");
+        try
+        {
+            Assert.That(LinuxScsiPaths.FindNames("/dev/sdb", folder.FullName, out var names), Is.Null);
+            Assert.That(names, Is.EqualTo(new[] { "/dev/sdb" }));
+
+            var map = folder.CreateSubdirectory("dm");
+            foreach (string way in new[] { "sdd", "sdc", "cciss!c0d0" })
+                _ = folder.CreateSubdirectory("slaves/" + way);
+            System.IO.File.WriteAllText(map.FullName + "/uuid", "mpath-3600\n");
+            Assert.That(LinuxScsiPaths.FindNames("/dev/dm-0", folder.FullName, out names), Is.Null);
+            Assert.That(names, Is.EqualTo(new[] { "/dev/cciss/c0d0", "/dev/sdc", "/dev/sdd" }));
+
+            System.IO.File.WriteAllText(map.FullName + "/uuid", "LVM-3600\n");
+            Assert.That(
+                LinuxScsiPaths.FindNames("/dev/dm-0", folder.FullName, out _), Does.Contain("is a logical volume"));
+            System.IO.File.WriteAllText(folder.FullName + "/partition", "1\n");
+            Assert.That(LinuxScsiPaths.FindNames("/dev/sdb1", folder.FullName, out _), Does.Contain("is a partition"));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private DiskReservation Join(string machine, ulong key) => Join(machine, key, _disk);
+
+    private static DiskReservation Join(string machine, ulong key, ReservableDisk disk)
+    {
+        var reservation = new DiskReservation("disk", [disk.Connect(machine)], key);
+        Assert.That(reservation.Register(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
+        return reservation;
+    }
+
+    // Lets somebody else do something between two commands.
+    private void MeetAt(int command, Action action)
+    {
+        int start = _disk.CountCommands;
+        _disk.Before = number =>
+        {
+            if (number != start + command)
+                return;
+            _disk.Before = static _ => { };
+            action();
+        };
+    }
+}
