@@ -88,7 +88,7 @@ void All()
     Test(_ => true, ["--no-build"]);
 }
 
-// The build enforces the style rules, except for the order of usings, which only FormatCheck verifies.
+// The build enforces the style rules, except for the order of usings, which Tidy verifies.
 void Check()
 {
     Build();
@@ -104,23 +104,34 @@ void Build() => Dotnet("build", Solution, "-c", "Release");
 // Needs restored packages.
 void FormatCheck() => Dotnet("format", Solution, "--verify-no-changes", "--no-restore");
 
-// Runs the selected test projects concurrently, through a solution filter.
+// Builds the selected suites through a solution filter, and hands them to Tests/Runner.
 void Test(Func<string, bool> isSelected, string[] options)
 {
-    var projects = Directory.GetFiles("Tests/Suites", "*.csproj", SearchOption.AllDirectories)
-        .Where(project => isSelected(Path.GetFileNameWithoutExtension(project))
-            && File.ReadAllText(project).Contains("NUnit3TestAdapter", StringComparison.Ordinal))
+    const string NoBuild = "--no-build";
+    string name = args.FirstOrDefault("all");
+    var suites = Directory.GetFiles("Tests/Suites", "*.csproj", SearchOption.AllDirectories)
+        .Where(project => isSelected(Path.GetFileNameWithoutExtension(project)))
         .Order(StringComparer.Ordinal)
-        .Select(project => JsonValue.Create(project.Replace('/', '\\')));
-    var solution = new JsonObject { ["path"] = $"../{Solution}", ["projects"] = new JsonArray([.. projects]) };
-    string filter = Path.Combine(Directory.CreateDirectory("artifacts").Name, $"{args.FirstOrDefault("all")}.slnf");
-    File.WriteAllText(filter, new JsonObject { ["solution"] = solution }.ToJsonString());
+        .ToList();
+    if (!options.Contains(NoBuild))
+    {
+        var projects = suites.Append("Tests/Runner/ScoutFs.Runner.csproj")
+            .Select(project => JsonValue.Create(project.Replace('/', '\\')));
+        var solution = new JsonObject { ["path"] = $"../{Solution}", ["projects"] = new JsonArray([.. projects]) };
+        string filter = Path.Combine(Directory.CreateDirectory("artifacts").Name, $"{name}.slnf");
+        File.WriteAllText(filter, new JsonObject { ["solution"] = solution }.ToJsonString());
 
-    // With --filter, some projects have no matching test and exit with status 8.
-    string[] lenient = options.Any(option => option.StartsWith("--filter", StringComparison.Ordinal))
-        ? ["--ignore-exit-code", "8"]
-        : [];
-    Dotnet(["test", "--solution", filter, "-c", "Release", .. options, .. lenient]);
+        // The analyzers would triple the build time. The verbs build and check run them.
+        Dotnet("build", filter, "-c", "Release", "-v", "quiet", "-p:RunAnalyzers=false");
+    }
+
+    Run(
+        "dotnet",
+        [
+            "artifacts/bin/ScoutFs.Runner/release/ScoutFs.Runner.dll", $"artifacts/results/{name}",
+            .. suites.Select(project => Path.GetFileNameWithoutExtension(project)),
+            "--", .. options.Where(option => option != NoBuild),
+        ]);
 }
 
 void FormatDoc()

@@ -178,7 +178,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         }
 
         _device.Start(workers, isBusy: _ring is null);
-        _ = WatchAsync(options.UnseenReadsInterval);
+        _ = WatchAsync(options.AtimeRefreshInterval);
         if (options.IsShared)
             _ = UnmountMonitor.RunAsync(_notifier, _point, _connection);
         _connection.Leave();

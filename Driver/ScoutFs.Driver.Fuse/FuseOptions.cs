@@ -57,7 +57,7 @@ public sealed record FuseOptions
     public int RequestTimeoutSec { get; init; }
 
     /// <summary>Interval of the atime refresh for files that are read only from the page cache.</summary>
-    public TimeSpan UnseenReadsInterval { get; init; } = TimeSpan.FromHours(6);
+    public TimeSpan AtimeRefreshInterval { get; init; } = TimeSpan.FromHours(6);
 
     /// <summary>Directory changes are committed before the call returns (dirsync or sync).</summary>
     public bool SyncsNames => HasGeneral("dirsync") || SyncsAll;

@@ -63,10 +63,10 @@ internal sealed partial class WinFspFileSystem
     {
         _ = Interlocked.Increment(ref _transferCount);
         var source = RequestMemory.Take(Buffer, Length);
-        var forms = (WriteToEndOfFile ? WriteMode.Appends : 0) | (ConstrainedIo ? WriteMode.KeepsSize : 0);
+        var mode = (WriteToEndOfFile ? WriteMode.Appends : 0) | (ConstrainedIo ? WriteMode.KeepsSize : 0);
         int status = Complete(
             Begin<WrittenBytes>(FileOperation.Write, FileOf(FileDesc), static written => written.Bytes),
-            _operations.WriteAsync(FileOf(FileDesc), Offset, source.Memory, forms, CancellationToken.None),
+            _operations.WriteAsync(FileOf(FileDesc), Offset, source.Memory, mode, CancellationToken.None),
             source,
             _sendWrite,
             out var written);

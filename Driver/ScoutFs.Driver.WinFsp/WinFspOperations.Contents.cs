@@ -67,12 +67,12 @@ internal sealed partial class WinFspOperations
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,
-        WriteMode forms,
+        WriteMode mode,
         CancellationToken cancellationToken)
     {
         if (file.HasDataInXattr)
-            return await WriteStreamAsync(file, offset, source, forms, cancellationToken);
-        bool keepsSize = (forms & WriteMode.KeepsSize) != 0;
+            return await WriteStreamAsync(file, offset, source, mode, cancellationToken);
+        bool keepsSize = (mode & WriteMode.KeepsSize) != 0;
         var error = FsError.None;
         if (keepsSize)
         {
@@ -83,12 +83,12 @@ internal sealed partial class WinFspOperations
         }
 
         // Writeback of modified pages bypasses quotas, and must preserve an mtime that was set explicitly since.
-        var metadata = WriteFlags.NeverWaits;
+        var flags = WriteFlags.NeverWaits;
         if (keepsSize)
-            metadata |= WriteFlags.IsWriteBack | (_open.HasSetTime(file.Ino) ? WriteFlags.KeepsTime : 0);
+            flags |= WriteFlags.IsWriteBack | (_open.HasSetTime(file.Ino) ? WriteFlags.KeepsTime : 0);
 
         // Applications expect a complete write or an error, but the engine can stop between chunks.
-        bool isAppend = (forms & WriteMode.Appends) != 0;
+        bool isAppend = (mode & WriteMode.Appends) != 0;
         if (!keepsSize && source.Length > WriteOperation.MaxBytes)
             error = await ReserveAsync(file.Ino, isAppend ? null : offset, (ulong)source.Length, cancellationToken);
         int written = 0;
@@ -98,7 +98,7 @@ internal sealed partial class WinFspOperations
             ulong at = offset + (ulong)written;
             var left = source[written..];
             (error, int more, after) = await _fs.WritePieceAsync(
-                file.Ino, at, left, isAppend, true, metadata, cancellationToken);
+                file.Ino, at, left, isAppend, true, flags, cancellationToken);
             if (error == FsError.None)
                 _metadata.KeepAfterChange(file.Ino, after.Version, after.Mode);
             if (error == FsError.Offline && MayRecall(file))

@@ -217,7 +217,7 @@ internal sealed partial class WinFspOperations
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,
-        WriteMode forms,
+        WriteMode mode,
         CancellationToken cancellationToken)
     {
         if (await _streamLock.EnterAsync(cancellationToken) != FsError.None)
@@ -225,7 +225,7 @@ internal sealed partial class WinFspOperations
         NtResult<WrittenBytes> written;
         try
         {
-            written = await WriteStreamLockedAsync(file, offset, source, forms, cancellationToken);
+            written = await WriteStreamLockedAsync(file, offset, source, mode, cancellationToken);
         }
         finally
         {
@@ -256,16 +256,16 @@ internal sealed partial class WinFspOperations
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,
-        WriteMode forms,
+        WriteMode mode,
         CancellationToken cancellationToken)
     {
         var (error, value) = await LoadStreamAsync(file, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         ulong size = ContentsOf(value.Length);
-        if ((forms & WriteMode.Appends) != 0)
+        if ((mode & WriteMode.Appends) != 0)
             offset = size;
-        if ((forms & WriteMode.KeepsSize) != 0)
+        if ((mode & WriteMode.KeepsSize) != 0)
             source = source[..(int)Math.Min((ulong)source.Length, size - Math.Min(size, offset))];
         if (offset > StreamNames.MaxBytes || source.Length > StreamNames.MaxBytes - (int)offset)
             return NtStatus.FileTooLarge;

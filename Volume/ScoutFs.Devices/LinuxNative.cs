@@ -44,7 +44,6 @@ internal static unsafe partial class LinuxNative
     public const int SeekHole = 4;
 
     public const uint GetSectorBytes = 0x1268; // BLKSSZGET
-    public const uint GetPhysicalSectorBytes = 0x127b; // BLKPBSZGET
     public const uint GetSizeBytes = 0x80081272; // BLKGETSIZE64
 
     private const uint DiscardBytes = 0x1277; // BLKDISCARD

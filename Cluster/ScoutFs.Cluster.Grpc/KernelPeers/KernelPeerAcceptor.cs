@@ -16,7 +16,7 @@ namespace ScoutFs.Cluster.Grpc.KernelPeers;
 /// <remarks>
 /// A connection whose greeting is late or invalid is simply closed. It never causes fencing or blocks other nodes.
 /// </remarks>
-internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, NetworkErrorLog journal)
+internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, NetworkErrorLog errorLog)
 {
     /// <summary>Serves a kernel-module connection, or passes any other on unread.</summary>
     /// <param name="next">The handler for TLS or HTTP/2.</param>
@@ -91,7 +91,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
         var end = connection.RemoteEndPoint as IPEndPoint;
         var peer = PeerAddresses.ToVolume(end?.Address, end?.Port ?? 0);
         string address = end?.Address.ToString() ?? "an unknown address";
-        var link = new LinuxFrameLink(address, connection.Transport, journal);
+        var link = new LinuxFrameLink(address, connection.Transport, errorLog);
         if (!network.TryAdd(link))
             return;
         try
@@ -112,7 +112,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
             && header.DataLen == Disk.SizeOf<WireGreeting>();
         if (!isGreeting)
         {
-            journal.Refuse(
+            errorLog.Refuse(
                 link.Peer,
                 "It used the kernel module's protocol but did not start with a greeting.",
                 Counter.NetRecvInvalidMessage);
@@ -121,7 +121,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
 
         if (Disk.Ref<WireGreeting>(first.AsSpan(ReliableSession.HeaderBytes)).Fsid != fsid)
         {
-            journal.Refuse(link.Peer, "A kernel-module node sent a greeting for another volume.");
+            errorLog.Refuse(link.Peer, "A kernel-module node sent a greeting for another volume.");
             await RefuseAsync(link, header.Id);
             return;
         }
@@ -132,14 +132,14 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
         string obstacle = await network.FindLinuxObstacleAsync(peer.Addr);
         if (obstacle.Length > 0)
         {
-            journal.Refuse(link.Peer, obstacle);
+            errorLog.Refuse(link.Peer, obstacle);
             await RefuseAsync(link, header.Id);
             return;
         }
 
-        journal.Log.LinuxMountConnected(link.Peer);
-        journal.Log.MountDisksUnproven(link.Peer);
+        errorLog.Log.LinuxMountConnected(link.Peer);
+        errorLog.Log.MountDisksUnproven(link.Peer);
         string reason = await link.RunAsync(endpoint);
-        journal.Log.ConnectionEnded(link.Peer, reason);
+        errorLog.Log.ConnectionEnded(link.Peer, reason);
     }
 }

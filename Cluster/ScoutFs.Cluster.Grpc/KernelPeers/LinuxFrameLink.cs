@@ -18,9 +18,9 @@ internal sealed class LinuxFrameLink : FrameLink
     /// <summary>Creates an idle link.</summary>
     /// <param name="peer">The peer's address, for messages.</param>
     /// <param name="pipe">The connection; the caller keeps ownership.</param>
-    /// <param name="journal">Receives errors.</param>
-    public LinuxFrameLink(string peer, IDuplexPipe pipe, NetworkErrorLog journal)
-        : base(peer, journal, Timeout.InfiniteTimeSpan) => _pipe = pipe;
+    /// <param name="errorLog">Receives errors.</param>
+    public LinuxFrameLink(string peer, IDuplexPipe pipe, NetworkErrorLog errorLog)
+        : base(peer, errorLog, Timeout.InfiniteTimeSpan) => _pipe = pipe;
 
     /// <summary>Waits for the first frame without consuming it.</summary>
     /// <param name="timeout">Maximum wait.</param>

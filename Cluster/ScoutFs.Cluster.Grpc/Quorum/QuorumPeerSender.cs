@@ -20,7 +20,7 @@ internal sealed class QuorumPeerSender : IDisposable
     private readonly GrpcChannel _channel;
     private readonly Peers.PeersClient _calls;
     private readonly ulong _fsid;
-    private readonly NetworkErrorLog _journal;
+    private readonly NetworkErrorLog _errorLog;
     private readonly ulong _token = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
     private readonly Lock _mutex = new();
 
@@ -34,12 +34,12 @@ internal sealed class QuorumPeerSender : IDisposable
     private volatile bool _hasAnswered;
 
     /// <summary>Creates the sender; the first message connects.</summary>
-    public QuorumPeerSender(GrpcChannel channel, ulong fsid, NetworkErrorLog journal)
+    public QuorumPeerSender(GrpcChannel channel, ulong fsid, NetworkErrorLog errorLog)
     {
         _channel = channel;
         _calls = new Peers.PeersClient(channel);
         _fsid = fsid;
-        _journal = journal;
+        _errorLog = errorLog;
     }
 
     /// <summary>Called when the voter has acknowledged a message; must not block.</summary>
@@ -142,6 +142,6 @@ internal sealed class QuorumPeerSender : IDisposable
     private void CountDrop(in QuorumMessage? message)
     {
         if (message?.Kind == QuorumMessageKind.Heartbeat)
-            _journal.Counters.Add(Counter.QuorumSendHeartbeatDropped);
+            _errorLog.Counters.Add(Counter.QuorumSendHeartbeatDropped);
     }
 }

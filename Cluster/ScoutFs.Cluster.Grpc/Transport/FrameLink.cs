@@ -26,12 +26,12 @@ internal abstract class FrameLink : IFrameLink
 
     /// <summary>Creates an idle link.</summary>
     /// <param name="peer">The peer's address, for messages.</param>
-    /// <param name="journal">Receives errors.</param>
+    /// <param name="errorLog">Receives errors.</param>
     /// <param name="timeout">Time until <see cref="Stop"/> is canceled automatically; may be infinite.</param>
-    protected FrameLink(string peer, NetworkErrorLog journal, TimeSpan timeout)
+    protected FrameLink(string peer, NetworkErrorLog errorLog, TimeSpan timeout)
     {
         Peer = peer;
-        Journal = journal;
+        ErrorLog = errorLog;
         Stop = new CancellationTokenSource(timeout);
     }
 
@@ -45,7 +45,7 @@ internal abstract class FrameLink : IFrameLink
     protected CancellationTokenSource Stop { get; }
 
     /// <summary>Receives errors.</summary>
-    protected NetworkErrorLog Journal { get; }
+    protected NetworkErrorLog ErrorLog { get; }
 
     /// <summary>Whether the link has stopped sending and receiving.</summary>
     protected bool IsClosed => _isClosed;
@@ -73,7 +73,7 @@ internal abstract class FrameLink : IFrameLink
         }
         catch (Exception exception)
         {
-            Journal.Log.ConnectionFault(exception, Peer);
+            ErrorLog.Log.ConnectionFault(exception, Peer);
             End("An internal error occurred.");
         }
 
@@ -94,7 +94,7 @@ internal abstract class FrameLink : IFrameLink
             return true;
 
         // This also happens when another connection has taken over the session.
-        Journal.Counters.Add(Counter.NetRecvError);
+        ErrorLog.Counters.Add(Counter.NetRecvError);
         End("Its last frame was rejected.");
         return false;
     }
@@ -104,7 +104,7 @@ internal abstract class FrameLink : IFrameLink
     {
         if (_isClosed)
             return;
-        Journal.Refuse(Peer, reason + " The connection was closed.", Counter.NetRecvInvalidMessage);
+        ErrorLog.Refuse(Peer, reason + " The connection was closed.", Counter.NetRecvInvalidMessage);
         End(reason);
     }
 

@@ -19,10 +19,10 @@ internal sealed class GrpcFrameLink : FrameLink
 
     /// <summary>Creates an idle link.</summary>
     /// <param name="peer">The peer's address, for messages.</param>
-    /// <param name="journal">Receives errors.</param>
+    /// <param name="errorLog">Receives errors.</param>
     /// <param name="timeout">Timeout for the first frame; may be infinite.</param>
-    public GrpcFrameLink(string peer, NetworkErrorLog journal, TimeSpan timeout)
-        : base(peer, journal, timeout)
+    public GrpcFrameLink(string peer, NetworkErrorLog errorLog, TimeSpan timeout)
+        : base(peer, errorLog, timeout)
     {
     }
 

@@ -36,7 +36,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private readonly QuorumSlot? _own;
     private readonly ulong _fsid;
     private readonly ClusterCredentials? _credentials;
-    private readonly NetworkErrorLog _journal;
+    private readonly NetworkErrorLog _errorLog;
     private readonly NodeDialer _dialer;
     private readonly QuorumUdpTransport _datagrams;
     private readonly HeartbeatTokens _tokens;
@@ -82,7 +82,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _own = own;
         _fsid = fsid;
         _credentials = credentials;
-        _journal = new NetworkErrorLog(log);
+        _errorLog = new NetworkErrorLog(log);
         _dialer = new NodeDialer(own, credentials);
         _fenceLines = new FenceLines(_dialer);
         _comparisons = new DiskComparisons(_dialer);
@@ -158,22 +158,22 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _listener = await NodeListener.StartAsync(
             slot,
             _credentials,
-            new PeersService(this, _journal),
-            new KernelPeerAcceptor(this, _fsid, _journal),
-            _journal,
+            new PeersService(this, _errorLog),
+            new KernelPeerAcceptor(this, _fsid, _errorLog),
+            _errorLog,
             cancellationToken);
         HearsLinux = _datagrams.TryListen(slot, OnDatagram);
-        _journal.Log.ListeningForNodes(
+        _errorLog.Log.ListeningForNodes(
             $"{slot.AddressText}:{slot.Port}", _credentials is null ? "without TLS" : "with TLS");
         if (_credentials?.Warning is { Length: > 0 } warning)
-            _journal.Log.CertificateEnds(warning);
+            _errorLog.Log.CertificateEnds(warning);
     }
 
     /// <inheritdoc/>
     public void Open(INodeReceiver receiver)
     {
         Invariant.Require(_receiver is null && (_own is null || _listener is not null));
-        _journal.Counters = receiver.Counters;
+        _errorLog.Counters = receiver.Counters;
         _receiver = receiver;
     }
 
@@ -213,7 +213,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         string address = $"{leader.AddressText}:{leader.Port}";
         if (!_dialer.MayReach(leader))
         {
-            _journal.MissLeader(
+            _errorLog.MissLeader(
                 address,
                 "It is on another host, and this node has no certificate. Create one with \"scoutfs cert\".");
             return FsError.Io;
@@ -223,7 +223,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             return ConnectInProcess(mount, leader, address);
 
         // Register the link first, so that closing the network also aborts the attempt.
-        var link = new GrpcFrameLink(address, _journal, Timeout.InfiniteTimeSpan);
+        var link = new GrpcFrameLink(address, _errorLog, Timeout.InfiniteTimeSpan);
         if (!TryAdd(link))
             return FsError.Io;
         var channel = _dialer.Open(leader);
@@ -233,7 +233,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             isAccepted = await TryGreetAsync(call, link, leader);
         if (isAccepted)
         {
-            _journal.Log.LeaderConnected(address);
+            _errorLog.Log.LeaderConnected(address);
             bool isUsed = mount.Connect(link);
             _ = CarryAsync(link, mount, call, channel);
             return isUsed ? FsError.None : FsError.Io;
@@ -262,17 +262,17 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         {
             // A refused connection is expected from a former leader and is not logged.
             if (exception is not SocketException { SocketErrorCode: SocketError.ConnectionRefused })
-                _journal.MissLeader(address, GrpcErrorMap.TextOf(exception));
+                _errorLog.MissLeader(address, GrpcErrorMap.TextOf(exception));
             return exception is OperationCanceledException ? FsError.Cancelled : FsError.Io;
         }
 
         LinuxSockets.Prepare(stream.Socket);
-        var link = new LinuxFrameLink(address, new StreamPipe(stream), _journal);
+        var link = new LinuxFrameLink(address, new StreamPipe(stream), _errorLog);
         bool isUsed = TryAdd(link) && mount.Connect(link);
         if (isUsed)
         {
             _hasHadSession = true;
-            _journal.Log.LinuxLeaderConnected(address);
+            _errorLog.Log.LinuxLeaderConnected(address);
         }
 
         _ = CarryAsync(link, mount, stream);
@@ -376,7 +376,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     {
         if (fence.Length == 0 || Fence.Length == 0 || fence == Fence)
             return true;
-        _journal.Refuse(address, DescribeMismatch(address, fence));
+        _errorLog.Refuse(address, DescribeMismatch(address, fence));
         return false;
     }
 
@@ -406,7 +406,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     {
         string reason = await link.RunAsync(endpoint, reader, writer, first);
         Remove(link);
-        _journal.Log.ConnectionEnded(link.Peer, reason);
+        _errorLog.Log.ConnectionEnded(link.Peer, reason);
     }
 
     /// <summary>Delivers a message to this node's voter.</summary>
@@ -442,7 +442,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private static StorageReport FromWire(StorageState state) => new(state.Fault, state.IsVerified, state.IsLeader);
 
     private QuorumPeerSender OpenLine(QuorumSlot to) =>
-        new(_dialer.Open(to), _fsid, _journal) { Acknowledged = () => _receiver?.OnContact(to.Nr) };
+        new(_dialer.Open(to), _fsid, _errorLog) { Acknowledged = () => _receiver?.OnContact(to.Nr) };
 
     private void OnDatagram(ReadOnlySpan<byte> datagram, IPAddress from)
     {
@@ -452,7 +452,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         if (_isClosed || _receiver is not { } receiver)
             return;
         if (!QuorumMessage.TryRead(datagram, _fsid, receiver.Slots, out var message))
-            _journal.Refuse(from.ToString(), DamagedMessage, Counter.QuorumRecvInvalid);
+            _errorLog.Refuse(from.ToString(), DamagedMessage, Counter.QuorumRecvInvalid);
         else if (!_tokens.TryAcceptDatagram(message, QuorumMessage.TokenOf(datagram)))
             receiver.OnUnprotectedMessage(message);
     }
@@ -487,7 +487,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         catch (Exception exception)
         {
             if (!_isClosed && !IsRefusal(exception))
-                _journal.MissLeader(link.Peer, GrpcErrorMap.TextOf(exception));
+                _errorLog.MissLeader(link.Peer, GrpcErrorMap.TextOf(exception));
             return false;
         }
     }
@@ -504,7 +504,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         var link = InProcessLink.Connect(mount, endpoint);
         if (!TryAdd(link.MountEnd))
             link.Close();
-        _journal.Log.OwnAddressLost(address);
+        _errorLog.Log.OwnAddressLost(address);
         _ = CarryAsync(link, address);
         return FsError.None;
     }
@@ -522,7 +522,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         }
 
         Remove(link.MountEnd);
-        _journal.Log.ConnectionEnded(address, reason);
+        _errorLog.Log.ConnectionEnded(address, reason);
     }
 
     private async Task CarryAsync(LinuxFrameLink link, LeaderChannel mount, Stream stream)
@@ -532,7 +532,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         string reason = await link.RunAsync(mount);
         Remove(link);
         await stream.DisposeAsync();
-        _journal.Log.ConnectionEnded(link.Peer, reason);
+        _errorLog.Log.ConnectionEnded(link.Peer, reason);
     }
 
     private async Task CarryAsync(

@@ -34,7 +34,7 @@ internal sealed class NodeListener : IAsyncDisposable
     /// <param name="credentials">Null disables TLS and allows only loopback.</param>
     /// <param name="service">Serves gRPC calls.</param>
     /// <param name="acceptor">Serves kernel-module nodes.</param>
-    /// <param name="journal">Receives refusals.</param>
+    /// <param name="errorLog">Receives refusals.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="VolumeException">The address cannot be bound.</exception>
     public static async Task<NodeListener> StartAsync(
@@ -42,10 +42,10 @@ internal sealed class NodeListener : IAsyncDisposable
         ClusterCredentials? credentials,
         PeersService service,
         KernelPeerAcceptor acceptor,
-        NetworkErrorLog journal,
+        NetworkErrorLog errorLog,
         CancellationToken cancellationToken)
     {
-        var listener = new NodeListener(Build(slot, credentials, service, acceptor, journal));
+        var listener = new NodeListener(Build(slot, credentials, service, acceptor, errorLog));
         try
         {
             await listener._app.StartAsync(cancellationToken);
@@ -84,7 +84,7 @@ internal sealed class NodeListener : IAsyncDisposable
         ClusterCredentials? credentials,
         PeersService service,
         KernelPeerAcceptor acceptor,
-        NetworkErrorLog journal)
+        NetworkErrorLog errorLog)
     {
         var builder = WebApplication.CreateEmptyBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -100,10 +100,10 @@ internal sealed class NodeListener : IAsyncDisposable
             options.Listen(PeerAddresses.EndPointOf(slot), listen =>
             {
                 listen.Protocols = HttpProtocols.Http2;
-                listen.Use(next => connection => WatchAsync(next, connection, credentials is not null, journal));
+                listen.Use(next => connection => WatchAsync(next, connection, credentials is not null, errorLog));
                 listen.Use(next => connection => acceptor.OpenAsync(next, connection));
                 if (credentials is not null)
-                    listen.UseHttps(OptionsFor(credentials, journal));
+                    listen.UseHttps(OptionsFor(credentials, errorLog));
             });
         });
         var app = builder.Build();
@@ -113,7 +113,7 @@ internal sealed class NodeListener : IAsyncDisposable
     }
 
     // Given only a certificate, Kestrel would build its chain with network lookups.
-    private static TlsHandshakeCallbackOptions OptionsFor(ClusterCredentials credentials, NetworkErrorLog journal) =>
+    private static TlsHandshakeCallbackOptions OptionsFor(ClusterCredentials credentials, NetworkErrorLog errorLog) =>
         new()
         {
             HandshakeTimeout = NetworkTiming.Connect,
@@ -123,19 +123,19 @@ internal sealed class NodeListener : IAsyncDisposable
                 Explain(context.Connection);
                 if (credentials.FaultOf(certificate, address: null) is not { } fault)
                     return true;
-                journal.Refuse(AddressOf(context.Connection), fault);
+                errorLog.Refuse(AddressOf(context.Connection), fault);
                 return false;
             })),
         };
 
     private static async Task WatchAsync(
-        ConnectionDelegate next, ConnectionContext connection, bool isProtected, NetworkErrorLog journal)
+        ConnectionDelegate next, ConnectionContext connection, bool isProtected, NetworkErrorLog errorLog)
     {
         await next(connection);
         if (connection.Items.ContainsKey(Explained))
             return;
         string expected = isProtected ? "TLS" : "HTTP/2";
-        journal.Refuse(
+        errorLog.Refuse(
             AddressOf(connection),
             $"A peer connected but made no call over {expected}, so it may not be a node. A node that timed "
             + "out while connecting, and the port check of \"scoutfs cluster\", also cause this.");

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Grpc.Transport;
 
 /// <summary>The gRPC service that other nodes call.</summary>
-internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog journal) : Peers.PeersBase
+internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog errorLog) : Peers.PeersBase
 {
     /// <summary>Status detail with which a node that is not the leader refuses a session. Peers of all releases compare
     /// this text, so it must not change.</summary>
@@ -24,7 +24,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
     {
         var http = context.GetHttpContext();
         string address = NodeListener.Greet(http);
-        var link = new GrpcFrameLink(address, journal, NetworkTiming.Connect);
+        var link = new GrpcFrameLink(address, errorLog, NetworkTiming.Connect);
 
         // Unregister before the response ends, because Kestrel then reuses the context.
         using var abort = link.Stopping.UnsafeRegister(static http => ((HttpContext)http!).Abort(), http);
@@ -41,9 +41,9 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
         var peer = PeerAddresses.ToVolume(http.Connection.RemoteIpAddress, http.Connection.RemotePort);
         if (network.Accept(peer, link) is not { } endpoint)
             throw new RpcException(new Status(StatusCode.Unavailable, NotLeading));
-        journal.Log.MountConnected(address);
+        errorLog.Log.MountConnected(address);
         if (requestStream.Current.Hello.Rid == 0)
-            journal.Log.MountDisksUnproven(address);
+            errorLog.Log.MountDisksUnproven(address);
         await network.CarryAsync(link, endpoint, requestStream, responseStream, network.Hello);
     }
 
@@ -53,7 +53,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
         string address = NodeListener.Greet(context.GetHttpContext());
         if (!network.TryReceive(request.Datagram.Span))
         {
-            journal.Refuse(address, GrpcNodeNetwork.DamagedMessage, Counter.QuorumRecvInvalid);
+            errorLog.Refuse(address, GrpcNodeNetwork.DamagedMessage, Counter.QuorumRecvInvalid);
         }
 
         return Task.FromResult(new QuorumReceipt());
@@ -108,7 +108,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
             // The peer disconnected, timed out or is not a node.
         }
 
-        journal.Refuse(link.Peer, "It opened a session but sent no hello.", Counter.NetRecvInvalidMessage);
+        errorLog.Refuse(link.Peer, "It opened a session but sent no hello.", Counter.NetRecvInvalidMessage);
         return false;
     }
 }

@@ -36,7 +36,7 @@ internal sealed class DiskProof : IDisposable
     // A leader sends its first heartbeats before it records its election.
     private static readonly TimeSpan RecordDelay = TimeSpan.FromSeconds(2);
 
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly int? _slot;
     private readonly IBlockDevice _meta;
     private readonly DiskChallenger _challenger;
@@ -52,27 +52,27 @@ internal sealed class DiskProof : IDisposable
     private volatile bool _isMounted;
 
     /// <summary>Creates the proof of a node, which can respond to challenges immediately.</summary>
-    /// <param name="parts">The node.</param>
+    /// <param name="context">The node.</param>
     /// <param name="slot">Its quorum slot; null: none.</param>
     /// <param name="report">See <see cref="ClusterNodeOptions.DisksCompared"/>.</param>
-    public DiskProof(NodeContext parts, int? slot, Action<bool, string> report)
+    public DiskProof(NodeContext context, int? slot, Action<bool, string> report)
     {
-        _parts = parts;
+        _context = context;
         _slot = slot;
         _report = report;
-        _meta = parts.Meta.Open();
-        _challenger = new DiskChallenger(_meta, parts.SharedData.Open(), parts.Super.Header.Fsid, parts.Rid);
-        _peers = QuorumSlot.Of(parts.Super.QuorumConfig)
-            .Where(other => other.Nr != slot && parts.Network.ComparesDisks)
+        _meta = context.Meta.Open();
+        _challenger = new DiskChallenger(_meta, context.SharedData.Open(), context.Super.Header.Fsid, context.Rid);
+        _peers = QuorumSlot.Of(context.Super.QuorumConfig)
+            .Where(other => other.Nr != slot && context.Network.ComparesDisks)
             .ToDictionary(static other => other.Nr, static other => new PeerDisks(other));
     }
 
     /// <summary>Completes with an error message when the node must not mount.</summary>
     public Task<string> Refusal => _refusal.Task;
 
-    private TimeSpan Now => _parts.Time.GetElapsedTime(0);
+    private TimeSpan Now => _context.Time.GetElapsedTime(0);
 
-    private DiskChallenge Introduction => new(_parts.Rid, _slot, _isMounted);
+    private DiskChallenge Introduction => new(_context.Rid, _slot, _isMounted);
 
     /// <summary>Starts the comparisons, and waits briefly for their results. Call once, after the network is open.
     /// </summary>
@@ -83,7 +83,7 @@ internal sealed class DiskProof : IDisposable
         if (_peers.Count == 0)
             return;
         _watching = Task.WhenAll(_peers.Values.Select(peer =>
-            guard(WatchAsync(peer, _parts.Prng.Fork("disks " + peer.Slot.Nr)))));
+            guard(WatchAsync(peer, _context.Prng.Fork("disks " + peer.Slot.Nr)))));
         await WaitForResultsAsync(StartTimeout, cancellationToken);
     }
 
@@ -162,7 +162,7 @@ internal sealed class DiskProof : IDisposable
                 bool isInDoubt = peer.Verdict is DiskVerdict.Unasked or DiskVerdict.Different
                     || (peer.Verdict == DiskVerdict.Pending && Now - peer.Since < PendingTimeout);
                 bool isLeading = peer.Verdict != DiskVerdict.Different
-                    && Now - peer.Heartbeats?.Last < _parts.Timing.Heartbeat;
+                    && Now - peer.Heartbeats?.Last < _context.Timing.Heartbeat;
                 may &= !isLeading && (hasMajority || !isInDoubt);
             }
 
@@ -206,7 +206,7 @@ internal sealed class DiskProof : IDisposable
     public async Task<DiskResponse> RespondAsync(DiskChallenge challenge)
     {
         VolumeDisks? missing = null;
-        if (challenge.To == _parts.Rid)
+        if (challenge.To == _context.Rid)
         {
             var peer = _peers.GetValueOrDefault(challenge.Slot ?? -1);
             if (challenge.Serial != 0)
@@ -219,7 +219,7 @@ internal sealed class DiskProof : IDisposable
                 Decide(peer, DiskVerdict.Different, challenge.Rid, challenge.Different);
         }
 
-        return new(_parts.Rid, _isMounted, missing);
+        return new(_context.Rid, _isMounted, missing);
     }
 
     /// <summary>Checks that the leader's commit of this mount's greeting has reached the metadata device, which even
@@ -229,8 +229,8 @@ internal sealed class DiskProof : IDisposable
     public async ValueTask CheckGreetingAsync(QuorumSlot? leader, CancellationToken cancellationToken)
     {
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(_meta, cancellationToken);
-        if (error == FsError.None && super.Header.Seq.Value == _parts.Super.Header.Seq.Value
-            && await RecordedClients.HasAsync(_meta, _parts.Rid, cancellationToken) == false)
+        if (error == FsError.None && super.Header.Seq.Value == _context.Super.Header.Seq.Value
+            && await RecordedClients.HasAsync(_meta, _context.Rid, cancellationToken) == false)
         {
             Refuse(VolumeDisks.Meta, leader is { } slot ? $"in slot {slot}" : "that is the leader");
         }
@@ -240,7 +240,7 @@ internal sealed class DiskProof : IDisposable
         lock (_mutex)
             isProven = !_peers.TryGetValue(leader?.Nr ?? -1, out var peer) || peer.Verdict == DiskVerdict.Same;
         if (!isProven)
-            await WaitForResultsAsync(_parts.Timing.ConnectAttempt, cancellationToken);
+            await WaitForResultsAsync(_context.Timing.ConnectAttempt, cancellationToken);
     }
 
     // Always false, for use in conditions. The caller holds _mutex.
@@ -259,19 +259,19 @@ internal sealed class DiskProof : IDisposable
 
     private async ValueTask WaitForResultsAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(limit, _parts.Time);
+        using var timeout = new CancellationTokenSource(limit, _context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         _ = await _compared.Task.OrCancelledAsync(either.Token);
     }
 
     private async Task WatchAsync(PeerDisks peer, Prng prng)
     {
-        using var records = _parts.OpenRecords();
+        using var records = _context.OpenRecords();
         while (!_stop.IsCancellationRequested)
         {
             // A short interval follows a node that has just started, or a leader that the mount is waiting for.
             bool isThere = await CompareAsync(peer, records, prng);
-            _ = await _parts.Time.DelayAsync(isThere ? _parts.Timing.Connect : RetryInterval, _stop.Token);
+            _ = await _context.Time.DelayAsync(isThere ? _context.Timing.Connect : RetryInterval, _stop.Token);
             Task wanted;
             lock (_mutex)
                 wanted = peer.Wanted.Task;
@@ -367,7 +367,7 @@ internal sealed class DiskProof : IDisposable
             if (!isIntact)
             {
                 var backoff = TimeSpan.FromMilliseconds(1 + prng.NextInt32(BackoffMs << attempt));
-                _ = await _parts.Time.DelayAsync(backoff, _stop.Token);
+                _ = await _context.Time.DelayAsync(backoff, _stop.Token);
             }
         }
 
@@ -375,7 +375,7 @@ internal sealed class DiskProof : IDisposable
     }
 
     private ValueTask<DiskResponse?> AskAsync(PeerDisks peer, DiskChallenge challenge) =>
-        _parts.Network.CompareDisksAsync(peer.Slot, challenge, _stop.Token);
+        _context.Network.CompareDisksAsync(peer.Slot, challenge, _stop.Token);
 
     private void Decide(
         PeerDisks peer, DiskVerdict verdict, ulong rid, VolumeDisks different = VolumeDisks.None, string fault = "")
@@ -421,7 +421,7 @@ internal sealed class DiskProof : IDisposable
         DiskVerdict.Same => $"The node in slot {peer.Slot} has the same two disks as this node.",
         DiskVerdict.Different => DescribeDifference(peer),
         DiskVerdict.Unprovable => $"The node in slot {peer.Slot} runs the kernel module or an earlier release, so it "
-            + $"is not proven that it uses the data device {_parts.Data.Name} and not a copy. The metadata device is "
+            + $"is not proven that it uses the data device {_context.Data.Name} and not a copy. The metadata device is "
             + "proven only when that node is the leader. Compare the WWNs of the disks on both hosts.",
         _ => "",
     };
@@ -434,7 +434,7 @@ internal sealed class DiskProof : IDisposable
     private string NameOf(VolumeDisks disks) => disks switch
     {
         VolumeDisks.Meta => $"the metadata device {_meta.Name}",
-        VolumeDisks.Data => $"the data device {_parts.Data.Name}",
-        _ => $"the metadata device {_meta.Name} and the data device {_parts.Data.Name}",
+        VolumeDisks.Data => $"the data device {_context.Data.Name}",
+        _ => $"the metadata device {_meta.Name} and the data device {_context.Data.Name}",
     };
 }

@@ -12,10 +12,10 @@ namespace ScoutFs.Cluster.Leases;
 /// <summary>A leader's upper bounds for the leases of all mounts (docs/internals/leases.md).</summary>
 /// <remarks>Create it after the leader has recorded its election, which ends all renewals under earlier leaders.
 /// Thread-safe.</remarks>
-/// <param name="parts">The node.</param>
-internal sealed class GrantedLeases(NodeContext parts)
+/// <param name="context">The node.</param>
+internal sealed class GrantedLeases(NodeContext context)
 {
-    private readonly long _electedAt = parts.Time.GetTimestamp();
+    private readonly long _electedAt = context.Time.GetTimestamp();
 
     // Guarded by _mutex: the latest start of each mount's lease. Without an entry it is _electedAt.
     private readonly Lock _mutex = new();
@@ -28,7 +28,7 @@ internal sealed class GrantedLeases(NodeContext parts)
         {
             if (!_renewedAt.ContainsKey(rid))
                 ForgetExpired();
-            _renewedAt[rid] = parts.Time.GetTimestamp();
+            _renewedAt[rid] = context.Time.GetTimestamp();
         }
     }
 
@@ -38,7 +38,7 @@ internal sealed class GrantedLeases(NodeContext parts)
     /// <param name="snapshot">The quorum blocks, read after the election was recorded.</param>
     public void OnFormerLeaders(IReadOnlySet<ulong> former, QuorumSnapshot snapshot)
     {
-        if (parts.Challenge is not { } challenge || !former.Contains(challenge.Rid)
+        if (context.Challenge is not { } challenge || !former.Contains(challenge.Rid)
             || !snapshot.Slots.Any(one => one.Slot.Nr == challenge.Slot && one.Block.WriteNr == challenge.WriteNr))
         {
             return;
@@ -55,18 +55,18 @@ internal sealed class GrantedLeases(NodeContext parts)
         long renewedAt;
         lock (_mutex)
             renewedAt = _renewedAt.GetValueOrDefault(rid, _electedAt);
-        while (!HasPassed(renewedAt) && !parts.Fencing.HasStopped(rid))
+        while (!HasPassed(renewedAt) && !context.Fencing.HasStopped(rid))
         {
-            var left = LeaseTiming.ReclaimDelay - parts.Time.GetElapsedTime(renewedAt);
+            var left = LeaseTiming.ReclaimDelay - context.Time.GetElapsedTime(renewedAt);
             long ticks = Math.Clamp(left.Ticks, TimeSpan.TicksPerMillisecond, LeaseTiming.Renewal.Ticks);
-            if (!await parts.Time.DelayAsync(TimeSpan.FromTicks(ticks), cancellationToken))
+            if (!await context.Time.DelayAsync(TimeSpan.FromTicks(ticks), cancellationToken))
                 return false;
         }
 
         return true;
     }
 
-    private bool HasPassed(long renewedAt) => parts.Time.GetElapsedTime(renewedAt) >= LeaseTiming.ReclaimDelay;
+    private bool HasPassed(long renewedAt) => context.Time.GetElapsedTime(renewedAt) >= LeaseTiming.ReclaimDelay;
 
     private void ForgetExpired()
     {

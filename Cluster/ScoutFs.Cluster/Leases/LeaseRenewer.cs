@@ -15,7 +15,7 @@ namespace ScoutFs.Cluster.Leases;
 /// operation, a lock or the OS, so a suspension cannot deadlock. Thread-safe.</remarks>
 internal sealed class LeaseRenewer : IDisposable
 {
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly Mount _mount;
     private readonly LeaderChannel _channel;
     private readonly TermCheck _check;
@@ -34,9 +34,9 @@ internal sealed class LeaseRenewer : IDisposable
     private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Creates the renewer, and suspends the mount until its first lease.</summary>
-    public LeaseRenewer(NodeContext parts, Mount mount, LeaderChannel channel, TermCheck check)
+    public LeaseRenewer(NodeContext context, Mount mount, LeaderChannel channel, TermCheck check)
     {
-        _parts = parts;
+        _context = context;
         _mount = mount;
         _channel = channel;
         _check = check;
@@ -93,7 +93,7 @@ internal sealed class LeaseRenewer : IDisposable
         do
         {
             lock (_mutex)
-                _askingSince = start = _parts.Time.GetTimestamp();
+                _askingSince = start = _context.Time.GetTimestamp();
             var (error, _) = await _channel.GetVolumeOptionsAsync(cancellationToken);
             var response = new Evidence(error == FsError.None ? _channel.Term : 0, start);
             lock (_mutex)
@@ -105,19 +105,19 @@ internal sealed class LeaseRenewer : IDisposable
 
             Renew();
         }
-        while (await _parts.Time.DelayAsync(TimeLeft(start, LeaseTiming.Renewal), cancellationToken));
+        while (await _context.Time.DelayAsync(TimeLeft(start, LeaseTiming.Renewal), cancellationToken));
     }
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
-        long troubleCheckedAt = _parts.Time.GetTimestamp();
+        long troubleCheckedAt = _context.Time.GetTimestamp();
         for (bool isRepeat = false; !cancellationToken.IsCancellationRequested;)
         {
             long start;
             TaskCompletionSource woken;
             lock (_mutex)
             {
-                _checkingSince = start = _parts.Time.GetTimestamp();
+                _checkingSince = start = _context.Time.GetTimestamp();
                 if (_isStopped)
                     return;
                 _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -147,8 +147,8 @@ internal sealed class LeaseRenewer : IDisposable
 
             lock (_mutex)
                 _checkingSince = null;
-            var pause = term == 0 ? _parts.Timing.Connect : TimeLeft(start, LeaseTiming.Renewal);
-            using var timer = _parts.Time.CreateTimer(_ => woken.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
+            var pause = term == 0 ? _context.Timing.Connect : TimeLeft(start, LeaseTiming.Renewal);
+            using var timer = _context.Time.CreateTimer(_ => woken.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
             await woken.Task;
         }
     }
@@ -157,20 +157,20 @@ internal sealed class LeaseRenewer : IDisposable
     {
         var lease = _mount.Lease;
         var left = LeaseTiming.Duration;
-        while (await _parts.Time.DelayAsync(left, cancellationToken))
+        while (await _context.Time.DelayAsync(left, cancellationToken))
         {
             long endsAt = lease.EndsAt;
             lock (_mutex)
                 _hasBegun = true;
             if (FindCause() is { Length: > 0 } cause)
             {
-                _parts.Report(new(ClusterEventKind.Suspended, _channel.Term, cause));
+                _context.Report(new(ClusterEventKind.Suspended, _channel.Term, cause));
                 _channel.FileLocks.OnSuspended();
                 await _mount.InvalidateCachesWhileSuspendedAsync();
                 if (await lease.WaitForExtensionAsync(endsAt, cancellationToken) != FsError.None)
                     return;
-                _parts.Report(new(ClusterEventKind.Resumed, _channel.Term, string.Create(
-                    CultureInfo.InvariantCulture, $"{_parts.Time.GetElapsedTime(endsAt).TotalSeconds:f1} s")));
+                _context.Report(new(ClusterEventKind.Resumed, _channel.Term, string.Create(
+                    CultureInfo.InvariantCulture, $"{_context.Time.GetElapsedTime(endsAt).TotalSeconds:f1} s")));
             }
 
             // Timers round down to milliseconds.
@@ -184,7 +184,7 @@ internal sealed class LeaseRenewer : IDisposable
         {
             if (_response.Term == 0 || _response.Term != _checked.Term)
                 return;
-            long duration = (long)(LeaseTiming.Duration.TotalSeconds * _parts.Time.TimestampFrequency);
+            long duration = (long)(LeaseTiming.Duration.TotalSeconds * _context.Time.TimestampFrequency);
             _mount.Lease.Extend(Math.Min(_response.StartedAt, _checked.StartedAt) + duration);
             _hasBegun |= !_mount.Lease.IsExpired;
         }
@@ -197,7 +197,7 @@ internal sealed class LeaseRenewer : IDisposable
         lock (_mutex)
         {
             return !_hasBegun || _isStopped || !_mount.Lease.IsExpired ? ""
-                : IsOverdue(_checkingSince) ? $"the metadata device {_parts.Meta.Name} does not respond in time"
+                : IsOverdue(_checkingSince) ? $"the metadata device {_context.Meta.Name} does not respond in time"
                 : _obstacle.Length > 0 ? _obstacle
                 : !_isConnected || IsOverdue(_askingSince) ? "the leader does not answer"
                 : _response.Term != _checked.Term ? "its leader was replaced"
@@ -205,10 +205,10 @@ internal sealed class LeaseRenewer : IDisposable
         }
     }
 
-    private bool IsOverdue(long? since) => since is { } at && _parts.Time.GetElapsedTime(at) >= LeaseTiming.Renewal;
+    private bool IsOverdue(long? since) => since is { } at && _context.Time.GetElapsedTime(at) >= LeaseTiming.Renewal;
 
     private TimeSpan TimeLeft(long start, TimeSpan length) =>
-        TimeSpan.FromTicks(Math.Max(0, (length - _parts.Time.GetElapsedTime(start)).Ticks));
+        TimeSpan.FromTicks(Math.Max(0, (length - _context.Time.GetElapsedTime(start)).Ticks));
 
     // A term that was current at some moment after StartedAt; 0: none.
     private readonly record struct Evidence(ulong Term, long StartedAt);

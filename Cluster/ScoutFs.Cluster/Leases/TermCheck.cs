@@ -14,16 +14,16 @@ namespace ScoutFs.Cluster.Leases;
 /// <summary>The disk's half of a lease renewal: finds the term whose leader has no successor, and makes and answers
 /// challenges (docs/internals/leases.md).</summary>
 /// <remarks>Not thread-safe.</remarks>
-/// <param name="parts">The node.</param>
+/// <param name="context">The node.</param>
 /// <param name="hasSlot">Whether it has a quorum slot.</param>
 /// <param name="leadership">The node's terms as leader.</param>
-internal sealed class TermCheck(NodeContext parts, bool hasSlot, Leadership leadership) : IDisposable
+internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership leadership) : IDisposable
 {
     // A voter that has lost its leader writes its block several times within this time.
     private static readonly TimeSpan RecentWrite = TimeSpan.FromSeconds(1);
 
-    private readonly QuorumRecords _records = parts.OpenRecords();
-    private readonly IBlockDevice _meta = parts.Meta.Open();
+    private readonly QuorumRecords _records = context.OpenRecords();
+    private readonly IBlockDevice _meta = context.Meta.Open();
     private readonly (ulong WriteNr, long? At)[] _writes = new (ulong, long?)[FormatConstants.QuorumSlots];
     private QuorumSnapshot _snapshot = new([]);
 
@@ -50,7 +50,7 @@ internal sealed class TermCheck(NodeContext parts, bool hasSlot, Leadership lead
         bool hasLeader = snapshot.TryFindLeader(out var leader);
         bool isOwn = hasLeader && snapshot.Slots.Any(one =>
             QuorumSnapshot.Event(one.Block, QuorumEventKind.Elect) is var elect
-            && elect.Term == leader.Term && elect.Rid == parts.Rid);
+            && elect.Term == leader.Term && elect.Rid == context.Rid);
         IsChallenged = isOwn && SumWritesOfOthers() != _answeredWrites;
         HasSeenSuccessor = snapshot.HasElectedAfter(leader.Term);
         if (!hasLeader)
@@ -69,48 +69,48 @@ internal sealed class TermCheck(NodeContext parts, bool hasSlot, Leadership lead
     /// <summary>Challenges the leader that the last check found, unless an earlier challenge is unanswered.</summary>
     public async ValueTask ChallengeAsync(CancellationToken cancellationToken)
     {
-        if (!_snapshot.TryFindLeader(out var leader) || leader.Rid == parts.Rid)
+        if (!_snapshot.TryFindLeader(out var leader) || leader.Rid == context.Rid)
             return;
         ulong writeNr = _writes[leader.Slot.Nr].WriteNr;
-        if (parts.Challenge is { } earlier && earlier.Rid == leader.Rid && earlier.WriteNr == writeNr)
+        if (context.Challenge is { } earlier && earlier.Rid == leader.Rid && earlier.WriteNr == writeNr)
             return;
         if (await WriteAsync(cancellationToken))
-            parts.Challenge = new LeaseChallenge(leader.Rid, leader.Slot.Nr, writeNr, parts.Time.GetTimestamp());
+            context.Challenge = new LeaseChallenge(leader.Rid, leader.Slot.Nr, writeNr, context.Time.GetTimestamp());
     }
 
     /// <summary>Whether the volume records this mount; null if that is unknown.</summary>
     public ValueTask<bool?> IsRecordedAsync(CancellationToken cancellationToken) =>
-        RecordedClients.HasAsync(_meta, parts.Rid, cancellationToken);
+        RecordedClients.HasAsync(_meta, context.Rid, cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose() => _records.Dispose();
 
     // With two slots, the writes of a leader that cannot work would keep the other node from replacing it.
     private async ValueTask<bool> WriteAsync(CancellationToken cancellationToken) =>
-        hasSlot && (parts.Witness is null || !parts.Storage.HasBeenUnfitFor(parts.Timing.Heartbeat))
-        && await parts.Pulse.RequestAsync().OrCancelledAsync(cancellationToken) == FsError.None;
+        hasSlot && (context.Witness is null || !context.Storage.HasBeenUnfitFor(context.Timing.Heartbeat))
+        && await context.Pulse.RequestAsync().OrCancelledAsync(cancellationToken) == FsError.None;
 
     private void Learn(QuorumSnapshot snapshot)
     {
         foreach (var (slot, block) in snapshot.Slots)
         {
             if (_writes[slot.Nr].WriteNr != block.WriteNr)
-                _writes[slot.Nr] = (block.WriteNr, _snapshot.Slots.Count == 0 ? null : parts.Time.GetTimestamp());
+                _writes[slot.Nr] = (block.WriteNr, _snapshot.Slots.Count == 0 ? null : context.Time.GetTimestamp());
         }
 
         _snapshot = snapshot;
     }
 
-    private ulong SumWritesOfOthers() => _snapshot.Slots.Where(one => RidOf(one.Block) != parts.Rid)
+    private ulong SumWritesOfOthers() => _snapshot.Slots.Where(one => RidOf(one.Block) != context.Rid)
         .Aggregate(0UL, static (sum, one) => sum + one.Block.WriteNr);
 
     // A successor of an earlier release does not wait for leases, so this one must expire before the election.
-    private bool IsOutnumbered() => BitOperations.PopCount(parts.Slots) > 2
+    private bool IsOutnumbered() => BitOperations.PopCount(context.Slots) > 2
         && _snapshot.Slots.Count(one => IsRunningApart(one.Slot, RidOf(one.Block)))
-            >= QuorumMember.VotesNeeded(parts.Slots);
+            >= QuorumMember.VotesNeeded(context.Slots);
 
-    private bool IsRunningApart(QuorumSlot slot, ulong rid) => rid != parts.Rid
-        && _writes[slot.Nr].At is { } at && parts.Time.GetElapsedTime(at) < RecentWrite
+    private bool IsRunningApart(QuorumSlot slot, ulong rid) => rid != context.Rid
+        && _writes[slot.Nr].At is { } at && context.Time.GetElapsedTime(at) < RecentWrite
         && leadership.Term?.Sessions?.IsConnected(rid) != true;
 
     private static ulong RidOf(in QuorumBlock block) => QuorumSnapshot.Event(block, QuorumEventKind.Begin).Rid;

@@ -16,8 +16,8 @@ namespace ScoutFs.Cluster.Liveness;
 /// A firewall can refuse them too, so a voter that lacks a connection keeps rewriting its quorum block.</para>
 /// <para>The result only decides when to elect and to fence. It never replaces a fence. Thread-safe.</para>
 /// </remarks>
-/// <param name="parts">The node.</param>
-internal sealed class ExitDetector(NodeContext parts)
+/// <param name="context">The node.</param>
+internal sealed class ExitDetector(NodeContext context)
 {
     // A paused process accepts nothing, and Windows refuses connections once the backlog is full.
     private const int MaxAccepted = 4;
@@ -42,7 +42,7 @@ internal sealed class ExitDetector(NodeContext parts)
     /// <param name="hasSlot">Whether it has a quorum slot.</param>
     public bool HasExited(ulong rid, bool hasSlot)
     {
-        if (rid == parts.Rid)
+        if (rid == context.Rid)
             return false;
         lock (_mutex)
         {
@@ -55,7 +55,7 @@ internal sealed class ExitDetector(NodeContext parts)
                 _running.Add(WatchAsync(rid, watch));
             }
 
-            watch.QueriedAt = parts.Time.GetTimestamp();
+            watch.QueriedAt = context.Time.GetTimestamp();
             return watch.HasExited;
         }
     }
@@ -77,7 +77,7 @@ internal sealed class ExitDetector(NodeContext parts)
         }
     }
 
-    private bool IsStale(Watch watch) => parts.Time.GetElapsedTime(watch.QueriedAt) > Retention;
+    private bool IsStale(Watch watch) => context.Time.GetElapsedTime(watch.QueriedAt) > Retention;
 
     private bool IsWanted(ulong rid, Watch watch)
     {
@@ -88,19 +88,19 @@ internal sealed class ExitDetector(NodeContext parts)
     private async Task WatchAsync(ulong rid, Watch watch)
     {
         await Task.Yield();
-        using var records = parts.OpenRecords();
+        using var records = context.OpenRecords();
         while (IsWanted(rid, watch))
         {
-            if (parts.Fencing.IsProvenDead(rid) || await CheckAsync(rid, watch, records))
+            if (context.Fencing.IsProvenDead(rid) || await CheckAsync(rid, watch, records))
             {
                 watch.HasExited = true;
                 return;
             }
 
-            var left = watch.Since is { } since ? parts.Timing.Exit - parts.Time.GetElapsedTime(since) : ProbeInterval;
+            var left = watch.Since is { } since ? context.Timing.Exit - context.Time.GetElapsedTime(since) : ProbeInterval;
             await Task.Delay(
                 TimeSpan.FromTicks(Math.Clamp(left.Ticks, TimeSpan.TicksPerMillisecond, ProbeInterval.Ticks)),
-                parts.Time,
+                context.Time,
                 CancellationToken.None);
         }
     }
@@ -108,20 +108,20 @@ internal sealed class ExitDetector(NodeContext parts)
     // True once every check for the whole exit timeout has found the process gone.
     private async ValueTask<bool> CheckAsync(ulong rid, Watch watch, QuorumRecords records)
     {
-        long start = parts.Time.GetTimestamp();
-        if (!parts.Network.CanProbe(rid) || !await IsGoneAsync(rid, watch, records))
+        long start = context.Time.GetTimestamp();
+        if (!context.Network.CanProbe(rid) || !await IsGoneAsync(rid, watch, records))
         {
             watch.Since = null;
             return false;
         }
 
-        watch.Since ??= parts.Time.GetTimestamp();
-        return parts.Time.GetElapsedTime(watch.Since.Value, start) >= parts.Timing.Exit;
+        watch.Since ??= context.Time.GetTimestamp();
+        return context.Time.GetElapsedTime(watch.Since.Value, start) >= context.Timing.Exit;
     }
 
     private async ValueTask<bool> IsGoneAsync(ulong rid, Watch watch, QuorumRecords records)
     {
-        long start = parts.Time.GetTimestamp();
+        long start = context.Time.GetTimestamp();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
         if (error != FsError.None)
             return false;
@@ -143,10 +143,10 @@ internal sealed class ExitDetector(NodeContext parts)
 
         // Call a slot only while its block names the mount. A kernel-module node may have taken it over, and as the
         // leader it would treat a connection without a greeting as a lost node.
-        bool isUncertain = watch.HasSlot && (watch.Slot < 0 || parts.Time.GetElapsedTime(start) > MaxReadTime);
+        bool isUncertain = watch.HasSlot && (watch.Slot < 0 || context.Time.GetElapsedTime(start) > MaxReadTime);
         if (isUncertain || watch.ProbesLeft == 0)
             return false;
-        var result = await parts.Network.ProbeAsync(rid);
+        var result = await context.Network.ProbeAsync(rid);
         if (result == ProbeResult.Accepted)
             watch.ProbesLeft--;
 

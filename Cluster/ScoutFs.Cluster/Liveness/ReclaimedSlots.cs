@@ -10,8 +10,8 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>Records which quorum members the leader has fenced and reclaimed (format §5). Thread-safe.</summary>
-/// <param name="parts">The leader's node.</param>
-internal sealed class ReclaimedSlots(NodeContext parts)
+/// <param name="context">The leader's node.</param>
+internal sealed class ReclaimedSlots(NodeContext context)
 {
     private readonly AsyncMutex _mutex = new();
 
@@ -22,7 +22,7 @@ internal sealed class ReclaimedSlots(NodeContext parts)
         _ = await _mutex.EnterAsync(CancellationToken.None);
         try
         {
-            using var records = parts.OpenRecords();
+            using var records = context.OpenRecords();
             var (_, snapshot) = await records.ReadAllAsync(skipUnreadable: true, CancellationToken.None);
             foreach (var (slot, block) in snapshot.Slots)
             {
@@ -38,8 +38,8 @@ internal sealed class ReclaimedSlots(NodeContext parts)
 
     private async ValueTask WriteAsync(int slot, ReclaimedSlot entry)
     {
-        var meta = parts.Meta.Open();
-        ulong fsid = parts.Super.Header.Fsid;
+        var meta = context.Meta.Open();
+        ulong fsid = context.Super.Header.Fsid;
         var reclaimed = await SmallBlocks.ReadReclaimedAsync(meta, fsid, CancellationToken.None);
         reclaimed.Header = new BlockHeader
         {

@@ -60,9 +60,6 @@ public sealed class LockServer
     /// <summary>True while any mount's locks are unknown, during which nothing is granted.</summary>
     public bool IsRecovering => _recovering.Count > 0;
 
-    /// <summary>True while this mount's locks are unknown.</summary>
-    public bool IsRecoveringMount(ulong rid) => _recovering.ContainsKey(rid);
-
     /// <summary>Registers a mount of an earlier leader. Nothing is granted until its locks are recovered.</summary>
     public void ExpectRecovery(ulong rid) => _recovering.TryAdd(rid, null);
 

@@ -40,7 +40,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _stopMonitor = new();
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly IsolationSwitch _isolation;
     private readonly IsolatableDevice _meta;
     private readonly IBlockDevice _rawMeta;
@@ -62,20 +62,20 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private bool _isDown;
 
     private ClusterNode(
-        NodeContext parts, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, ClusterNodeOptions node)
+        NodeContext context, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, ClusterNodeOptions node)
     {
         var options = node.Mount;
-        _parts = parts;
+        _context = context;
         _isolation = cut;
         _meta = new IsolatableDevice(meta, cut);
         _rawMeta = meta;
-        _leadership = new Leadership(parts) { Failed = reason => LeaderFault = reason, Damaged = OnDamaged };
+        _leadership = new Leadership(context) { Failed = reason => LeaderFault = reason, Damaged = OnDamaged };
         _leadership.SetLogMergeWait(options.LogMergeWaitTimeout);
         _slot = slot;
         _channel = new LeaderChannel(
-            parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
-        _disks = new DiskProof(parts, slot?.Nr, node.DisksCompared);
-        _connector = new LeaderConnector(parts, _channel, _disks)
+            context.Super.Header.Fsid, context.Super.FormatVersion, context.Rid, slot is not null, context.Counters);
+        _disks = new DiskProof(context, slot?.Nr, node.DisksCompared);
+        _connector = new LeaderConnector(context, _channel, _disks)
         {
             Fenced = Isolate,
             Connected = OnConnected,
@@ -83,9 +83,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         };
         if (slot is { } own)
         {
-            if (QuorumSlot.Of(parts.Super.QuorumConfig) is [var first, var second])
-                parts.Witness = new DiskWitness(parts, first == own ? second.Nr : first.Nr);
-            _voter = new Voter(parts, _leadership, _connector, own)
+            if (QuorumSlot.Of(context.Super.QuorumConfig) is [var first, var second])
+                context.Witness = new DiskWitness(context, first == own ? second.Nr : first.Nr);
+            _voter = new Voter(context, _leadership, _connector, own)
             {
                 MayCampaign = MayStandAsync,
                 Trusts = _disks.Trusts,
@@ -94,21 +94,21 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
         _mount = new Mount(
             new MountDependencies(
-                parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
+                context.Meta, context.Data, _channel, _channel, context.Time, context.Prng.Fork("mount"), context.Counters)
             {
                 Shares = _channel.Shares,
                 Notices = _channel,
                 FileLocks = _channel.FileLocks,
-                CheckForLinux = parts.Admission.CheckForLinuxAsync,
+                CheckForLinux = context.Admission.CheckForLinuxAsync,
             },
-            parts.Super,
+            context.Super,
             options)
         {
             Isolated = _ => OnIsolated(),
             OptionsChanged = changed => _leadership.SetLogMergeWait(changed.LogMergeWaitTimeout),
         };
-        _mount.Locks.MayHaveLinux = () => parts.Admission.MayHaveLinux;
-        _renewer = new LeaseRenewer(parts, _mount, _channel, new TermCheck(parts, slot is not null, _leadership));
+        _mount.Locks.MayHaveLinux = () => context.Admission.MayHaveLinux;
+        _renewer = new LeaseRenewer(context, _mount, _channel, new TermCheck(context, slot is not null, _leadership));
         cut.Refused = Isolate;
         var messages = new MountMessageDispatcher(_mount);
         _channel.Attach(messages, messages);
@@ -136,7 +136,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     public bool IsLedByLinux => _connector.IsLinux;
 
     /// <summary>Mount ID.</summary>
-    public ulong Rid => _parts.Rid;
+    public ulong Rid => _context.Rid;
 
     /// <summary>The node's election role; null if it has no quorum slot, or has not yet taken it.</summary>
     public QuorumRole? Role => _voter?.Role;
@@ -162,13 +162,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     public string IsolationReason => _mount.Transaction.IsolationReason;
 
     /// <summary>A message that names the host or the array whose storage fails; empty if none is known to.</summary>
-    public string StorageNotice => _parts.Storage.Notice;
+    public string StorageNotice => _context.Storage.Notice;
 
     /// <summary>A message that says why calls wait for the mount's lease; empty if they do not.</summary>
     public string Suspension => _renewer.Suspension;
 
     /// <summary>Kernel-module nodes whose connections this node has recently refused.</summary>
-    public IReadOnlyList<RefusedLinuxNode> RefusedLinuxNodes => _parts.Admission.Refused;
+    public IReadOnlyList<RefusedLinuxNode> RefusedLinuxNodes => _context.Admission.Refused;
 
     /// <summary>A message that says what <see cref="UnmountAsync"/> is waiting for; empty if it is not
     /// waiting.</summary>
@@ -206,7 +206,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <summary>Finds the current leader; null if there is none or the quorum blocks are unreadable.</summary>
     public async ValueTask<QuorumLeader?> FindLeaderAsync(CancellationToken cancellationToken)
     {
-        using var records = _parts.OpenRecords();
+        using var records = _context.OpenRecords();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: true, cancellationToken);
         return error == FsError.None && snapshot.TryFindLeader(out var leader) ? leader : null;
     }
@@ -223,7 +223,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         for (int attempt = 0; clients is null && attempt < MaxReads; attempt++)
         {
             clients = await RecordedClients.ReadAsync(_meta, cancellationToken);
-            if (clients is null && !await _parts.Time.DelayAsync(_parts.Timing.Connect, cancellationToken))
+            if (clients is null && !await _context.Time.DelayAsync(_context.Timing.Connect, cancellationToken))
                 return null;
         }
 
@@ -237,8 +237,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     {
         if (_leadership.Term?.Sessions?.IsConnected(rid) == true)
             return "it is connected";
-        using var records = _parts.OpenRecords();
-        var (error, snapshot, ages) = await _parts.Heard.ReadAsync(records, cancellationToken);
+        using var records = _context.OpenRecords();
+        var (error, snapshot, ages) = await _context.Heard.ReadAsync(records, cancellationToken);
         if (error == FsError.None && snapshot.TryFindLeader(out var leader) && leader.Rid == rid
             && FollowedSlot?.Nr == leader.Slot.Nr)
         {
@@ -254,7 +254,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <returns>The new leader; or null and an error message.</returns>
     public ValueTask<(QuorumLeader? Leader, string Obstacle)> HandOverAsync(
         int? slot, CancellationToken cancellationToken) => _voter is { } voter && IsLeading
-        ? LeaderTransfer.RunAsync(_parts, voter, _slot!.Value.Nr, slot, cancellationToken)
+        ? LeaderTransfer.RunAsync(_context, voter, _slot!.Value.Nr, slot, cancellationToken)
         : new((null, "This node is not the leader."));
 
     /// <summary>Unmounts cleanly: commits everything and has the leader reclaim the mount.</summary>
@@ -282,10 +282,10 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _voter?.Leave();
         await _voting;
         await _disks.StopAsync();
-        await _parts.Network.DrainAsync();
+        await _context.Network.DrainAsync();
         _step = "";
         _isDown = true;
-        _parts.Network.Close();
+        _context.Network.Close();
         return FsError.None;
     }
 
@@ -312,10 +312,10 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         await _monitoring;
         await _disks.StopAsync();
         await _renewing;
-        await _parts.Exits.StopAsync();
+        await _context.Exits.StopAsync();
         await _mount.DisposeAsync();
         _voter?.Dispose();
-        await _parts.Network.DisposeAsync();
+        await _context.Network.DisposeAsync();
         _connector.Dispose();
         _disks.Dispose();
         _renewer.Dispose();
@@ -323,9 +323,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _stopMonitor.Dispose();
     }
 
-    Counters INodeReceiver.Counters => _parts.Counters;
+    Counters INodeReceiver.Counters => _context.Counters;
 
-    ushort INodeReceiver.Slots => _parts.Slots;
+    ushort INodeReceiver.Slots => _context.Slots;
 
     void INodeReceiver.OnMessage(in QuorumMessage message)
     {
@@ -340,7 +340,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     void INodeReceiver.OnContact(int slot) => _voter?.OnContact(slot);
 
     StorageReport? INodeReceiver.OnStorageReport(StorageReport report, string address) =>
-        _parts.Storage.Respond(report, address, IsLeading);
+        _context.Storage.Respond(report, address, IsLeading);
 
     void INodeReceiver.OnUnprotectedMessage(in QuorumMessage message)
     {
@@ -349,7 +349,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     }
 
     ValueTask<string> INodeReceiver.FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken) =>
-        _parts.Admission.FindObstacleAsync(address, cancellationToken);
+        _context.Admission.FindObstacleAsync(address, cancellationToken);
 
     IFrameEndpoint? INodeReceiver.Accept(InetAddress peer) => _leadership.Accept(peer);
 
@@ -366,7 +366,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // The last majority unmounts together. If its leader failed midway, the rest needs this vote to elect another.
     private async ValueTask StayForOthersAsync()
     {
-        int votes = QuorumMember.VotesNeeded(_parts.Slots);
+        int votes = QuorumMember.VotesNeeded(_context.Slots);
         while (_voter is { Fault: FsError.None } && !_mount.Transaction.IsIsolated)
         {
             if (await RecordedClients.CountAsync(_meta, CancellationToken.None) is var (all, members)
@@ -376,7 +376,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             }
 
             _step = "Waiting for other nodes to unmount: they need this node's vote.";
-            await Task.Delay(_parts.Timing.Connect, _parts.Time, CancellationToken.None);
+            await Task.Delay(_context.Timing.Connect, _context.Time, CancellationToken.None);
         }
     }
 
@@ -408,7 +408,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         var (metaHealth, dataHealth) = (new DeviceHealth(meta.Name, time), new DeviceHealth(data.Name, time));
         var shared = new SharedDevice(new IsolatableDevice(meta, cut, metaHealth));
         var sharedData = new SharedDevice(new IsolatableDevice(data, cut, dataHealth));
-        var parts = new NodeContext
+        var context = new NodeContext
         {
             Rid = rid is 0 or ulong.MaxValue ? 1 : rid,
             Meta = shared,
@@ -431,10 +431,10 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Counters = new Counters(),
         };
         QuorumSlot? own = options.Slot is { } nr ? slots.First(slot => slot.Nr == nr) : null;
-        if (await FindForeignLeaderAsync(parts, options.Slot, cancellationToken) is { Length: > 0 } foreign)
+        if (await FindForeignLeaderAsync(context, options.Slot, cancellationToken) is { Length: > 0 } foreign)
             return (FsError.VolumeInUse, null, foreign);
 
-        var node = new ClusterNode(parts, cut, meta, own, options);
+        var node = new ClusterNode(context, cut, meta, own, options);
         node.FileLocks.IsStrict = options.RequiresClusterFileLocks;
         node.FileLocks.LimitationChanged = options.FileLocksLimited;
         options.Joining(node);
@@ -462,13 +462,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     // An election would depose an incompatible leader, or take the volume from a standalone mount.
     private static async ValueTask<string> FindForeignLeaderAsync(
-        NodeContext parts, int? slot, CancellationToken cancellationToken)
+        NodeContext context, int? slot, CancellationToken cancellationToken)
     {
-        using var records = parts.OpenRecords();
+        using var records = context.OpenRecords();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
         if (error != FsError.None)
             return $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}.";
-        return await IncompatibleLeader.FindMountObstacleAsync(snapshot, parts, slot, cancellationToken);
+        return await IncompatibleLeader.FindMountObstacleAsync(snapshot, context, slot, cancellationToken);
     }
 
     private async ValueTask<FsError> StartUnlessRefusedAsync(CancellationToken cancellationToken)
@@ -490,7 +490,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // Removes the records of a refused node, so that no leader fences it. Returns Invalid if none remain, or else Io.
     private async ValueTask<FsError> WithdrawAsync(bool hasMount)
     {
-        using var timeout = new CancellationTokenSource(WithdrawalTimeout, _parts.Time);
+        using var timeout = new CancellationTokenSource(WithdrawalTimeout, _context.Time);
         bool hasLeft = !hasMount || await _mount.UnmountAsync() == FsError.None;
         if (hasLeft && (_channel.Term != 0 || _connector.Leader is not null))
             hasLeft = await _channel.FarewellAsync(timeout.Token) == FsError.None;
@@ -502,7 +502,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     private async ValueTask<FsError> StartPartsAsync(CancellationToken cancellationToken)
     {
-        _parts.Network.Open(this);
+        _context.Network.Open(this);
         await _disks.StartAsync(work => GuardAsync(work, "The comparison of disks"), cancellationToken);
         if (_disks.Refusal.IsCompleted)
             return FsError.Invalid;
@@ -510,7 +510,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             _voting = GuardAsync(VoteAsync(_voter), "The voter");
         _seeking = GuardAsync(_connector.RunAsync(_stop.Token), "The leader connector");
         _monitoring = GuardAsync(
-            _parts.Storage.RunAsync(
+            _context.Storage.RunAsync(
                 FindPeers, () => Role == QuorumRole.Leader, _disks.TestWritesAsync, Isolate, _stopMonitor.Token),
             "The storage monitor");
         var error = await _channel.GreetAsync(cancellationToken);
@@ -523,7 +523,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _renewing = _renewer.RunAsync(loop => GuardAsync(loop, "The renewal of the lease"));
 
         // Until the setting has been read, the mount assumes that there are kernel-module nodes.
-        await _parts.Admission.PrefetchAsync(cancellationToken);
+        await _context.Admission.PrefetchAsync(cancellationToken);
         return await _mount.StartAsync(cancellationToken);
     }
 
@@ -554,7 +554,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
         // The volume records a mount from its first greeting until its farewell.
         if (_channel.Term == 0 || _channel.IsExiting
-            || await RecordedClients.HasAsync(_meta, _parts.Rid, CancellationToken.None) != false || _channel.IsExiting)
+            || await RecordedClients.HasAsync(_meta, _context.Rid, CancellationToken.None) != false || _channel.IsExiting)
         {
             return true;
         }
@@ -567,7 +567,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     {
         LeaderFault = _damage = damage;
         Isolate(damage);
-        _recording = IsolationRecord.WriteAsync(_parts, _isolation, _rawMeta, _slot!.Value.Nr);
+        _recording = IsolationRecord.WriteAsync(_context, _isolation, _rawMeta, _slot!.Value.Nr);
     }
 
     private void OnConnected(QuorumLeader leader)
@@ -575,8 +575,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _renewer.OnConnectionChanged(isConnected: true);
         if (leader.Slot.Nr == _slot?.Nr)
             return;
-        _parts.Fencing.OnFollowing();
-        _parts.Report(new(ClusterEventKind.Following, leader.Term, $"mount {leader.Rid:x16} in slot {leader.Slot}"));
+        _context.Fencing.OnFollowing();
+        _context.Report(new(ClusterEventKind.Following, leader.Term, $"mount {leader.Rid:x16} in slot {leader.Slot}"));
     }
 
     private void OnDisconnected() => _renewer.OnConnectionChanged(isConnected: false);
@@ -592,7 +592,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private void OnIsolated()
     {
         _isolation.Trip();
-        _parts.Network.Close();
+        _context.Network.Close();
         _ = _disks.StopAsync();
         _voter?.Isolate();
         _channel.Isolate();

@@ -17,9 +17,9 @@ namespace ScoutFs.Cluster.Nodes;
 /// </para>
 /// <para>Thread-safe.</para>
 /// </remarks>
-/// <param name="parts">The node.</param>
+/// <param name="context">The node.</param>
 /// <param name="other">The other quorum slot.</param>
-internal sealed class DiskWitness(NodeContext parts, int other)
+internal sealed class DiskWitness(NodeContext context, int other)
 {
     // Silence accumulates only between reads that follow each other closely, so an outage of the array adds none.
     private static readonly TimeSpan MaxGap = TimeSpan.FromMilliseconds(500);
@@ -56,13 +56,13 @@ internal sealed class DiskWitness(NodeContext parts, int other)
         get
         {
             lock (_mutex)
-                return _fenceFailedAt is { } at && parts.Time.GetElapsedTime(at) < HoldBack && _unchanged < Silence;
+                return _fenceFailedAt is { } at && context.Time.GetElapsedTime(at) < HoldBack && _unchanged < Silence;
         }
     }
 
-    private TimeSpan Silence => parts.Timing.Heartbeat * 3 / 4;
+    private TimeSpan Silence => context.Timing.Heartbeat * 3 / 4;
 
-    private TimeSpan Tenure => parts.Timing.Heartbeat / 2;
+    private TimeSpan Tenure => context.Timing.Heartbeat / 2;
 
     /// <summary>Records the result of a successful read of all quorum blocks.</summary>
     /// <param name="snapshot">The blocks.</param>
@@ -76,10 +76,10 @@ internal sealed class DiskWitness(NodeContext parts, int other)
             if (_readAt > start && block.WriteNr.Value <= _block.WriteNr.Value)
                 return;
             if (_readAt is { } last && block.WriteNr == _block.WriteNr)
-                _unchanged += TimeSpan.FromTicks(Math.Min(parts.Time.GetElapsedTime(last, start).Ticks, MaxGap.Ticks));
+                _unchanged += TimeSpan.FromTicks(Math.Min(context.Time.GetElapsedTime(last, start).Ticks, MaxGap.Ticks));
             else
                 _unchanged = default;
-            (_block, _readAt) = (block, parts.Time.GetTimestamp());
+            (_block, _readAt) = (block, context.Time.GetTimestamp());
         }
     }
 
@@ -101,24 +101,24 @@ internal sealed class DiskWitness(NodeContext parts, int other)
     /// <exception cref="OperationCanceledException">The fence was canceled.</exception>
     public async Task<bool> FenceAsync(FenceRequest request, ulong term, CancellationToken cancellationToken)
     {
-        using var records = parts.OpenRecords();
+        using var records = context.OpenRecords();
         var left = await ConfirmAsync(records, term, cancellationToken);
         if (left == TimeSpan.Zero)
             return false;
-        using var lapse = new CancellationTokenSource(left, parts.Time);
+        using var lapse = new CancellationTokenSource(left, context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(lapse.Token, cancellationToken);
         var renewing = RenewAsync(records, term, lapse, either.Token);
         bool isFenced = false;
         try
         {
-            return isFenced = await parts.Fencing.FenceAsync(request, either.Token);
+            return isFenced = await context.Fencing.FenceAsync(request, either.Token);
         }
         finally
         {
             Stop(lapse);
             await renewing;
             lock (_mutex)
-                _fenceFailedAt = isFenced ? _fenceFailedAt : parts.Time.GetTimestamp();
+                _fenceFailedAt = isFenced ? _fenceFailedAt : context.Time.GetTimestamp();
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed class DiskWitness(NodeContext parts, int other)
     private async Task RenewAsync(
         QuorumRecords records, ulong term, CancellationTokenSource lapse, CancellationToken cancellationToken)
     {
-        while (await parts.Time.DelayAsync(Tenure / 8, cancellationToken))
+        while (await context.Time.DelayAsync(Tenure / 8, cancellationToken))
             lapse.CancelAfter(await ConfirmAsync(records, term, cancellationToken));
     }
 
@@ -137,27 +137,27 @@ internal sealed class DiskWitness(NodeContext parts, int other)
     private async Task<TimeSpan> ConfirmAsync(QuorumRecords records, ulong term, CancellationToken cancellationToken)
     {
         var poll = FirstPoll;
-        long? last = parts.Pulse.WrittenAt;
-        parts.Pulse.Trigger();
-        while (await parts.Time.DelayAsync(poll, cancellationToken))
+        long? last = context.Pulse.WrittenAt;
+        context.Pulse.Trigger();
+        while (await context.Time.DelayAsync(poll, cancellationToken))
         {
-            poll = TimeSpan.FromTicks(Math.Min(poll.Ticks * 2, parts.Timing.Connect.Ticks));
-            if (parts.Pulse.WrittenAt is { } written && written != last)
+            poll = TimeSpan.FromTicks(Math.Min(poll.Ticks * 2, context.Timing.Connect.Ticks));
+            if (context.Pulse.WrittenAt is { } written && written != last)
             {
-                long start = parts.Time.GetTimestamp();
+                long start = context.Time.GetTimestamp();
                 var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
                 if (error == FsError.None)
                     Observe(snapshot, start);
                 if (snapshot.HasElectedAfter(term))
                     break;
-                var left = Tenure - parts.Time.GetElapsedTime(written);
+                var left = Tenure - context.Time.GetElapsedTime(written);
                 if (error == FsError.None && left > TimeSpan.Zero)
                     return left;
                 last = written;
             }
 
-            if (poll == parts.Timing.Connect)
-                parts.Pulse.Trigger();
+            if (poll == context.Timing.Connect)
+                context.Pulse.Trigger();
         }
 
         return TimeSpan.Zero;

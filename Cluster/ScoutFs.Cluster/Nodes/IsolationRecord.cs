@@ -18,29 +18,29 @@ internal static class IsolationRecord
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Waits for the node's I/O in flight, then records that its term and its mount have ended.</summary>
-    /// <param name="parts">The node.</param>
+    /// <param name="context">The node.</param>
     /// <param name="cut">The isolation switch of its devices.</param>
     /// <param name="meta">The metadata device, bypassing that switch.</param>
     /// <param name="slot">The node's quorum slot.</param>
-    public static async Task WriteAsync(NodeContext parts, IsolationSwitch cut, IBlockDevice meta, int slot)
+    public static async Task WriteAsync(NodeContext context, IsolationSwitch cut, IBlockDevice meta, int slot)
     {
         cut.Trip();
-        long start = parts.Time.GetTimestamp();
+        long start = context.Time.GetTimestamp();
         while (!cut.IsDrained)
         {
-            if (parts.Time.GetElapsedTime(start) >= DrainTimeout)
+            if (context.Time.GetElapsedTime(start) >= DrainTimeout)
                 return;
-            _ = await parts.Time.DelayAsync(parts.Timing.Connect, default);
+            _ = await context.Time.DelayAsync(context.Timing.Connect, default);
         }
 
-        using var records = new QuorumRecords(meta, parts.Super);
+        using var records = new QuorumRecords(meta, context.Super);
         var (error, block) = await records.ReadAsync(slot, default);
         ulong term = QuorumSnapshot.Event(block, QuorumEventKind.Elect).Term;
-        var now = parts.Time.GetElapsedTime(0);
+        var now = context.Time.GetElapsedTime(0);
         if (error == FsError.None)
-            error = await records.WriteAsync(slot, parts.Rid, QuorumEventKind.Stop, term, now);
+            error = await records.WriteAsync(slot, context.Rid, QuorumEventKind.Stop, term, now);
         if (error == FsError.None)
-            _ = await records.WriteAsync(slot, parts.Rid, QuorumEventKind.End, term, now);
+            _ = await records.WriteAsync(slot, context.Rid, QuorumEventKind.End, term, now);
     }
 
     /// <summary>Whether a mount has recorded that it will never write again.</summary>

@@ -24,7 +24,7 @@ internal sealed class LeaderConnector : IDisposable
     private static readonly TimeSpan FastRetry = TimeSpan.FromMilliseconds(20);
     private const int EagerPolls = 15;
 
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly QuorumRecords _records;
     private readonly LeaderChannel _channel;
     private readonly DiskProof _disks;
@@ -35,13 +35,13 @@ internal sealed class LeaderConnector : IDisposable
     private volatile StrongBox<QuorumLeader>? _sought;
 
     /// <summary>Creates the connector for a mount's channel.</summary>
-    public LeaderConnector(NodeContext parts, LeaderChannel channel, DiskProof disks)
+    public LeaderConnector(NodeContext context, LeaderChannel channel, DiskProof disks)
     {
-        _parts = parts;
+        _context = context;
         _disks = disks;
         _channel = channel;
-        _meta = parts.Meta.Open();
-        _records = parts.OpenRecords();
+        _meta = context.Meta.Open();
+        _records = context.OpenRecords();
         channel.Disconnected = () => _connected?.TrySetResult();
         channel.IsCommitted = (log, token) => RecordedLogTrees.IsCommittedAsync(_meta, log, token);
     }
@@ -77,12 +77,12 @@ internal sealed class LeaderConnector : IDisposable
         {
             if (await TryConnectAsync(cancellationToken) is { } end)
             {
-                long start = _parts.Time.GetTimestamp();
+                long start = _context.Time.GetTimestamp();
                 await StayAsync(end, cancellationToken);
                 _leaderNr = -1;
                 Disconnected();
-                bool wasShort = _parts.Time.GetElapsedTime(start) < SuccessorPollInterval;
-                _lostAt = IsLinux && _channel.HasLostSession && wasShort ? _parts.Time.GetTimestamp() : null;
+                bool wasShort = _context.Time.GetElapsedTime(start) < SuccessorPollInterval;
+                _lostAt = IsLinux && _channel.HasLostSession && wasShort ? _context.Time.GetTimestamp() : null;
                 eager = IsLinux || wasShort ? 0 : EagerPolls;
             }
 
@@ -94,7 +94,7 @@ internal sealed class LeaderConnector : IDisposable
                     Fenced("This mount was fenced and is no longer recorded in the volume.");
             }
 
-            _ = await _parts.Time.DelayAsync(eager > 0 ? FastRetry : _parts.Timing.Connect, cancellationToken);
+            _ = await _context.Time.DelayAsync(eager > 0 ? FastRetry : _context.Timing.Connect, cancellationToken);
             eager = Math.Max(0, eager - 1);
         }
 
@@ -108,7 +108,7 @@ internal sealed class LeaderConnector : IDisposable
     // Returns a task that completes when the connection closes; null if no connection was made.
     private async ValueTask<Task?> TryConnectAsync(CancellationToken cancellationToken)
     {
-        var (error, snapshot, _) = await _parts.Heard.ReadAsync(_records, cancellationToken);
+        var (error, snapshot, _) = await _context.Heard.ReadAsync(_records, cancellationToken);
         if (error == FsError.Isolated)
             Fenced("This mount was fenced: the metadata device refuses this node.");
         string obstacle = error != FsError.None
@@ -117,7 +117,7 @@ internal sealed class LeaderConnector : IDisposable
         if (obstacle.Length > 0 || !snapshot.TryFindLeader(out var leader))
         {
             _sought = null;
-            _parts.Waiting(_disks.Explain(obstacle));
+            _context.Waiting(_disks.Explain(obstacle));
             return null;
         }
 
@@ -126,7 +126,7 @@ internal sealed class LeaderConnector : IDisposable
         _connected = connected;
         _channel.IsLedByLinux = !leader.IsInCluster;
         error = await ConnectAsync(leader.Slot, leader.Term, cancellationToken);
-        _parts.Waiting(
+        _context.Waiting(
             error == FsError.None ? "" : _disks.Explain($"The leader, in slot {leader.Slot}, does not answer."));
         _leaderNr = error == FsError.None ? leader.Slot.Nr : -1;
         if (error != FsError.None)
@@ -138,11 +138,11 @@ internal sealed class LeaderConnector : IDisposable
     // A slow handshake gets the whole timeout, unless another leader is elected during it.
     private async ValueTask<FsError> ConnectAsync(QuorumSlot slot, ulong term, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(_parts.Timing.ConnectAttempt, _parts.Time);
+        using var timeout = new CancellationTokenSource(_context.Timing.ConnectAttempt, _context.Time);
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var connecting = IsLinux
-            ? _parts.Network.ConnectToLinuxAsync(_channel, slot, abort.Token).AsTask()
-            : _parts.Network.ConnectAsync(_channel, slot, abort.Token).AsTask();
+            ? _context.Network.ConnectToLinuxAsync(_channel, slot, abort.Token).AsTask()
+            : _context.Network.ConnectAsync(_channel, slot, abort.Token).AsTask();
         while (!await EndsSoonAsync(connecting, abort.Token) && !abort.IsCancellationRequested)
         {
             var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, cancellationToken);
@@ -156,7 +156,7 @@ internal sealed class LeaderConnector : IDisposable
     // False: it is time to check whether the leader has a successor.
     private async ValueTask<bool> EndsSoonAsync(Task task, CancellationToken cancellationToken)
     {
-        using var interval = new CancellationTokenSource(SuccessorPollInterval, _parts.Time);
+        using var interval = new CancellationTokenSource(SuccessorPollInterval, _context.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(interval.Token, cancellationToken);
         _ = await task.OrCancelledAsync(either.Token);
         return task.IsCompleted;
@@ -168,14 +168,14 @@ internal sealed class LeaderConnector : IDisposable
             return "The volume has no leader: an election needs nodes in a majority of its quorum slots.";
         if (leader.IsInCluster)
             return _disks.Differs(leader.Slot.Nr) ? "The volume has no leader that this node can use." : "";
-        if (await IncompatibleLeader.MayLiveAsync(leader, _parts, cancellationToken))
-            return await IncompatibleLeader.DescribeAsync(leader, _parts, cancellationToken);
-        if (leader.IsStandalone || _parts.Fencing.IsDead(leader.Rid))
+        if (await IncompatibleLeader.MayLiveAsync(leader, _context, cancellationToken))
+            return await IncompatibleLeader.DescribeAsync(leader, _context, cancellationToken);
+        if (leader.IsStandalone || _context.Fencing.IsDead(leader.Rid))
             return "The volume has no leader: the previous one is dead, and a new one is about to be elected.";
 
         // Back off: each greeting for a session that a kernel-module leader has dropped makes that leader restart.
         return leader.Term == _channel.Term && _lostAt is { } lost
-            && _parts.Time.GetElapsedTime(lost) < LostSessionDelay
+            && _context.Time.GetElapsedTime(lost) < LostSessionDelay
             ? "The leader has dropped this mount's session. The mount will be fenced or readmitted soon."
             : "";
     }
@@ -197,5 +197,5 @@ internal sealed class LeaderConnector : IDisposable
     }
 
     private ValueTask<bool?> IsRecordedAsync(CancellationToken cancellationToken) =>
-        RecordedClients.HasAsync(_meta, _parts.Rid, cancellationToken);
+        RecordedClients.HasAsync(_meta, _context.Rid, cancellationToken);
 }

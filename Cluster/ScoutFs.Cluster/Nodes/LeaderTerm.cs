@@ -25,7 +25,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
 {
     private static readonly TimeSpan RivalPollInterval = TimeSpan.FromSeconds(1);
 
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly ulong _term;
     private readonly LeaderHost _host;
     private readonly GrantedLeases _leases;
@@ -44,26 +44,26 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private volatile bool _hasMissingMounts = true;
 
     /// <summary>Creates the term; nothing is read yet.</summary>
-    /// <param name="parts">The node.</param>
+    /// <param name="context">The node.</param>
     /// <param name="term">The term that the node was elected for.</param>
     /// <param name="damaged">See <see cref="LeaderHost.Damaged"/>.</param>
-    public LeaderTerm(NodeContext parts, ulong term, Action<string> damaged)
+    public LeaderTerm(NodeContext context, ulong term, Action<string> damaged)
     {
-        _parts = parts;
+        _context = context;
         _term = term;
-        _leases = new GrantedLeases(parts);
-        _reclaimed = new ReclaimedSlots(parts);
-        _host = new LeaderHost(term, parts.Time, parts.Counters)
+        _leases = new GrantedLeases(context);
+        _reclaimed = new ReclaimedSlots(context);
+        _host = new LeaderHost(term, context.Time, context.Counters)
         {
             Broken = End,
             Damaged = damaged,
             Renewed = _leases.OnRenewed,
             Greeted = rid =>
             {
-                parts.Fencing.OnAlive(rid, TimeSpan.Zero);
-                parts.Exits.OnAlive(rid);
+                context.Fencing.OnAlive(rid, TimeSpan.Zero);
+                context.Exits.OnAlive(rid);
             },
-            MayHaveLinux = () => parts.Admission.MayHaveLinux,
+            MayHaveLinux = () => context.Admission.MayHaveLinux,
         };
     }
 
@@ -87,10 +87,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
     public bool HasMissingMounts => _hasMissingMounts;
 
     // Other nodes need the disks to reconnect or to step down, so an outage of the array must not count against them.
-    private TimeSpan HealthyTime => _parts.Storage.HealthyTime;
+    private TimeSpan HealthyTime => _context.Storage.HealthyTime;
 
     /// <summary>Time since a mount joined this leader.</summary>
-    public TimeSpan AgeOf(ulong rid) => _seen.TryGetValue(rid, out long at) ? _parts.Time.GetElapsedTime(at) : default;
+    public TimeSpan AgeOf(ulong rid) => _seen.TryGetValue(rid, out long at) ? _context.Time.GetElapsedTime(at) : default;
 
     /// <summary>Fences earlier leaders, reads the volume and begins to serve.</summary>
     /// <returns>Empty, or the reason why this node cannot be the leader.</returns>
@@ -101,12 +101,12 @@ internal sealed class LeaderTerm : IAsyncDisposable
             return fault;
         _leases.OnFormerLeaders(former, _quorumAtStart);
         var error = await _host.StartAsync(
-            _parts.Meta.Open(), _parts.Data, _parts.Leader, _parts.Prng.Fork("leader " + _term), _host.Stopping);
+            _context.Meta.Open(), _context.Data, _context.Leader, _context.Prng.Fork("leader " + _term), _host.Stopping);
         if (Leader is not { } leader)
             return _host.Damage.Length > 0 ? _host.Damage : $"the leader cannot start: {FsErrorTable.TextOf(error)}";
-        var stamps = new PairStamps(_parts.Meta.Open(), _parts.SharedData.Open(), _parts.Super.Header.Fsid);
-        if (_parts.Network.ComparesDisks)
-            _host.Track(stamps.RunAsync(leader, _parts.Rid, _parts.Time, _host.Stopping));
+        var stamps = new PairStamps(_context.Meta.Open(), _context.SharedData.Open(), _context.Super.Header.Fsid);
+        if (_context.Network.ComparesDisks)
+            _host.Track(stamps.RunAsync(leader, _context.Rid, _context.Time, _host.Stopping));
         var expected = leader.Recovery.PendingRids;
         if (expected.Count > 0)
             ReportRecovery("waiting for the locks of " + string.Join(", ", expected.Select(rid => $"{rid:x16}")));
@@ -118,10 +118,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
             StartRemoval(rid, reason: null);
         }
 
-        _host.Track(_parts.Admission.CheckForLinuxAsync(_host.Stopping).AsTask());
+        _host.Track(_context.Admission.CheckForLinuxAsync(_host.Stopping).AsTask());
         _host.Track(AwaitMountsAsync(leader));
         _host.Track(WatchMountsAsync(leader));
-        if (_parts.Witness is { } witness)
+        if (_context.Witness is { } witness)
             _host.Track(WatchRivalAsync(witness));
         return "";
     }
@@ -141,7 +141,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         _host.Dispose();
     }
 
-    private void ReportRecovery(string detail) => _parts.Report(new(ClusterEventKind.Recovery, _term, detail));
+    private void ReportRecovery(string detail) => _context.Report(new(ClusterEventKind.Recovery, _term, detail));
 
     private void End(string reason) => _ended.TrySetResult(reason);
 
@@ -151,12 +151,12 @@ internal sealed class LeaderTerm : IAsyncDisposable
         if (error == FsError.Exists)
             return ("another node was elected in the same or a later term", []);
         if (error == FsError.VolumeInUse)
-            return (await IncompatibleLeader.DescribeAsync(former[0], _parts, CancellationToken.None), []);
+            return (await IncompatibleLeader.DescribeAsync(former[0], _context, CancellationToken.None), []);
         if (error != FsError.None)
             return ($"the quorum blocks cannot be read: {FsErrorTable.TextOf(error)}", []);
-        _parts.Counters.Add(Counter.QuorumFenceLeader, former.Count);
+        _context.Counters.Add(Counter.QuorumFenceLeader, former.Count);
         bool[] areFenced = await Task.WhenAll(former.Select(leader => FenceAsync(
-            new FenceRequest(leader.Rid, AddressOf(leader), FenceReason.FormerLeader), _parts.Timing.LeaderFence)));
+            new FenceRequest(leader.Rid, AddressOf(leader), FenceReason.FormerLeader), _context.Timing.LeaderFence)));
         int alive = Array.IndexOf(areFenced, false);
         return alive < 0
             ? ("", [.. former.Select(leader => leader.Rid)])
@@ -170,36 +170,36 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // ELECT was written, and then has not fenced this node.
     private async ValueTask<(FsError Error, IReadOnlyList<QuorumLeader> Former)> FindFormerLeadersAsync()
     {
-        using var records = _parts.OpenRecords();
+        using var records = _context.OpenRecords();
         var start = HealthyTime;
         while (true)
         {
-            long readAt = _parts.Time.GetTimestamp();
-            var (error, snapshot, _) = await _parts.Heard.ReadAsync(records, _host.Stopping);
+            long readAt = _context.Time.GetTimestamp();
+            var (error, snapshot, _) = await _context.Heard.ReadAsync(records, _host.Stopping);
             if (error != FsError.None)
                 return (error, []);
-            if (snapshot.HasElectedAnother(_parts.Rid, _term) || snapshot.HasElectedAfter(_term))
+            if (snapshot.HasElectedAnother(_context.Rid, _term) || snapshot.HasElectedAfter(_term))
                 return (FsError.Exists, []);
             _quorumAtStart = snapshot;
-            _parts.Witness?.Observe(snapshot, readAt);
-            var former = snapshot.FindOldLeaders(_parts.Rid, _term);
-            bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid)
-                && (!IsSilent(leader.Slot) || _parts.Witness?.MayBeRunning(leader) == true)
-                && !_parts.Exits.HasExited(leader.Rid, hasSlot: true)
+            _context.Witness?.Observe(snapshot, readAt);
+            var former = snapshot.FindOldLeaders(_context.Rid, _term);
+            bool mayEnd = former.Any(leader => !_context.Fencing.IsDead(leader.Rid)
+                && (!IsSilent(leader.Slot) || _context.Witness?.MayBeRunning(leader) == true)
+                && !_context.Exits.HasExited(leader.Rid, hasSlot: true)
                 && HealthyTime - start < StepDownTimeOf(leader, snapshot));
             if (!mayEnd)
             {
                 // An incompatible leader that was elected concurrently must not be fenced by this node.
                 foreach (var leader in former)
                 {
-                    if (await IncompatibleLeader.MayLiveAsync(leader, _parts, _host.Stopping))
+                    if (await IncompatibleLeader.MayLiveAsync(leader, _context, _host.Stopping))
                         return (FsError.VolumeInUse, [leader]);
                 }
 
                 return (FsError.None, former);
             }
 
-            if (!await DelayAsync(_parts.Timing.Connect))
+            if (!await DelayAsync(_context.Timing.Connect))
                 return (FsError.Cancelled, []);
         }
     }
@@ -207,8 +207,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // A stall that the heartbeat timeout tolerates must not get a node fenced because another called an election.
     private TimeSpan StepDownTimeOf(QuorumLeader leader, QuorumSnapshot snapshot) =>
         snapshot.Slots.Any(slot => QuorumSnapshot.Event(slot.Block, QuorumEventKind.Begin).Rid == leader.Rid)
-            ? _parts.Timing.Heartbeat
-            : _parts.Timing.StepDown;
+            ? _context.Timing.Heartbeat
+            : _context.Timing.StepDown;
 
     private static InetAddress AddressOf(in QuorumLeader leader) => new()
     {
@@ -219,13 +219,13 @@ internal sealed class LeaderTerm : IAsyncDisposable
 
     private async Task<bool> FenceAsync(FenceRequest request, TimeSpan timeout)
     {
-        using var deadline = new CancellationTokenSource(timeout, _parts.Time);
+        using var deadline = new CancellationTokenSource(timeout, _context.Time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _host.Stopping);
         try
         {
-            return _parts.Witness is { } witness && !_parts.Fencing.IsDead(request.Rid)
+            return _context.Witness is { } witness && !_context.Fencing.IsDead(request.Rid)
                 ? await witness.FenceAsync(request, _term, both.Token)
-                : await _parts.Fencing.FenceAsync(request, both.Token);
+                : await _context.Fencing.FenceAsync(request, both.Token);
         }
         catch (OperationCanceledException)
         {
@@ -241,13 +241,13 @@ internal sealed class LeaderTerm : IAsyncDisposable
         {
             // A mount that was wrongly confirmed dead needs time to find this leader and refute the confirmation.
             var waited = HealthyTime - start;
-            bool isLate = waited >= _parts.Timing.Recovery;
-            Func<ulong, bool> isDead = waited >= _parts.Timing.ConfirmedRecovery
-                ? _parts.Fencing.IsDead
-                : _parts.Fencing.IsProvenDead;
+            bool isLate = waited >= _context.Timing.Recovery;
+            Func<ulong, bool> isDead = waited >= _context.Timing.ConfirmedRecovery
+                ? _context.Fencing.IsDead
+                : _context.Fencing.IsProvenDead;
             foreach (ulong rid in missing.Where(rid => isLate || isDead(rid) || HasExited(rid)))
                 StartRemoval(rid, FenceReason.MissedRecovery);
-            if (!await DelayAsync(_parts.Timing.LivenessPollInterval))
+            if (!await DelayAsync(_context.Timing.LivenessPollInterval))
                 return;
         }
 
@@ -259,25 +259,25 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private async Task WatchMountsAsync(LeaderServer leader)
     {
         var absent = new Dictionary<ulong, TimeSpan>();
-        while (await DelayAsync(_parts.Timing.LivenessPollInterval))
+        while (await DelayAsync(_context.Timing.LivenessPollInterval))
         {
             var recovering = leader.Recovery.PendingRids;
             var rids = leader.Commit.Stable.Clients.Keys;
             if (!rids.All(_seen.ContainsKey))
-                _seen = rids.ToDictionary(rid => rid, rid => _seen.GetValueOrDefault(rid, _parts.Time.GetTimestamp()));
+                _seen = rids.ToDictionary(rid => rid, rid => _seen.GetValueOrDefault(rid, _context.Time.GetTimestamp()));
             var missing = rids.Where(rid => !Sessions!.IsConnected(rid) && !recovering.Contains(rid)).ToHashSet();
             _hasMissingMounts = !rids.All(Sessions!.IsConnected);
 
             // A confirmation may have crossed the mount's greeting.
             foreach (ulong rid in rids.Where(Sessions!.IsConnected))
-                _parts.Fencing.OnAlive(rid, TimeSpan.Zero);
+                _context.Fencing.OnAlive(rid, TimeSpan.Zero);
             foreach (ulong rid in absent.Keys.Where(rid => !missing.Contains(rid)).ToArray())
                 _ = absent.Remove(rid);
             foreach (ulong rid in missing)
             {
                 _ = absent.TryAdd(rid, HealthyTime);
-                bool isLate = HealthyTime - absent[rid] >= _parts.Timing.Reconnect;
-                if (isLate || _parts.Fencing.IsDead(rid) || HasExited(rid))
+                bool isLate = HealthyTime - absent[rid] >= _context.Timing.Reconnect;
+                if (isLate || _context.Fencing.IsDead(rid) || HasExited(rid))
                     StartRemoval(rid, FenceReason.LostConnection);
             }
         }
@@ -298,11 +298,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
         bool hasSlot = (clients[rid].Flags & MountedClient.FlagQuorum) != 0;
         if (missing.Length > 1 && !hasSlot)
         {
-            _parts.Exits.OnAlive(rid);
+            _context.Exits.OnAlive(rid);
             return false;
         }
 
-        if (!_parts.Exits.HasExited(rid, hasSlot))
+        if (!_context.Exits.HasExited(rid, hasSlot))
             return false;
         ReportRecovery($"the process of mount {rid:x16} has exited");
         return true;
@@ -313,18 +313,18 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // term supersedes it.
     private async Task WatchRivalAsync(DiskWitness witness)
     {
-        using var records = _parts.OpenRecords();
+        using var records = _context.OpenRecords();
         long? seenAt = null;
         while (await DelayAsync(RivalPollInterval))
         {
-            long start = _parts.Time.GetTimestamp();
+            long start = _context.Time.GetTimestamp();
             var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _host.Stopping);
             if (error != FsError.None)
                 continue;
             witness.Observe(snapshot, start);
-            seenAt = snapshot.TryFindLeader(out var leader) && leader.Rid != _parts.Rid ? seenAt ?? start : null;
+            seenAt = snapshot.TryFindLeader(out var leader) && leader.Rid != _context.Rid ? seenAt ?? start : null;
             if (seenAt is { } at && (leader.Term > _term
-                || _parts.Time.GetElapsedTime(at) >= _parts.Timing.StepDown + _parts.Timing.LeaderFence))
+                || _context.Time.GetElapsedTime(at) >= _context.Timing.StepDown + _context.Timing.LeaderFence))
             {
                 End($"the quorum blocks name mount {leader.Rid:x16} as the leader of term {leader.Term}");
             }
@@ -354,7 +354,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             }
 
             _ = Leader!.Commit.Stable.Clients.TryGetValue(rid, out var client);
-            if (!await FenceAsync(new FenceRequest(rid, client.Address, why), _parts.Timing.Fence))
+            if (!await FenceAsync(new FenceRequest(rid, client.Address, why), _context.Timing.Fence))
             {
                 End($"mount {rid:x16} is unresponsive and could not be fenced");
                 return;
@@ -373,7 +373,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             if (error != reported)
                 ReportRecovery($"mount {rid:x16} cannot be reclaimed ({FsErrorTable.TextOf(error)}); retrying");
             reported = error;
-            if (!await DelayAsync(_parts.Timing.Reclaim))
+            if (!await DelayAsync(_context.Timing.Reclaim))
                 return;
         }
 
@@ -391,12 +391,12 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // fence each other. The quorum blocks show whether there is a successor.
     private async ValueTask<string> FindSuccessorAsync()
     {
-        using var records = _parts.OpenRecords();
+        using var records = _context.OpenRecords();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _host.Stopping);
         return error != FsError.None ? $"the quorum blocks cannot be read: {FsErrorTable.TextOf(error)}"
             : snapshot.HasElectedAfter(_term) ? "another node was elected in a later term"
             : "";
     }
 
-    private ValueTask<bool> DelayAsync(TimeSpan delay) => _parts.Time.DelayAsync(delay, _host.Stopping);
+    private ValueTask<bool> DelayAsync(TimeSpan delay) => _context.Time.DelayAsync(delay, _host.Stopping);
 }

@@ -17,20 +17,20 @@ internal static class LeaderTransfer
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Transfers leadership and waits for the new leader.</summary>
-    /// <param name="parts">The current leader's node.</param>
+    /// <param name="context">The current leader's node.</param>
     /// <param name="voter">Its voter.</param>
     /// <param name="own">Its slot.</param>
     /// <param name="wanted">Slot of the successor; null: any other node.</param>
     /// <param name="cancellationToken">Cancels the wait, but not a transfer that has begun.</param>
     /// <returns>The new leader; or null and an error message.</returns>
     public static async ValueTask<(QuorumLeader? Leader, string Obstacle)> RunAsync(
-        NodeContext parts, Voter voter, int own, int? wanted, CancellationToken cancellationToken)
+        NodeContext context, Voter voter, int own, int? wanted, CancellationToken cancellationToken)
     {
-        using var records = parts.OpenRecords();
+        using var records = context.OpenRecords();
         var (error, before) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
         if (error != FsError.None)
             return (null, $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}.");
-        if (!before.TryFindLeader(out var last) || last.Rid != parts.Rid)
+        if (!before.TryFindLeader(out var last) || last.Rid != context.Rid)
             return (null, "This node is no longer the leader.");
         if (wanted == own)
             return (last, "");
@@ -40,10 +40,10 @@ internal static class LeaderTransfer
             return (null, Describe(before, wanted, others));
         voter.HandOver(wanted ?? others[0]);
 
-        long start = parts.Time.GetTimestamp();
-        while (parts.Time.GetElapsedTime(start) < WaitTimeout)
+        long start = context.Time.GetTimestamp();
+        while (context.Time.GetElapsedTime(start) < WaitTimeout)
         {
-            if (!await parts.Time.DelayAsync(parts.Timing.Connect, cancellationToken))
+            if (!await context.Time.DelayAsync(context.Timing.Connect, cancellationToken))
                 return (null, "The wait for the new leader was canceled.");
             (error, var now) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
 

@@ -12,7 +12,7 @@ namespace ScoutFs.Cluster.Nodes;
 /// <remarks>Calls that start and stop must be serialized. Status queries and <c>Accept</c> are thread-safe.</remarks>
 internal sealed class Leadership
 {
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly Lock _mutex = new();
 
     // Guarded by _mutex.
@@ -22,7 +22,7 @@ internal sealed class Leadership
     private TimeSpan _logMergeWait;
 
     /// <summary>Creates the state of a node that is not the leader.</summary>
-    public Leadership(NodeContext parts) => _parts = parts;
+    public Leadership(NodeContext context) => _context = context;
 
     /// <summary>Called, with no lock held, when <see cref="Status"/> changes asynchronously.</summary>
     public Action Changed { get; set; } = static () => { };
@@ -84,11 +84,11 @@ internal sealed class Leadership
         {
             Invariant.Require(_status == LeaderServerStatus.Down);
             _status = LeaderServerStatus.Starting;
-            _term = started = new LeaderTerm(_parts, term, Damaged) { IsSilent = IsSilent };
+            _term = started = new LeaderTerm(_context, term, Damaged) { IsSilent = IsSilent };
             started.Host.SetLogMergeWait(_logMergeWait);
         }
 
-        _parts.Report(new(ClusterEventKind.Elected, term, "fencing former leaders before serving requests"));
+        _context.Report(new(ClusterEventKind.Elected, term, "fencing former leaders before serving requests"));
         Ended = RunAsync(started, term);
     }
 
@@ -134,7 +134,7 @@ internal sealed class Leadership
             (stopReason, _stopReason) = (_stopReason, null);
         }
 
-        _parts.Report(new(ClusterEventKind.SteppedDown, number, stopReason ?? reason));
+        _context.Report(new(ClusterEventKind.SteppedDown, number, stopReason ?? reason));
         if (reason.Length > 0)
             Failed(reason);
         Changed();

@@ -44,7 +44,7 @@ internal sealed class Voter : IDisposable
 
     private static readonly TimeSpan ElectionReportInterval = TimeSpan.FromMinutes(1);
 
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly LeaderConnector _connector;
     private readonly IVoterThread _thread;
     private readonly QuorumRecords _records;
@@ -78,26 +78,26 @@ internal sealed class Voter : IDisposable
     private bool _isIsolated;
 
     /// <summary>Creates the voter of a slot.</summary>
-    public Voter(NodeContext parts, Leadership leadership, LeaderConnector connector, QuorumSlot slot)
+    public Voter(NodeContext context, Leadership leadership, LeaderConnector connector, QuorumSlot slot)
     {
-        _parts = parts;
+        _context = context;
         _connector = connector;
-        _thread = parts.Network.VoterThread ?? new SharedVoterThread(parts.Time);
+        _thread = context.Network.VoterThread ?? new SharedVoterThread(context.Time);
         _leadership = leadership;
         _slot = slot;
-        _records = parts.OpenRecords();
-        _linux = new LinuxSlots(parts.OpenRecords(), parts.Time);
+        _records = context.OpenRecords();
+        _linux = new LinuxSlots(context.OpenRecords(), context.Time);
         _slots = new QuorumSlot[FormatConstants.QuorumSlots];
         foreach (var other in _records.Slots)
             _slots[other.Nr] = other;
         _member = new QuorumMember(
-            slot.Nr, parts.Slots, parts.Timing.Heartbeat, parts.Prng.Fork("votes"), parts.Counters);
+            slot.Nr, context.Slots, context.Timing.Heartbeat, context.Prng.Fork("votes"), context.Counters);
         _timer = _thread.Time.CreateTimer(
             static voter => ((Voter)voter!).Wake(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        Array.Fill(_heard, parts.Time.GetTimestamp());
+        Array.Fill(_heard, context.Time.GetTimestamp());
         leadership.Changed = Wake;
         leadership.IsSilent = IsSilent;
-        parts.Pulse.Requested = Wake;
+        context.Pulse.Requested = Wake;
     }
 
     /// <summary>Role in the current term; null until the slot's quorum block records this node.</summary>
@@ -131,10 +131,10 @@ internal sealed class Voter : IDisposable
     /// <summary>Queues an incoming message.</summary>
     public void Receive(in QuorumMessage message)
     {
-        _parts.Heard.OnMessage(message.From);
+        _context.Heard.OnMessage(message.From);
         lock (_mutex)
         {
-            _heard[message.From] = _parts.Time.GetTimestamp();
+            _heard[message.From] = _context.Time.GetTimestamp();
             if (_messages.Count == MaxMessages)
                 _ = _messages.Dequeue();
             _messages.Enqueue(message);
@@ -199,7 +199,7 @@ internal sealed class Voter : IDisposable
         _linux.Dispose();
     }
 
-    private TimeSpan Now => _parts.Time.GetElapsedTime(0);
+    private TimeSpan Now => _context.Time.GetElapsedTime(0);
 
     private async Task VoteAsync()
     {
@@ -246,19 +246,19 @@ internal sealed class Voter : IDisposable
     // Every voter watches, also as a candidate: whichever wins need not wait for the former leader to step down.
     private void WatchLeader()
     {
-        if (_connector.Unreachable is not { } leader || leader.Rid == _parts.Rid)
+        if (_connector.Unreachable is not { } leader || leader.Rid == _context.Rid)
             return;
         bool isHeard;
         lock (_mutex)
-            isHeard = _parts.Time.GetElapsedTime(_heard[leader.Slot.Nr]) < Tick;
+            isHeard = _context.Time.GetElapsedTime(_heard[leader.Slot.Nr]) < Tick;
         if (isHeard && _lastOfLeader?.Term == leader.Term && _member.Term == leader.Term)
         {
-            _parts.Exits.OnAlive(leader.Rid);
+            _context.Exits.OnAlive(leader.Rid);
             return;
         }
 
         bool hasExited = false;
-        _thread.RunDetached(() => hasExited = _parts.Exits.HasExited(leader.Rid, hasSlot: true));
+        _thread.RunDetached(() => hasExited = _context.Exits.HasExited(leader.Rid, hasSlot: true));
         if (!hasExited || leader.Term != _member.Term || leader.Term == _exitedTerm)
             return;
         _exitedTerm = leader.Term;
@@ -268,11 +268,11 @@ internal sealed class Voter : IDisposable
     // Measures for how long the other slot's block has been unchanged, from the first missing heartbeat on.
     private async ValueTask WatchWitnessAsync()
     {
-        if (_parts.Witness is not { } witness || _member.Role == QuorumRole.Leader || Now < _witnessDue)
+        if (_context.Witness is not { } witness || _member.Role == QuorumRole.Leader || Now < _witnessDue)
             return;
         lock (_mutex)
         {
-            if (_parts.Time.GetElapsedTime(_heard[witness.Other]) < ContactOverdue)
+            if (_context.Time.GetElapsedTime(_heard[witness.Other]) < ContactOverdue)
                 return;
         }
 
@@ -284,13 +284,13 @@ internal sealed class Voter : IDisposable
     // is partitioned. The write is not awaited, so that a slow disk does not delay heartbeats.
     private void Pulse()
     {
-        if (_pulse.IsCompleted && _parts.Pulse.TakeRequest())
+        if (_pulse.IsCompleted && _context.Pulse.TakeRequest())
             _pulse = PulseAsync(_member.Term);
 
         // With two slots, a leader that cannot work must not keep the other node from replacing it.
-        bool isWanted = _parts.Witness is null
-            ? _parts.Network.IsProbed
-            : !_parts.Storage.HasBeenUnfitFor(_parts.Timing.Heartbeat);
+        bool isWanted = _context.Witness is null
+            ? _context.Network.IsProbed
+            : !_context.Storage.HasBeenUnfitFor(_context.Timing.Heartbeat);
         bool isOverdue = IsContactOverdue();
         if (!isWanted
             || !(isOverdue || _connector.HasLostLeader || _leadership.Term?.HasMissingMounts == true))
@@ -310,7 +310,7 @@ internal sealed class Voter : IDisposable
     private bool IsContactOverdue()
     {
         var now = Now;
-        int rival = _member.Role == QuorumRole.Leader && _parts.Witness is { IsOtherTaken: true } witness
+        int rival = _member.Role == QuorumRole.Leader && _context.Witness is { IsOtherTaken: true } witness
             ? witness.Other
             : -1;
         lock (_mutex)
@@ -330,9 +330,9 @@ internal sealed class Voter : IDisposable
 
     private async Task PulseAsync(ulong term)
     {
-        using var records = _parts.OpenRecords();
-        long start = _parts.Time.GetTimestamp();
-        _parts.Pulse.OnEnded(await records.WriteAsync(_slot.Nr, _parts.Rid, QuorumEventKind.Term, term, Now), start);
+        using var records = _context.OpenRecords();
+        long start = _context.Time.GetTimestamp();
+        _context.Pulse.OnEnded(await records.WriteAsync(_slot.Nr, _context.Rid, QuorumEventKind.Term, term, Now), start);
     }
 
     // Called after a step, with the role and term from before it.
@@ -362,7 +362,7 @@ internal sealed class Voter : IDisposable
             _ when role == QuorumRole.Candidate => $"this node got no majority in term {term}",
             _ => "no leader is sending heartbeats",
         };
-        _parts.Report(new(ClusterEventKind.Candidate, _member.Term, reason));
+        _context.Report(new(ClusterEventKind.Candidate, _member.Term, reason));
     }
 
     private async Task ReceiveIfValidAsync(QuorumMessage message)
@@ -380,7 +380,7 @@ internal sealed class Voter : IDisposable
     // Whether to postpone an election. A node whose storage fails could not lead, and would only depose the leader.
     private async ValueTask<bool> MustYieldAsync()
     {
-        if (_parts.Storage.HasFault)
+        if (_context.Storage.HasFault)
             return true;
         if (await ReadRecordsAsync() is not { } snapshot)
             return false;
@@ -389,12 +389,12 @@ internal sealed class Voter : IDisposable
         // The heartbeats of a kernel-module leader may not reach this node. An election that it is unaware of would
         // cause split brain.
         return LosesTie(snapshot)
-            || await IncompatibleLeader.FindAsync(snapshot, _parts, CancellationToken.None) is not null;
+            || await IncompatibleLeader.FindAsync(snapshot, _context, CancellationToken.None) is not null;
     }
 
     private bool LosesTie(QuorumSnapshot snapshot)
     {
-        if (_parts.Witness is not { } witness)
+        if (_context.Witness is not { } witness)
             return false;
         if (!snapshot.TryFindLeader(out var leader))
             return witness.IsOthersTurn;
@@ -403,7 +403,7 @@ internal sealed class Voter : IDisposable
         if (leader.Term != _partitionedTerm && IsSilent(leader.Slot))
         {
             _partitionedTerm = leader.Term;
-            _parts.Report(new(ClusterEventKind.Partitioned, leader.Term, leader.Slot.AddressText));
+            _context.Report(new(ClusterEventKind.Partitioned, leader.Term, leader.Slot.AddressText));
         }
 
         return true;
@@ -416,7 +416,7 @@ internal sealed class Voter : IDisposable
         int unwanted = _linux.Members;
         bool isCandidacy = message is { Kind: QuorumMessageKind.RequestVote } && _member.Role != QuorumRole.Leader;
         if (isCandidacy && message!.Value.From is var from && (unwanted & (1 << from)) != 0
-            && await _parts.Admission.MayTalkAsync(_slots[from].Address, CancellationToken.None))
+            && await _context.Admission.MayTalkAsync(_slots[from].Address, CancellationToken.None))
         {
             unwanted &= ~(1 << from);
         }
@@ -459,7 +459,7 @@ internal sealed class Voter : IDisposable
 
             // Messages sent during the stall may still be in flight.
             if (hasStalled)
-                Array.Fill(_heard, _parts.Time.GetTimestamp());
+                Array.Fill(_heard, _context.Time.GetTimestamp());
         }
 
         // Never yield twice in a row: a host that is always late must still start an election eventually.
@@ -495,9 +495,9 @@ internal sealed class Voter : IDisposable
 
                     // A kernel-module node that starts in an unproven slot must hear the leader at once.
                     if (!_linux.Has(effect.To) && Trusts(effect.To))
-                        _parts.Network.Send(_slots[effect.To], message);
+                        _context.Network.Send(_slots[effect.To], message);
                     else if (_linux.Has(effect.To) || message.Kind == QuorumMessageKind.Heartbeat)
-                        _parts.Network.SendToLinux(_slots[effect.To], message);
+                        _context.Network.SendToLinux(_slots[effect.To], message);
                     break;
                 case QuorumEffectKind.StartServer:
                     StartLeading(effect.Term);
@@ -537,14 +537,14 @@ internal sealed class Voter : IDisposable
 
     private async ValueTask<QuorumSnapshot?> ReadRecordsAsync()
     {
-        long start = _parts.Time.GetTimestamp();
+        long start = _context.Time.GetTimestamp();
         var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
         if (error == FsError.Isolated)
             Isolate();
         if (error != FsError.None)
             return null;
         _linux.Learn(snapshot);
-        _parts.Witness?.Observe(snapshot, start);
+        _context.Witness?.Observe(snapshot, start);
         return snapshot;
     }
 
@@ -555,15 +555,15 @@ internal sealed class Voter : IDisposable
         await _pulse;
         for (int attempt = 1; ; attempt++)
         {
-            var error = await _records.WriteAsync(_slot.Nr, _parts.Rid, kind, term, Now);
+            var error = await _records.WriteAsync(_slot.Nr, _context.Rid, kind, term, Now);
             if (error is FsError.None or FsError.Isolated || IsIsolated())
                 return error;
-            bool isOutage = kind != QuorumEventKind.Begin && _parts.MetaHealth.IsFailing;
+            bool isOutage = kind != QuorumEventKind.Begin && _context.MetaHealth.IsFailing;
             if (isOutage)
                 attempt = 0;
             else if (attempt == MaxAttempts)
                 return error;
-            await Task.Delay(_parts.Timing.Connect, _thread.Time, CancellationToken.None);
+            await Task.Delay(_context.Timing.Connect, _thread.Time, CancellationToken.None);
         }
     }
 
@@ -571,10 +571,10 @@ internal sealed class Voter : IDisposable
     // no outage of the array can have blocked the other one.
     private bool IsSilent(QuorumSlot slot)
     {
-        if (_parts.Storage.HadOutageWithin(_parts.Timing.Heartbeat))
+        if (_context.Storage.HadOutageWithin(_context.Timing.Heartbeat))
             return false;
         lock (_mutex)
-            return _parts.Time.GetElapsedTime(_heard[slot.Nr]) >= _parts.Timing.Heartbeat;
+            return _context.Time.GetElapsedTime(_heard[slot.Nr]) >= _context.Timing.Heartbeat;
     }
 
     private bool IsIsolated()

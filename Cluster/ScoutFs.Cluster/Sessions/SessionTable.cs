@@ -112,13 +112,6 @@ public sealed class SessionTable
         }
     }
 
-    /// <summary>True while a mount's locks are unknown, during which its farewell must wait.</summary>
-    public bool IsRecoveringLocks(ulong rid)
-    {
-        lock (_mutex)
-            return _locks.IsRecoveringMount(rid);
-    }
-
     /// <summary>Whether a mount is currently connected.</summary>
     public bool IsConnected(ulong rid)
     {

@@ -18,15 +18,15 @@ namespace ScoutFs.Cluster.Storage;
 /// outage of the whole array costs no node. A healthy node does no I/O and sends nothing for this.</para>
 /// <para>Thread-safe. Call <see cref="RunAsync"/> once.</para>
 /// </remarks>
-/// <param name="parts">The node.</param>
-internal sealed class StorageMonitor(NodeContext parts)
+/// <param name="context">The node.</param>
+internal sealed class StorageMonitor(NodeContext context)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // A shorter fault is a slow request or a single error. A verification and a report stay valid for as long.
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(3);
 
-    private readonly StorageProbe _probe = new(parts);
+    private readonly StorageProbe _probe = new(context);
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
@@ -62,7 +62,7 @@ internal sealed class StorageMonitor(NodeContext parts)
         get
         {
             lock (_mutex)
-                return parts.Time.GetElapsedTime(0) - _faultTime;
+                return context.Time.GetElapsedTime(0) - _faultTime;
         }
     }
 
@@ -70,7 +70,7 @@ internal sealed class StorageMonitor(NodeContext parts)
     public bool HadOutageWithin(TimeSpan time)
     {
         lock (_mutex)
-            return _outageAt is { } at && parts.Time.GetElapsedTime(at) < time;
+            return _outageAt is { } at && context.Time.GetElapsedTime(at) < time;
     }
 
     /// <summary>Whether this node has been unable to work for this time: its I/O fails, or its threads are stuck.
@@ -78,7 +78,7 @@ internal sealed class StorageMonitor(NodeContext parts)
     public bool HasBeenUnfitFor(TimeSpan time)
     {
         lock (_mutex)
-            return (_fault.Length > 0 ? _faultSince : _sampledAt) is { } at && parts.Time.GetElapsedTime(at) > time;
+            return (_fault.Length > 0 ? _faultSince : _sampledAt) is { } at && context.Time.GetElapsedTime(at) > time;
     }
 
     /// <summary>Responds to the report of another node, and has the disks tested for its next one.</summary>
@@ -95,7 +95,7 @@ internal sealed class StorageMonitor(NodeContext parts)
             string notice = !isVerified ? _asked?.Notice ?? ""
                 : $"{who} {address} has lost its storage: {report.Fault}. This host's storage works. Calls that need "
                     + "that node wait until it recovers or isolates itself; check its paths to the array.";
-            _asked = (parts.Time.GetTimestamp(), notice);
+            _asked = (context.Time.GetTimestamp(), notice);
             return new StorageReport(_fault, isVerified, isLeader);
         }
     }
@@ -113,9 +113,9 @@ internal sealed class StorageMonitor(NodeContext parts)
         Action<string> isolate,
         CancellationToken cancellationToken)
     {
-        while (await parts.Time.DelayAsync(Interval, cancellationToken))
+        while (await context.Time.DelayAsync(Interval, cancellationToken))
         {
-            long start = parts.Time.GetTimestamp();
+            long start = context.Time.GetTimestamp();
             var (fault, isSettled, asked) = Sample();
             if (asked is not null)
                 _probe.Start(writeDisks);
@@ -129,19 +129,19 @@ internal sealed class StorageMonitor(NodeContext parts)
             var own = new StorageReport(fault, IsVerified: false, isLeader());
             QuorumSlot[] peers = [.. findPeers()];
             var replies = await Task.WhenAll(
-                peers.Select(peer => parts.Network.ExchangeStorageReportsAsync(peer, own)));
-            var verdict = StorageVerdict.Of(own, [.. peers.Zip(replies)], parts.Slots, parts.Timing.Storage);
+                peers.Select(peer => context.Network.ExchangeStorageReportsAsync(peer, own)));
+            var verdict = StorageVerdict.Of(own, [.. peers.Zip(replies)], context.Slots, context.Timing.Storage);
             if (verdict.IsArrayDown)
                 _aloneTime = default;
             else if (verdict.IsDispensable)
                 _aloneTime += Interval + TimeSpan.FromTicks(Math.Min(Age(start).Ticks, Interval.Ticks));
             Announce(verdict.Notice);
-            if (verdict.IsDispensable && parts.Timing.Storage > TimeSpan.Zero && _aloneTime >= parts.Timing.Storage)
+            if (verdict.IsDispensable && context.Timing.Storage > TimeSpan.Zero && _aloneTime >= context.Timing.Storage)
             {
                 isolate(string.Create(
                     CultureInfo.InvariantCulture,
                     $"This host has lost its storage: {fault}, while other nodes could use the disks for "
-                    + $"{parts.Timing.Storage.TotalSeconds:0} seconds (storage_timeout_ms). They continue without "
+                    + $"{context.Timing.Storage.TotalSeconds:0} seconds (storage_timeout_ms). They continue without "
                     + $"this node. The last commit is safe. Repair this host's paths to the array, then mount again."));
                 break;
             }
@@ -151,20 +151,20 @@ internal sealed class StorageMonitor(NodeContext parts)
         await _probe.Running;
     }
 
-    private TimeSpan Age(long timestamp) => parts.Time.GetElapsedTime(timestamp);
+    private TimeSpan Age(long timestamp) => context.Time.GetElapsedTime(timestamp);
 
     // Asked is the notice about a node that has recently sent a report, and null if none has.
     private (string Fault, bool IsSettled, string? Asked) Sample()
     {
-        string[] faults = [parts.MetaHealth.Sample(), parts.DataHealth.Sample()];
+        string[] faults = [context.MetaHealth.Sample(), context.DataHealth.Sample()];
         string fault = faults.FirstOrDefault(static one => one.Length > 0, "");
-        long now = parts.Time.GetTimestamp();
+        long now = context.Time.GetTimestamp();
         lock (_mutex)
         {
             if (_fault.Length == 0)
                 _faultSince = now;
             if (fault.Length > 0 && _sampledAt is { } last)
-                _faultTime += parts.Time.GetElapsedTime(last, now);
+                _faultTime += context.Time.GetElapsedTime(last, now);
             bool isSettled = fault.Length > 0 && Age(_faultSince) >= Settled;
             if (isSettled)
                 _outageAt = now;
@@ -180,6 +180,6 @@ internal sealed class StorageMonitor(NodeContext parts)
         if (notice == _notice)
             return;
         _notice = notice;
-        parts.Report(new(ClusterEventKind.Storage, 0, notice));
+        context.Report(new(ClusterEventKind.Storage, 0, notice));
     }
 }

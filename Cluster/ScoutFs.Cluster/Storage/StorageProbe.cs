@@ -7,8 +7,8 @@ namespace ScoutFs.Cluster.Storage;
 
 /// <summary>Tests a node's access to both disks, because an idle node would otherwise know nothing about it.</summary>
 /// <remarks>Only <see cref="HasSucceededWithin"/> may be called by several threads.</remarks>
-/// <param name="parts">The node.</param>
-internal sealed class StorageProbe(NodeContext parts)
+/// <param name="context">The node.</param>
+internal sealed class StorageProbe(NodeContext context)
 {
     private const long Never = long.MinValue;
 
@@ -19,7 +19,7 @@ internal sealed class StorageProbe(NodeContext parts)
 
     /// <summary>Whether a test has begun within this time and succeeded.</summary>
     public bool HasSucceededWithin(TimeSpan time) =>
-        Volatile.Read(ref _succeededAt) is not Never and var at && parts.Time.GetElapsedTime(at) < time;
+        Volatile.Read(ref _succeededAt) is not Never and var at && context.Time.GetElapsedTime(at) < time;
 
     /// <summary>Starts a test unless one is running.</summary>
     /// <param name="writeDisks">Writes to both disks, and returns whether that succeeded.</param>
@@ -31,7 +31,7 @@ internal sealed class StorageProbe(NodeContext parts)
 
     private async Task RunAsync(Func<Task<bool>> writeDisks)
     {
-        long start = parts.Time.GetTimestamp();
+        long start = context.Time.GetTimestamp();
         if (await writeDisks())
             Volatile.Write(ref _succeededAt, start);
     }

@@ -128,7 +128,7 @@ internal sealed partial class FuseOperations
     public IPageCacheControl Caches => _caches;
 
     /// <summary>mmap writeback that waits for a recall.</summary>
-    public DeferredWriteback Parked => _deferred;
+    public DeferredWriteback Deferred => _deferred;
 
     /// <summary>The kernel's request timeout; valid after INIT.</summary>
     public RequestDeadline Deadline { get; } = new();

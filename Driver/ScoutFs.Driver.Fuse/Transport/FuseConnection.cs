@@ -31,7 +31,7 @@ internal sealed partial class FuseConnection : IDisposable
         Log = log;
         _operations = operations;
         _operations.Interrupted = new FuseInterruptions(Find).Add;
-        _operations.Parked.Watchers = (Enter, Leave);
+        _operations.Deferred.Watchers = (Enter, Leave);
         _operations.ChangesLost = (ino, offset, bytes, error) =>
             LogLost(log, bytes, offset, ino, FsErrorTable.TextOf(error));
         _operations.RecallRefused = ino => LogRefused(log, ino);
@@ -78,7 +78,7 @@ internal sealed partial class FuseConnection : IDisposable
     /// <summary>Cancels background work after the kernel has closed the connection.</summary>
     public void EndWaits()
     {
-        _operations.Parked.Abandon();
+        _operations.Deferred.Abandon();
         _operations.AtimeRefresher.End();
     }
 

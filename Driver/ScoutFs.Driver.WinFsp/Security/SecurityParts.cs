@@ -12,9 +12,6 @@ internal readonly ref struct SecurityParts
     /// <summary>SE_DACL_PRESENT. Without a DACL, all users have full access.</summary>
     public const ushort HasDacl = 0x4;
 
-    /// <summary>SE_SACL_PRESENT.</summary>
-    public const ushort HasSacl = 0x10;
-
     /// <summary>SE_DACL_PROTECTED: the DACL inherits nothing from the parent directory.</summary>
     public const ushort IsDaclProtected = 0x1000;
 

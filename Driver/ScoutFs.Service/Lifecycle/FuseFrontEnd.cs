@@ -64,7 +64,7 @@ internal sealed class FuseFrontEnd : IFrontEnd
             HasAcl = plan.Options.HasAcl,
             GeneralOptions = string.Join(',', plan.Options.General),
             RequestTimeoutSec = plan.Options.RequestTimeoutSec,
-            UnseenReadsInterval = TimeSpan.FromSeconds(plan.Options.UnseenReadsSec),
+            AtimeRefreshInterval = TimeSpan.FromSeconds(plan.Options.UnseenReadsSec),
             Workers = plan.Options.Workers,
             KeepsProcessorsAwake = plan.Options.KeepsProcessorsAwake,
             UsesIoUring = plan.Options.UsesIoUring,

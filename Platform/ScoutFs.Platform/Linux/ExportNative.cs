@@ -37,9 +37,6 @@ public static class ExportNative
     /// <summary>EEXIST.</summary>
     public const int ErrorExists = 17;
 
-    /// <summary>EINVAL.</summary>
-    public const int ErrorInvalid = 22;
-
     /// <summary>ENOSPC.</summary>
     public const int ErrorNoSpace = 28;
 

@@ -5,7 +5,6 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Threading;
-using ScoutFs.Driver.Tests.WinFsp.Crashes;
 using ScoutFs.Soak.Archive;
 using ScoutFs.Soak.Archiver;
 using ScoutFs.Soak.Archiver.Property;

@@ -4,7 +4,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
-using ScoutFs.Driver.Tests.WinFsp.Model;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;

@@ -8,7 +8,6 @@ using NUnit.Framework;
 using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices.Reservations;
-using ScoutFs.Service.Tests.Fencing;
 using ScoutFs.Testing.Fencing;
 using ScoutFs.Volume.Primitives;
 

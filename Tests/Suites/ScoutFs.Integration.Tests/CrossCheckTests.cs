@@ -9,7 +9,6 @@ using ScoutFs.Testing.Defects;
 using ScoutFs.Testing.Synthetic;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Offline.Check;
-using ScoutFs.Volume.Tests.Planting;
 
 namespace ScoutFs.Integration.Tests;
 

@@ -12,7 +12,6 @@ using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Platform.Hosts;
 using ScoutFs.Platform.Permissions;
-using ScoutFs.Service.Tests.Fencing;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Fencing;
 

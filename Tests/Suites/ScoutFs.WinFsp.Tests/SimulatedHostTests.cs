@@ -11,7 +11,6 @@ using ScoutFs.WinFsp.Host;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Kernel;
 using ScoutFs.WinFsp.Host.Security;
-using ScoutFs.WinFsp.Recordings;
 using ScoutFs.WinFsp.Sample;
 using static Fsp.FileSystemBase;
 

@@ -10,7 +10,6 @@ using ScoutFs.WinFsp.Host;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Win32;
-using ScoutFs.WinFsp.Recordings;
 using ScoutFs.WinFsp.Sample;
 
 namespace ScoutFs.WinFsp;

@@ -2,7 +2,6 @@ using System;
 using System.IO;
 using System.Linq;
 using NUnit.Framework;
-using ScoutFs.Soak.Faults;
 using ScoutFs.Testing.Faults;
 
 namespace ScoutFs.Tidy;

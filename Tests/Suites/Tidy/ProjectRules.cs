@@ -94,10 +94,14 @@ public static class ProjectRules
         }
     }
 
-    /// <summary>A product project compiles only files below its own folder. Shared code needs a reference.</summary>
+    /// <summary>A project compiles only files below its own folder. Shared code needs a reference.</summary>
+    /// <remarks>
+    /// WinFsp.Signed has no code of its own: it is a second build of the WinFsp API and its simulator, as the single
+    /// strong-named assembly that WinFsp installs.
+    /// </remarks>
     public static IEnumerable<Violation> OwnSources(SourceFile project)
         => from include in Includes(project, "Compile").Concat(Includes(project, "Protobuf"))
-           where IsProduct(project)
+           where NameOf(project) != "WinFsp.Signed"
            from path in include.Split(';', StringSplitOptions.TrimEntries)
            where path.Contains("..", StringComparison.Ordinal) || path.Contains("$(", StringComparison.Ordinal)
            select project.At(0, $"{NameOf(project)} compiles {path}; reference the project that owns the file");

@@ -38,18 +38,18 @@ public sealed class ProjectRulesTests
     }
 
     [Test]
-    public void OwnSources_Products_CompileNoOtherFiles()
+    public void OwnSources_Projects_CompileNoOtherFiles()
         => Report.None(SourceTree.Projects.SelectMany(ProjectRules.OwnSources));
 
     [TestCase("""<Compile Include="../B/Shared.cs" />""", 1)]
     [TestCase("""<Compile Include="$(Root)B/Shared.cs" />""", 1)]
     [TestCase("""<Protobuf Include="Protos/own.proto; ../B/other.proto" />""", 1)]
     [TestCase("""<Protobuf Include="Protos/own.proto" />""", 0)]
-    public void OwnSources_FileOfAnotherProject_IsFoundInProductsOnly(string item, int count)
+    public void OwnSources_FileOfAnotherProject_IsFound(string item, int count)
     {
         string text = $"<Project><ItemGroup>{item}</ItemGroup></Project>";
         Assert.That(Report.Of(ProjectRules.OwnSources, text, "Admin/C/ScoutFs.Cli.csproj"), Has.Count.EqualTo(count));
-        Assert.That(Report.Of(ProjectRules.OwnSources, text, "Tests/T/ScoutFs.Soak.csproj"), Is.Empty);
+        Assert.That(Report.Of(ProjectRules.OwnSources, text, "Tests/T/ScoutFs.Soak.csproj"), Has.Count.EqualTo(count));
     }
 
     [Test]

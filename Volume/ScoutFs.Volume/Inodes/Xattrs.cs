@@ -39,10 +39,6 @@ public static class Xattrs
         return CheckTagged(name, value, formatVersion);
     }
 
-    /// <summary>True if only an administrator may set or remove the xattr.</summary>
-    public static bool NeedsPrivilege(ReadOnlySpan<byte> name) =>
-        name.StartsWith("trusted."u8) || XattrName.TagsOf(name) != XattrTags.None;
-
     /// <summary>Parses the tags of a name, with the strict rules that apply when setting an xattr.</summary>
     /// <returns>False if there are no tags, a tag is repeated, or both totl and indx are present.</returns>
     public static bool TryParseTags(ReadOnlySpan<byte> name, out XattrTags tags)

@@ -60,7 +60,7 @@ public sealed record MountDependencies(
 /// </remarks>
 public sealed class Mount : ILockInvalidation, IAsyncDisposable
 {
-    private readonly MountDependencies _parts;
+    private readonly MountDependencies _dependencies;
     private readonly Lock _gate = new();
     private readonly BlockCache _cache;
     private readonly ItemCache _items;
@@ -72,64 +72,64 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     private bool _isUnmounted;
 
     /// <summary>Creates a mount without reading or sending anything.</summary>
-    /// <param name="parts">The mount's dependencies.</param>
+    /// <param name="dependencies">The mount's dependencies.</param>
     /// <param name="super">A verified super block of the volume.</param>
     /// <param name="options">Valid options.</param>
-    public Mount(MountDependencies parts, in SuperBlock super, MountOptions options)
+    public Mount(MountDependencies dependencies, in SuperBlock super, MountOptions options)
     {
-        _parts = parts;
+        _dependencies = dependencies;
         _options = options;
         var constants = new VolumeConstants(super.Header.Fsid, super.FormatVersion);
         int blocks = (int)(options.BlockCacheBytes / FormatConstants.LargeBlockBytes);
-        var meta = parts.WithLeader?.First ?? parts.MetaDevice.Open();
+        var meta = dependencies.WithLeader?.First ?? dependencies.MetaDevice.Open();
 
         // Any mount may grow the volume at run time, so only the device limits block numbers.
-        _cache = new BlockCache(meta, blocks, constants.Fsid, ulong.MaxValue, BtreeShape.Verify, parts.Counters);
-        _items = new ItemCache(parts.Counters);
-        Lease = new MountLease(parts.Time);
-        Runner = new OperationRunner(constants, _gate, _items, _cache, parts.Leader, options.ItemCacheBytes)
+        _cache = new BlockCache(meta, blocks, constants.Fsid, ulong.MaxValue, BtreeShape.Verify, dependencies.Counters);
+        _items = new ItemCache(dependencies.Counters);
+        Lease = new MountLease(dependencies.Time);
+        Runner = new OperationRunner(constants, _gate, _items, _cache, dependencies.Leader, options.ItemCacheBytes)
         {
             Lease = Lease,
         };
         Locks = new LockClient(
-            _gate, parts.LockTransport, this, options.LockIdleCount, parts.Time, parts.Counters);
-        _buffers = new DataBuffers(_gate, parts.DataDevice, options.DataBufferBytes);
+            _gate, dependencies.LockTransport, this, options.LockIdleCount, dependencies.Time, dependencies.Counters);
+        _buffers = new DataBuffers(_gate, dependencies.DataDevice, options.DataBufferBytes);
         Transaction = new Transaction(
-            _gate, _items, _cache, meta, parts.Leader, _buffers, parts.Time, parts.Prng.Fork("blocks"))
+            _gate, _items, _cache, meta, dependencies.Leader, _buffers, dependencies.Time, dependencies.Prng.Fork("blocks"))
         {
-            WithLeader = parts.WithLeader,
+            WithLeader = dependencies.WithLeader,
         };
         Runner.Locks = Locks;
         Runner.Transaction = Transaction;
         Transaction.OnIsolated = OnIsolated;
         _buffers.OnLost = Transaction.Isolate;
-        Data = new FileIoContext(Runner, _buffers, options.Policy, parts.Time);
+        Data = new FileIoContext(Runner, _buffers, options.Policy, dependencies.Time);
         if (options.FileCacheBytes > 0)
             Files = new FileCache(options.FileCacheBytes);
-        Weak = new WeakReader(meta, _cache, parts.Time);
-        Quota = new QuotaCheck(_gate, Weak, parts.Time);
+        Weak = new WeakReader(meta, _cache, dependencies.Time);
+        Quota = new QuotaCheck(_gate, Weak, dependencies.Time);
         Runner.Quota = Quota;
         Runner.AccessTimes.Rule = options.AccessTimes;
         Runner.AccessTimes.IgnoresDirectories = options.IgnoresDirectoryAccess;
-        Runner.DataBlocks = (ulong)parts.DataDevice.SizeBytes / FormatConstants.SmallBlockBytes;
-        int spread = parts.Shares is null ? 0 : options.InoSpreadCount;
-        InodeNumbers CreateNumbers() => new(_gate, parts.Leader, options.InoAllocPerLock)
+        Runner.DataBlocks = (ulong)dependencies.DataDevice.SizeBytes / FormatConstants.SmallBlockBytes;
+        int spread = dependencies.Shares is null ? 0 : options.InoSpreadCount;
+        InodeNumbers CreateNumbers() => new(_gate, dependencies.Leader, options.InoAllocPerLock)
         {
-            Spreading = spread == 0 ? null : new InodeSpreading(_items, Locks, parts.Time, spread),
-            RetryClock = parts.Shares is null ? null : parts.Time,
+            Spreading = spread == 0 ? null : new InodeSpreading(_items, Locks, dependencies.Time, spread),
+            RetryClock = dependencies.Shares is null ? null : dependencies.Time,
         };
         DirectoryNumbers = CreateNumbers();
         FileNumbers = CreateNumbers();
         OpenInodes = new OpenInodes(_gate);
-        Deletion = new InodeDeletion(this, parts.Leader);
+        Deletion = new InodeDeletion(this, dependencies.Leader);
         Deferred = new DeferredDeletions(this);
         Orphans = new OrphanScanner(this);
         Runner.Returns = new PendingFrees(this);
-        FileSystem = new FileSystem(this, parts.DataDevice, parts.Time)
+        FileSystem = new FileSystem(this, dependencies.DataDevice, dependencies.Time)
         {
-            Shares = parts.Shares,
-            Notices = parts.Notices,
-            FileLocks = parts.FileLocks,
+            Shares = dependencies.Shares,
+            Notices = dependencies.Notices,
+            FileLocks = dependencies.FileLocks,
         };
     }
 
@@ -172,7 +172,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     public InodeDeletion Deletion { get; }
 
     /// <summary>The node's event counters since mounting.</summary>
-    public Counters Counters => _parts.Counters;
+    public Counters Counters => _dependencies.Counters;
 
     /// <inheritdoc cref="OfflineWaiters.WaitTimes"/>
     public LatencyHistogram RecallTimes => Data.Waiters.WaitTimes;
@@ -226,7 +226,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
 
     /// <summary>Calls <see cref="MountDependencies.CheckForLinux"/>; without the mount-wide lock.</summary>
     internal ValueTask<bool> CheckForLinuxAsync(CancellationToken cancellationToken) =>
-        _parts.CheckForLinux(cancellationToken);
+        _dependencies.CheckForLinux(cancellationToken);
 
     /// <summary>Reads without locks.</summary>
     internal WeakReader Weak { get; }
@@ -241,17 +241,17 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     internal InodeNumbers FileNumbers { get; }
 
     /// <summary>The connection to the leader.</summary>
-    internal ILeader Leader => _parts.Leader;
+    internal ILeader Leader => _dependencies.Leader;
 
     /// <summary>The clock.</summary>
-    internal TimeProvider Time => _parts.Time;
+    internal TimeProvider Time => _dependencies.Time;
 
     /// <summary>Opens the first transaction, reads the root inode and starts the background loops.</summary>
     /// <returns>None; Cancelled, Isolated, NoSpace, Corrupt when there is no root inode, Io.</returns>
     public async ValueTask<FsError> StartAsync(CancellationToken cancellationToken)
     {
         // An earlier mount's writes may not be durable yet, but a caller that claims a version assumes that they are.
-        var error = await _parts.DataDevice.FlushAsync(cancellationToken);
+        var error = await _dependencies.DataDevice.FlushAsync(cancellationToken);
         if (error == FsError.None)
             error = await Transaction.OpenAsync(cancellationToken);
         if (error != FsError.None)
@@ -264,7 +264,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         AddLoop(Orphans.WatchAsync);
         AddLoop(Deferred.RunAsync);
         var work = new CompactionWorker(
-            _parts.MetaDevice, _cache, _parts.Leader, _parts.Time, _parts.Prng.Fork("work"),
+            _dependencies.MetaDevice, _cache, _dependencies.Leader, _dependencies.Time, _dependencies.Prng.Fork("work"),
             () => Transaction.IsMetaLow, () => _options.SrchCompactDelay);
         Transaction.OnLogFinalized = work.OnLogFinalized;
         AddLoop(work.MergeAsync);
@@ -546,7 +546,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
 
     private async Task OrphanLoopAsync()
     {
-        var prng = _parts.Prng.Fork("orphans");
+        var prng = _dependencies.Prng.Fork("orphans");
         while (true)
         {
             // Jitter of ±20%, so that mounts do not scan at the same time.
@@ -558,7 +558,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     }
 
     private async ValueTask<bool> DelayAsync(TimeSpan delay) =>
-        await _parts.Time.DelayAsync(delay, _stop.Token) && !Transaction.IsIsolated;
+        await _dependencies.Time.DelayAsync(delay, _stop.Token) && !Transaction.IsIsolated;
 
     private enum UnmountStepKind
     {

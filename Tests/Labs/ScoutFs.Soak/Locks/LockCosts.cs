@@ -4,7 +4,6 @@ using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Testing.Syscalls;
 

@@ -6,7 +6,6 @@ using System.IO.MemoryMappedFiles;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Testing.Syscalls;
 using ScoutFs.Volume.Primitives;

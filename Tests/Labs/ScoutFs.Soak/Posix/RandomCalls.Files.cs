@@ -1,6 +1,5 @@
 using System;
 using System.Runtime.InteropServices;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Testing.Syscalls;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
 

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Testing.Syscalls;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
 

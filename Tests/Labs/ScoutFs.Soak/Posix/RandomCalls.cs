@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Testing.Syscalls;
 using ScoutFs.Volume.Primitives;
 

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Testing.Syscalls;
 
 namespace ScoutFs.Soak.Posix;

@@ -1,7 +1,6 @@
 using System;
 using System.Linq;
 using System.Runtime.InteropServices;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Testing.Syscalls;
 

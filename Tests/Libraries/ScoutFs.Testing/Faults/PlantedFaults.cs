@@ -551,8 +551,8 @@ internal static class PlantedFaults
             "SanFaultTests",
             new SourceChange(
                 Term,
-                "return _parts.Witness is { } witness &&",
-                "return !PLANTED && _parts.Witness is { } witness &&")),
+                "return _context.Witness is { } witness &&",
+                "return !PLANTED && _context.Witness is { } witness &&")),
         new(
             "F-5",
             "A commit opens the next transaction, so that a Linux successor rejects its repetition.",

@@ -66,7 +66,7 @@ internal sealed class S3Server : IDisposable
             .Select(folder => Path.Combine(folder, Program))
             .FirstOrDefault(File.Exists);
         if (program is null)
-            Assert.Ignore($"The S3 server SeaweedFS ({Program}) is not installed.");
+            Assert.Ignore($"{Program} is missing: micromamba install -c conda-forge seaweedfs");
         var server = new S3Server(program!);
         var start = Stopwatch.StartNew();
         using var client = new AmazonS3Client(new BasicAWSCredentials(KeyId, Secret), new AmazonS3Config

@@ -27,6 +27,7 @@ internal sealed class ClusterFileLockTests
         Run(seed, (cluster, nodes) => new FileLockMachine(cluster, nodes, (ulong)seed).ContendAsync());
 
     [Test]
+    [NonParallelizable]
     public void Locks_Uncontended_NeedNoMessageAndNoMemory([Values] bool isShared) => Run(1, async (_, nodes) =>
     {
         var wanted = Write(1) with { Mode = isShared ? FileLockMode.Read : FileLockMode.Write };

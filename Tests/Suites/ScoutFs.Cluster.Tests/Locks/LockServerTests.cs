@@ -336,6 +336,7 @@ internal sealed class LockServerTests
     }
 
     [Test]
+    [NonParallelizable]
     public void PingPong_OverManyLocks_AllocatesNothing()
     {
         var port = new SilentPort();

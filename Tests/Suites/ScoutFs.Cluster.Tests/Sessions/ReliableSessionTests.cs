@@ -219,6 +219,7 @@ internal sealed class ReliableSessionTests
     }
 
     [Test]
+    [NonParallelizable]
     public void LockMessages_OnceTheQueueHasGrown_AllocateNothing()
     {
         Connect();

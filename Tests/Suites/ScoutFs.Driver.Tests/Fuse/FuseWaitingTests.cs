@@ -132,7 +132,7 @@ internal sealed class FuseWaitingTests : MountedFixture
         second[0] = 7;
         Assert.That(
             await ContentsAsync(_ino), Is.EqualTo((byte[])[.. second, .. first, .. _contents.AsSpan(8192)]));
-        Assert.That(_operations.Parked.FileCount, Is.Zero);
+        Assert.That(_operations.Deferred.FileCount, Is.Zero);
     }
 
     [Test]
@@ -181,7 +181,7 @@ internal sealed class FuseWaitingTests : MountedFixture
         var lost = new TaskCompletionSource<(ulong, ulong, int, FsError)>();
         _operations.ChangesLost = (ino, offset, bytes, error) => lost.SetResult((ino, offset, bytes, error));
         Assert.That(await WriteAsync(Block, Random(4096), WriteBack), Is.Zero);
-        _operations.Parked.Abandon();
+        _operations.Deferred.Abandon();
         Assert.That(await lost.Task, Is.EqualTo((_ino, Block, 4096, FsError.Cancelled)));
     }
 

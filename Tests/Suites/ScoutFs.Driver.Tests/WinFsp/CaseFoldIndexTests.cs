@@ -96,6 +96,7 @@ internal sealed class CaseFoldIndexTests : MountedFixture
     }
 
     [Test]
+    [NonParallelizable]
     public async Task GetAsync_FarTooManyNames_ReadsNothing()
     {
         var volume = new SyntheticVolume(SyntheticShape.OneDirectory(20_000));

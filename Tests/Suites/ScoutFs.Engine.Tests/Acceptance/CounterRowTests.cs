@@ -36,6 +36,7 @@ internal sealed class CounterRowTests : AcceptanceFixture
     }
 
     [Test]
+    [NonParallelizable]
     public async Task Operations_OnCachedItems_CountAndAllocateNothing()
     {
         ulong ino = await CreateAsync("a");

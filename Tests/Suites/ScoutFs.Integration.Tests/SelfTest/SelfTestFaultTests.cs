@@ -20,7 +20,7 @@ internal sealed class SelfTestFaultTests
     {
         _directory = Directory.CreateTempSubdirectory("scoutfs-test-");
         if (!File.Exists("/usr/bin/gcc"))
-            Assert.Ignore("gcc is not installed.");
+            Assert.Ignore("gcc is missing: apt-get install gcc libc6-dev");
         string source = Path.Combine(AppContext.BaseDirectory, "SelfTest", "faults.c");
         _ = (await ExecuteAsync(new("gcc", ["-shared", "-fPIC", "-o", Library, source, "-ldl"]))).Expect(0);
     }

@@ -44,7 +44,7 @@ internal sealed class FenceAgentScriptTests
     public async Task StartAsync()
     {
         if (!File.Exists(Agent))
-            Assert.Ignore("Install the package fence-agents.");
+            Assert.Ignore("fence_redfish is missing: apt-get install fence-agents");
         _folder = Directory.CreateTempSubdirectory("scoutfs-");
         _ = _folder.CreateSubdirectory("fence-agents");
         _bmc = await RedfishService.StartAsync();

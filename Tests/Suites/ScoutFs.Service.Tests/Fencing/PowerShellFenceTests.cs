@@ -27,7 +27,7 @@ internal sealed class PowerShellFenceTests
     public void CreateFolder()
     {
         if (FenceProgramFile.FindCommand("pwsh") is null)
-            Assert.Ignore("Install PowerShell.");
+            Assert.Ignore("pwsh is missing: micromamba install -c conda-forge powershell");
         _folder = Directory.CreateTempSubdirectory("scoutfs-it's $a [b] ");
     }
 

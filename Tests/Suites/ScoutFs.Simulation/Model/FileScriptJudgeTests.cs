@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using NUnit.Framework;
-using ScoutFs.Soak.Mounted;
 using ScoutFs.Testing.FileScripts;
 using ScoutFs.Volume.Primitives;
 

@@ -16,6 +16,7 @@ public sealed class SimDiskTests
     private const long Size = 64L << 30;
 
     [Test]
+    [NonParallelizable]
     public async Task Read_WrittenFarOut_CostsOnlyWhatWasWritten()
     {
         // Without a scheduler, the disk completes everything on this thread.

@@ -89,6 +89,7 @@ public sealed class SharedDeviceTests
     }
 
     [Test]
+    [NonParallelizable]
     public async Task WriteAndFlush_Warm_AllocateNothing()
     {
         var user = new SharedDevice(new MemoryBlockDevice("memory", 1 << 20)).Open();

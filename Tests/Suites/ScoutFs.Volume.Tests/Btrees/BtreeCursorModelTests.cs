@@ -66,6 +66,7 @@ public sealed class BtreeCursorModelTests
     }
 
     [Test]
+    [NonParallelizable]
     public async Task TryLookup_CachedBlocks_AllocatesNothing()
     {
         var model = MakeItems(new Prng(7), 3000);

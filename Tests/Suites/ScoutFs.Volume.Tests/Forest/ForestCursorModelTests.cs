@@ -56,6 +56,7 @@ public sealed class ForestCursorModelTests
     }
 
     [Test]
+    [NonParallelizable]
     public async Task MoveNext_CachedScan_AllocatesNothing()
     {
         var world = await World.CreateAsync(new Prng(8), logs: 4, itemsPerTree: 500);

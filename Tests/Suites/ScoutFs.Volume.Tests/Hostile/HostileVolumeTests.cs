@@ -8,7 +8,6 @@ using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Defects;
 using ScoutFs.Volume.Primitives;
-using ScoutFs.Volume.Tests.Planting;
 
 namespace ScoutFs.Volume.Tests.Hostile;
 

@@ -217,6 +217,7 @@ internal sealed class FsItemsCheckTests
     }
 
     [Test]
+    [NonParallelizable]
     public void OnItem_HealthyItems_AllocatesNothing()
     {
         var items = Grow(new Prng(9), 2000);

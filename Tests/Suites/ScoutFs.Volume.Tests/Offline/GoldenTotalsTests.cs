@@ -28,7 +28,7 @@ public sealed class GoldenTotalsTests
         await ScanAsync(volume, KeyZone.Quota, (_, value) => rules.Add(Disk.Ref<QuotaRuleItem>(value)));
 
         // Linux lists the rule that wins first (format §10.11).
-        var lines = rules.OrderByDescending(ElectionStagger).Select(Describe);
+        var lines = rules.OrderByDescending(Precedence).Select(Describe);
         Assert.That(lines, Is.EqualTo(Section(name, "# quota-list")));
     }
 
@@ -132,7 +132,7 @@ public sealed class GoldenTotalsTests
         .ToList();
 
     // prio, then the parts of the name, as one number that sorts like the rules do.
-    private static string ElectionStagger(QuotaRuleItem rule)
+    private static string Precedence(QuotaRuleItem rule)
     {
         var digits = new List<string> { $"{rule.Prio:x2}" };
         for (int i = 0; i < 3; i++)

@@ -228,6 +228,7 @@ public sealed class PackedVolumeTests
     }
 
     [Test]
+    [NonParallelizable]
     public async Task Unpack_ContentsGoOn_IsRefusedAtTheFirstByte()
     {
         // A hundred megabytes that compress to a few hundred bytes: not to be unpacked to see where they end.

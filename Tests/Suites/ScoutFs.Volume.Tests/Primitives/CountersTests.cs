@@ -75,6 +75,7 @@ internal sealed class CountersTests
     }
 
     [Test]
+    [NonParallelizable]
     public void Add_EitherWay_AllocatesNothing()
     {
         var counters = new Counters();

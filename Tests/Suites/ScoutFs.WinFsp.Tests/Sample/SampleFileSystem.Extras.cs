@@ -5,7 +5,6 @@ using System.Runtime.InteropServices;
 using Fsp.Interop;
 using ScoutFs.Testing.Windows.Recordings;
 using ScoutFs.WinFsp.Host.Wrapper;
-using ScoutFs.WinFsp.Recordings;
 
 namespace ScoutFs.WinFsp.Sample;
 

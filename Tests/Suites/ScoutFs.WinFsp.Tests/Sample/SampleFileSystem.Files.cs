@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 using System.Security.AccessControl;
 using Fsp.Interop;
 using ScoutFs.Testing.Windows.Recordings;
-using ScoutFs.WinFsp.Recordings;
 
 namespace ScoutFs.WinFsp.Sample;
 

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using Fsp.Interop;
 using ScoutFs.Testing.Windows.Recordings;
-using ScoutFs.WinFsp.Recordings;
 
 namespace ScoutFs.WinFsp.Sample;
 

@@ -1,7 +1,6 @@
 using System;
 using Fsp.Interop;
 using ScoutFs.Testing.Windows.Recordings;
-using ScoutFs.WinFsp.Recordings;
 
 namespace ScoutFs.WinFsp.Sample;
 

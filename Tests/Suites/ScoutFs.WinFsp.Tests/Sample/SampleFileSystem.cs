@@ -7,7 +7,6 @@ using Fsp.Interop;
 using ScoutFs.Testing.Windows.Recordings;
 using ScoutFs.WinFsp.Host;
 using ScoutFs.WinFsp.Host.Threads;
-using ScoutFs.WinFsp.Recordings;
 
 namespace ScoutFs.WinFsp.Sample;
 

@@ -1,6 +1,5 @@
 using Fsp;
 using ScoutFs.Testing.Windows.Recordings;
-using ScoutFs.WinFsp.Recordings;
 
 namespace ScoutFs.WinFsp.Sample;
 

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using ScoutFs.Testing.Windows.Recordings;
 using ScoutFs.WinFsp.Host.Security;
-using ScoutFs.WinFsp.Recordings;
 using static Fsp.FileSystemBase;
 
 namespace ScoutFs.WinFsp.Sample;

@@ -1,5 +1,4 @@
 using ScoutFs.Testing.Windows.Recordings;
-using ScoutFs.WinFsp.Recordings;
 using static Fsp.FileSystemBase;
 
 namespace ScoutFs.WinFsp.Sample;

@@ -1,6 +1,5 @@
 using System;
 using System.Linq;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Testing.Syscalls;
 using ScoutFs.Volume.Primitives;

@@ -1,7 +1,6 @@
 using System;
 using System.IO;
 using System.Linq;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Soak.Posix;
 using ScoutFs.Testing.Syscalls;

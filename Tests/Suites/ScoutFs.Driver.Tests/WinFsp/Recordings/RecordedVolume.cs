@@ -15,7 +15,6 @@ using ScoutFs.WinFsp.Host;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Wrapper;
-using ScoutFs.WinFsp.Recordings;
 using FileInfo = Fsp.Interop.FileInfo;
 
 namespace ScoutFs.Driver.Tests.WinFsp.Recordings;

@@ -2,10 +2,11 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Volume.Btrees;
+namespace ScoutFs.Testing;
 
 /// <summary>An item in a leased leaf. Dispose it to release the leaf.</summary>
 public struct ItemLease : IDisposable

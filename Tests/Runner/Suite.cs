@@ -1,0 +1,108 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using System.Xml.Linq;
+
+namespace ScoutFs.Runner;
+
+/// <summary>A built test program.</summary>
+/// <param name="Name">The project, and the framework if the project has several.</param>
+/// <param name="Folder">The folder of the program.</param>
+internal sealed record Suite(string Name, string Project, string Folder)
+{
+    /// <summary>The exit code of a test program whose filter selected nothing.</summary>
+    private const int NoTests = 8;
+
+    /// <summary>The suites that start daemons or servers, longest first. Only they have real-time tests.</summary>
+    private static readonly string[] WithDaemons =
+    [
+        "ScoutFs.Integration.Tests", "ScoutFs.Posix.Tests", "ScoutFs.Service.Tests", "ScoutFs.PowerShell.Tests",
+    ];
+
+    /// <summary>The starting order: long suites first, so that the short ones fill the gaps at the end.</summary>
+    private static readonly string[] Order =
+    [
+        .. WithDaemons, "ScoutFs.Simulation", "ScoutFs.Engine.Tests", "ScoutFs.Archiver.Tests", "ScoutFs.Cluster.Tests",
+        "ScoutFs.Volume.Tests", "ScoutFs.Driver.Tests",
+    ];
+
+    public bool UsesRealTime => WithDaemons.Contains(Project);
+
+    public int Rank => Order.TakeWhile(name => name != Project).Count();
+
+    /// <summary>The programs of a project: one for each target framework.</summary>
+    public static IEnumerable<Suite> Find(string project)
+    {
+        string file = Directory.GetFiles("Tests/Suites", project + ".csproj", SearchOption.AllDirectories).Single();
+        var frameworks = XDocument.Load(file)
+            .Descendants("TargetFrameworks").SelectMany(element => element.Value.Split(';')).ToList();
+        string folder = Path.GetFullPath($"artifacts/bin/{project}/release");
+        return frameworks.Count == 0
+            ? [new Suite(project, project, folder)]
+            : frameworks.Select(framework => new Suite($"{project}.{framework}", project, $"{folder}_{framework}"));
+    }
+
+    /// <summary>Runs the program. A program that crashes or cannot start counts as a failed test.</summary>
+    public async Task<SuiteResult> RunAsync(string resultsFolder, string[] options)
+    {
+        string results = Directory.CreateDirectory(Path.Combine(resultsFolder, Name)).FullName;
+        string settings = Path.Combine(results, "test.runsettings");
+        new XElement("RunSettings", new XElement("NUnit", new XElement("TestOutputXml", results))).Save(settings);
+        string program = Path.Combine(Folder, OperatingSystem.IsWindows() ? Project + ".exe" : Project);
+        if (!File.Exists(program))
+            return SuiteResult.Failure(Name, $"{program} is missing. Run the tests without --no-build.");
+
+        string log = Path.Combine(results, "output.log");
+        string[] command =
+        [
+            .. OperatingSystem.IsLinux() ? ["/bin/sh", Path.GetFullPath("Tests/isolate")] : Array.Empty<string>(),
+            program, "--no-ansi", "--no-progress", "--settings", settings, .. options,
+            .. options.Contains("--output") ? Array.Empty<string>() : ["--output", "Detailed"],
+        ];
+        var elapsed = Stopwatch.StartNew();
+        int exitCode = await ExecuteAsync(command, log);
+
+        string xml = Path.Combine(results, Project + ".xml");
+        var result = File.Exists(xml)
+            ? SuiteResult.Parse(Name, XDocument.Load(xml), elapsed.Elapsed)
+            : new SuiteResult(Name, elapsed.Elapsed, [], []);
+        if (exitCode == NoTests || (exitCode == 0 && result.Tests.Count > 0) || result.Count(TestOutcome.Failed) > 0)
+            return result;
+        string tail = string.Join('\n', (await File.ReadAllLinesAsync(log)).TakeLast(40));
+        var failure = SuiteResult.Failure(Name, $"The program exited with code {exitCode}. The end of {log}:\n{tail}");
+        return result with { Tests = [.. result.Tests, .. failure.Tests] };
+    }
+
+    private async Task<int> ExecuteAsync(string[] command, string log)
+    {
+        var start = new ProcessStartInfo(command[0], command[1..])
+        {
+            WorkingDirectory = Folder,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        await File.WriteAllTextAsync(log, "");
+        using var process = Process.Start(start)!;
+        var copies = Task.WhenAll(CopyAsync(process.StandardOutput), CopyAsync(process.StandardError));
+        await process.WaitForExitAsync();
+
+        // A daemon that outlives a crashed test program may keep the pipes open.
+        await Task.WhenAny(copies, Task.Delay(TimeSpan.FromSeconds(5)));
+        return process.ExitCode;
+
+        async Task CopyAsync(StreamReader reader)
+        {
+            while (await reader.ReadLineAsync() is { } line)
+                Append(line);
+        }
+
+        void Append(string line)
+        {
+            lock (start)
+                File.AppendAllLines(log, [line]);
+        }
+    }
+}
