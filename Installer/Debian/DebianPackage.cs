@@ -28,7 +28,7 @@ internal sealed partial class DebianPackage
     private const string Main = "scoutfs";
     private const string Archiver = "scoutfs-archiver";
 
-    // The header of the copyright file. The URL is split so that Tests/Suites/Tidy does not take it for a package registry.
+    // The header of the copyright file. The URL is split so that Tidy does not take it for a package registry.
     private const string CopyrightForm =
         "Format: https://www.debian" + ".org/doc/packaging-manuals/copyright-format/1.0/\n";
 

@@ -148,7 +148,8 @@ internal sealed class LeaseRenewer : IDisposable
             lock (_mutex)
                 _checkingSince = null;
             var pause = term == 0 ? _context.Timing.Connect : TimeLeft(start, LeaseTiming.Renewal);
-            using var timer = _context.Time.CreateTimer(_ => woken.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
+            using var timer = _context.Time.CreateTimer(
+                _ => woken.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
             await woken.Task;
         }
     }

@@ -97,7 +97,9 @@ internal sealed class ExitDetector(NodeContext context)
                 return;
             }
 
-            var left = watch.Since is { } since ? context.Timing.Exit - context.Time.GetElapsedTime(since) : ProbeInterval;
+            var left = watch.Since is { } since
+                ? context.Timing.Exit - context.Time.GetElapsedTime(since)
+                : ProbeInterval;
             await Task.Delay(
                 TimeSpan.FromTicks(Math.Clamp(left.Ticks, TimeSpan.TicksPerMillisecond, ProbeInterval.Ticks)),
                 context.Time,

@@ -94,7 +94,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
         _mount = new Mount(
             new MountDependencies(
-                context.Meta, context.Data, _channel, _channel, context.Time, context.Prng.Fork("mount"), context.Counters)
+                context.Meta, context.Data, _channel, _channel, context.Time, context.Prng.Fork("mount"),
+                context.Counters)
             {
                 Shares = _channel.Shares,
                 Notices = _channel,
@@ -554,7 +555,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
         // The volume records a mount from its first greeting until its farewell.
         if (_channel.Term == 0 || _channel.IsExiting
-            || await RecordedClients.HasAsync(_meta, _context.Rid, CancellationToken.None) != false || _channel.IsExiting)
+            || await RecordedClients.HasAsync(_meta, _context.Rid, CancellationToken.None) != false
+            || _channel.IsExiting)
         {
             return true;
         }

@@ -76,7 +76,8 @@ internal sealed class DiskWitness(NodeContext context, int other)
             if (_readAt > start && block.WriteNr.Value <= _block.WriteNr.Value)
                 return;
             if (_readAt is { } last && block.WriteNr == _block.WriteNr)
-                _unchanged += TimeSpan.FromTicks(Math.Min(context.Time.GetElapsedTime(last, start).Ticks, MaxGap.Ticks));
+                _unchanged += TimeSpan.FromTicks(
+                    Math.Min(context.Time.GetElapsedTime(last, start).Ticks, MaxGap.Ticks));
             else
                 _unchanged = default;
             (_block, _readAt) = (block, context.Time.GetTimestamp());

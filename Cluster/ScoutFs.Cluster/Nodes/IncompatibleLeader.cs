@@ -16,7 +16,9 @@ internal static class IncompatibleLeader
     /// <summary>Finds an incompatible leader that may still be running.</summary>
     public static async ValueTask<QuorumLeader?> FindAsync(
         QuorumSnapshot snapshot, NodeContext context, CancellationToken cancellationToken) =>
-        snapshot.TryFindLeader(out var leader) && await MayLiveAsync(leader, context, cancellationToken) ? leader : null;
+        snapshot.TryFindLeader(out var leader) && await MayLiveAsync(leader, context, cancellationToken)
+            ? leader
+            : null;
 
     /// <summary>Whether a leader is incompatible and not known to be dead.</summary>
     public static async ValueTask<bool> MayLiveAsync(

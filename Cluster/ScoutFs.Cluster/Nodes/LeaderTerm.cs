@@ -90,7 +90,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private TimeSpan HealthyTime => _context.Storage.HealthyTime;
 
     /// <summary>Time since a mount joined this leader.</summary>
-    public TimeSpan AgeOf(ulong rid) => _seen.TryGetValue(rid, out long at) ? _context.Time.GetElapsedTime(at) : default;
+    public TimeSpan AgeOf(ulong rid) =>
+        _seen.TryGetValue(rid, out long at) ? _context.Time.GetElapsedTime(at) : default;
 
     /// <summary>Fences earlier leaders, reads the volume and begins to serve.</summary>
     /// <returns>Empty, or the reason why this node cannot be the leader.</returns>
@@ -101,7 +102,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
             return fault;
         _leases.OnFormerLeaders(former, _quorumAtStart);
         var error = await _host.StartAsync(
-            _context.Meta.Open(), _context.Data, _context.Leader, _context.Prng.Fork("leader " + _term), _host.Stopping);
+            _context.Meta.Open(), _context.Data, _context.Leader, _context.Prng.Fork("leader " + _term),
+            _host.Stopping);
         if (Leader is not { } leader)
             return _host.Damage.Length > 0 ? _host.Damage : $"the leader cannot start: {FsErrorTable.TextOf(error)}";
         var stamps = new PairStamps(_context.Meta.Open(), _context.SharedData.Open(), _context.Super.Header.Fsid);
@@ -264,7 +266,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
             var recovering = leader.Recovery.PendingRids;
             var rids = leader.Commit.Stable.Clients.Keys;
             if (!rids.All(_seen.ContainsKey))
-                _seen = rids.ToDictionary(rid => rid, rid => _seen.GetValueOrDefault(rid, _context.Time.GetTimestamp()));
+                _seen = rids.ToDictionary(
+                    rid => rid, rid => _seen.GetValueOrDefault(rid, _context.Time.GetTimestamp()));
             var missing = rids.Where(rid => !Sessions!.IsConnected(rid) && !recovering.Contains(rid)).ToHashSet();
             _hasMissingMounts = !rids.All(Sessions!.IsConnected);
 

@@ -332,7 +332,8 @@ internal sealed class Voter : IDisposable
     {
         using var records = _context.OpenRecords();
         long start = _context.Time.GetTimestamp();
-        _context.Pulse.OnEnded(await records.WriteAsync(_slot.Nr, _context.Rid, QuorumEventKind.Term, term, Now), start);
+        _context.Pulse.OnEnded(
+            await records.WriteAsync(_slot.Nr, _context.Rid, QuorumEventKind.Term, term, Now), start);
     }
 
     // Called after a step, with the role and term from before it.

@@ -9,7 +9,8 @@ public sealed class CitationRulesTests
 {
     [Test]
     public void Check_Repository_Holds() => Report.None(SourceTree.Texts
-        .Where(file => !file.IsBelow("Tests/Suites/Tidy/") || !file.Name.EndsWith("RulesTests.cs", StringComparison.Ordinal))
+        .Where(file => !file.IsBelow("Tests/Suites/Tidy/")
+            || !file.Name.EndsWith("RulesTests.cs", StringComparison.Ordinal))
         .SelectMany(file => CitationRules.Check(file, path => SourceTree.Find(path) is not null)));
 
     [TestCase("// See cluster §4.6.", 1)]

@@ -78,7 +78,8 @@ public static class ProjectRules
             yield break;
         if (!MayReference.TryGetValue(name, out ImmutableArray<string> allowed))
         {
-            yield return project.At(0, $"{name} is in no table of who may reference whom (Tests/Suites/Tidy/ProjectRules.cs)");
+            yield return project.At(
+                0, $"{name} is in no table of who may reference whom (Tests/Suites/Tidy/ProjectRules.cs)");
             yield break;
         }
 

@@ -69,7 +69,8 @@ public static class TreeRules
 
             string? layer = LayerOf(path);
             if (layer is not null && Layering.RankOf(layer) < 0)
-                yield return new Violation(path, 0, $"{layer} is no layer of the engine (Tests/Suites/Tidy/Layering.cs)");
+                yield return new Violation(
+                    path, 0, $"{layer} is no layer of the engine (Tests/Suites/Tidy/Layering.cs)");
             if (IsBelow(path, CommandLineFolder)
                 && path[CommandLineFolder.Length..].Split('/') is { Length: > 1 } parts
                 && !CommandLineRooms.ContainsKey(parts[0]))

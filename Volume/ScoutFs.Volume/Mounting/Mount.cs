@@ -95,7 +95,8 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             _gate, dependencies.LockTransport, this, options.LockIdleCount, dependencies.Time, dependencies.Counters);
         _buffers = new DataBuffers(_gate, dependencies.DataDevice, options.DataBufferBytes);
         Transaction = new Transaction(
-            _gate, _items, _cache, meta, dependencies.Leader, _buffers, dependencies.Time, dependencies.Prng.Fork("blocks"))
+            _gate, _items, _cache, meta, dependencies.Leader, _buffers, dependencies.Time,
+            dependencies.Prng.Fork("blocks"))
         {
             WithLeader = dependencies.WithLeader,
         };

@@ -13,7 +13,7 @@ namespace ScoutFs.Testing.Windows.Recordings;
 
 /// <summary>
 /// The functions of Win32 and .NET that were recorded, with the calls of the kernel that Wine made for them. Windows
-/// makes others: <see cref="Host.Win32.Win32Calls"/>.
+/// makes others: <see cref="WinFsp.Host.Win32.Win32Calls"/>.
 /// </summary>
 internal sealed partial class WineFunctions(NtCalls calls)
 {

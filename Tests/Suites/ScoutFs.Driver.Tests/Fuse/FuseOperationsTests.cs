@@ -227,6 +227,7 @@ internal sealed class FuseOperationsTests : MountedFixture
     [TestCase(FuseOpcode.Lookup)]
     [TestCase(FuseOpcode.GetXattr)]
     [TestCase(FuseOpcode.Write)]
+    [NonParallelizable]
     public async Task Request_ThatNeedsMemoryOnly_AllocatesNothing(FuseOpcode opcode)
     {
         ulong ino = await MakeFileAsync("f", Random(9000));

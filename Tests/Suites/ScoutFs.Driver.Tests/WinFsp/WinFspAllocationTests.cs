@@ -7,6 +7,7 @@ using ScoutFs.Driver.WinFsp.Hosting;
 namespace ScoutFs.Driver.Tests.WinFsp;
 
 /// <summary>Requests that programs make all the time cost no objects.</summary>
+[NonParallelizable]
 internal sealed class WinFspAllocationTests : WinFspFixture
 {
     private const int Rounds = 200;

@@ -255,6 +255,7 @@ internal sealed class WinFspOperationsTests : WinFspFixture
 #if !DEBUG
     // Of what the JIT optimizes: unoptimized async methods are objects.
     [Test]
+    [NonParallelizable]
     public async Task Question_ThatNeedsMemoryOnly_AllocatesNothing()
     {
         await MakeClosedAsync(@"\d", OpenOptions.IsDirectory);

@@ -161,6 +161,7 @@ internal sealed class FileReadTests : MountedFixture
     }
 
     [Test]
+    [NonParallelizable]
     public async Task Read_BufferedOrOnDevice_AllocatesNothing()
     {
         ulong ino = await MakeFileAsync("f", Random(1 << 20));
