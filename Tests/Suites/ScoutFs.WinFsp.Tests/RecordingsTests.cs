@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Windows.Recordings;
 using ScoutFs.WinFsp.Host;
+using ScoutFs.WinFsp.Recordings;
 
 namespace ScoutFs.WinFsp;
 
