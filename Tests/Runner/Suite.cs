@@ -59,7 +59,7 @@ internal sealed record Suite(string Name, string Project, string Folder)
         string[] command =
         [
             .. OperatingSystem.IsLinux() ? ["/bin/sh", Path.GetFullPath("Tests/isolate")] : Array.Empty<string>(),
-            program, "--no-ansi", "--no-progress", "--settings", settings, .. options,
+            program, "--no-ansi", "--progress", "off", "--settings", settings, .. options,
             .. options.Contains("--output") ? Array.Empty<string>() : ["--output", "Detailed"],
         ];
         var elapsed = Stopwatch.StartNew();
