@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Text.RegularExpressions;
@@ -20,12 +21,28 @@ internal sealed partial class ReferencePageTests
     {
         // The groups, unlike Command.Hidden, are the same on every OS.
         var commands = Program.CreateRoot().Subcommands.ToDictionary(command => command.Name, StringComparer.Ordinal);
-        Check("commands.md", "scoutfs", CliCommandGroups.All.SelectMany(group => (IEnumerable<string>)
-        [
-            $"## {group.Heading.TrimEnd(':')}",
-            CommandReference.Index("scoutfs", group.Names.Select(name => commands[name])),
-            .. group.Names.SelectMany(name => CommandReference.Sections("scoutfs", commands[name], NotesOf)),
-        ]));
+        foreach (var (heading, names) in CliCommandGroups.All)
+        {
+            var sections = names.SelectMany(name => CommandReference.Sections("scoutfs", commands[name], NotesOf))
+                .Select(block => block.StartsWith("### ", StringComparison.Ordinal) ? block[1..] : block);
+            string index = CommandReference.Index("scoutfs", names.Select(name => commands[name]));
+            Check(PageOf(heading), "scoutfs", [index, .. sections]);
+        }
+    }
+
+    [Test]
+    public void Reference_Page_CommandIndex()
+    {
+        Check("commands.md", "scoutfs", Table(["Page", "Commands"], CliCommandGroups.All.Select(group => new[]
+        {
+            $"[{group.Heading}]({PageOf(group.Heading)})",
+            string.Join(", ", group.Names.Select(name => $"[{Code(name)}]({PageOf(group.Heading)}#scoutfs-{name})")),
+        })));
+        Assert.That(
+            Directory.GetFiles(Path.Combine(Root, "docs", "reference", "commands"))
+                .Select(path => $"commands/{Path.GetFileName(path)}"),
+            Is.EquivalentTo(CliCommandGroups.All.Select(group => PageOf(group.Heading))),
+            "Each group of commands has one page.");
     }
 
     [Test]
@@ -44,6 +61,9 @@ internal sealed partial class ReferencePageTests
         }));
         Check("cmdlets.md", "cmdlets", [index, .. cmdlets.SelectMany(Section)]);
     }
+
+    private static string PageOf(string heading) =>
+        $"commands/{heading[..heading.LastIndexOf(' ')].ToLowerInvariant().Replace(' ', '-')}.md";
 
     private static IEnumerable<string> NotesOf(Command command) => command is not CliCommand known ? [] :
     [
