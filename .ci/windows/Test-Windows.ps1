@@ -1,6 +1,6 @@
 <#
 .SYNOPSIS
-Installs ScoutFS on a disposable Windows machine and tests it there: see docs/internals/testing.md, "On real Windows".
+Installs ScoutFS on a disposable Windows machine and tests it there: see docs/internals/testing/windows.md.
 
 .DESCRIPTION
 Installs WinFsp and the iSCSI target, changes the SAN policy and the firewall, and uses the drives S:, T: and U:. It

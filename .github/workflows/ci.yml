@@ -1,4 +1,4 @@
-# The logic is in .ci/run and .ci/windows, so that it also runs outside GitHub: see docs/internals/testing.md.
+# The logic is in .ci/run and .ci/windows, so that it also runs outside GitHub: see docs/internals/testing/ci.md.
 name: CI
 
 on:

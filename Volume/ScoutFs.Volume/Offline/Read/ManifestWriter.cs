@@ -19,7 +19,7 @@ public readonly record struct WalkProgress(long Paths, long Bytes);
 /// <summary>Writes the manifest of a subtree: one JSON line per path, sorted bytewise by path.</summary>
 /// <remarks>
 /// <para>Each line has the attributes, times in nanoseconds, xattrs and a hash of the file data. Fields and formatting
-/// match the manifests taken from mounted volumes (docs/internals/testing.md), so that the two can be compared as
+/// match the manifests taken from mounted volumes (Tests/Golden/README.md), so that the two can be compared as
 /// text.</para>
 /// <para>Memory use does not grow with the volume. Not thread-safe, like the <see cref="VolumeReader"/>.</para>
 /// </remarks>
