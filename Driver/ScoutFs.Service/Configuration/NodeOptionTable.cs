@@ -194,7 +194,8 @@ internal static class NodeOptionTable
             "file_cache_mib", 0, 1 << 20,
             (options, value) => options with { FileCacheBytes = (long)value * Mebibyte },
             options => (ulong)(options.FileCacheBytes / Mebibyte),
-            "size of the read cache for file data in cluster mode; standalone mounts use the OS cache"),
+            "size of the read cache for file data in cluster mode; standalone mounts have none, and use the OS "
+                + "cache on Linux or with kernel_cache=1"),
         NodeOption.Number(
             "request_timeout_s", 0, 65_535,
             (options, value) => options with { RequestTimeoutSec = (int)value },
@@ -215,7 +216,7 @@ internal static class NodeOptionTable
             "workers", 0, 64,
             (options, value) => options with { Workers = (int)value },
             options => (ulong)options.Workers,
-            "number of request threads; 0: automatic"),
+            "number of request threads on /dev/fuse; 0: automatic. No effect over io_uring or on Windows"),
         NodeOption.Number(
             "shared_mappings", 0, 1,
             (options, value) => options with { HasSharedMappings = value == 1 },
