@@ -72,7 +72,7 @@ internal sealed class ModuleTests
     [Test]
     public void Help_Document_IsThatOfTheSources()
     {
-        string module = Path.Combine(SourceFolder(), "..", "..", "Admin", "ScoutFs.PowerShell", "Module");
+        string module = Path.Combine(SourceFolder(), "..", "..", "..", "Admin", "ScoutFs.PowerShell", "Module");
         string path = Path.Combine(module, "en-US", HelpFile);
         string text = HelpDocument.Write(Cmdlets);
         if (Environment.GetEnvironmentVariable("TIDY_REWRITE") == "1")
