@@ -1,6 +1,7 @@
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cli.Bridge;
 using ScoutFs.Cli.Mounts;
@@ -24,8 +25,8 @@ internal sealed class BridgeNodesTests
         using var images = await CliImages.FormattedAsync();
         string directory = images.InDirectory("mnt");
         _ = Directory.CreateDirectory(directory);
-        using var byMount = new BridgeNodes(new ManualTime());
-        using var byFile = new BridgeNodes(new ManualTime());
+        using var byMount = new BridgeNodes(new FakeTimeProvider());
+        using var byFile = new BridgeNodes(new FakeTimeProvider());
         _ = await byMount.FindAllAsync(None);
         _ = await byFile.FindAllAsync(None);
         _ = (await CliRun.RunAsync("mount", images.Meta, images.Data, directory)).Expect(0);

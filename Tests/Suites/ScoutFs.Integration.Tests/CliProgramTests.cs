@@ -6,6 +6,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cli;
 using ScoutFs.Cli.Shared;
@@ -268,7 +269,7 @@ internal sealed class CliProgramTests
     [Test]
     public async Task Progress_NoTerminal_IsNotShown()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         using var output = new MemoryStream();
         await using var error = new StringWriter { NewLine = "\n" };
         var console = new CliConsole(output, error, false, false, time);
@@ -278,7 +279,7 @@ internal sealed class CliProgramTests
             for (int done = 0; done < 12; done++)
             {
                 progress.Report("reading", done, 12);
-                time.Ticks += TimeSpan.TicksPerSecond;
+                time.Advance(TimeSpan.FromSeconds(1));
             }
 
             return Task.FromResult(0);

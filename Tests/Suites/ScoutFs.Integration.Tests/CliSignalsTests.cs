@@ -4,6 +4,7 @@ using System.IO;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cli.Shared;
 
@@ -12,7 +13,7 @@ namespace ScoutFs.Integration.Tests;
 /// <summary>Signals end commands as people expect, whether or not anybody reads what is said about it.</summary>
 internal sealed class CliSignalsTests
 {
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private CliConsole _console = null!;
 
     [SetUp]
@@ -25,7 +26,7 @@ internal sealed class CliSignalsTests
         Assert.That(Take(signals, PosixSignal.SIGINT), Is.True);
         Assert.That(signals.Token.IsCancellationRequested, Is.True);
         Assert.That(Take(signals, PosixSignal.SIGINT), Is.True, "One Ctrl-C may come twice.");
-        _time.Ticks += TimeSpan.TicksPerSecond;
+        _time.Advance(TimeSpan.FromSeconds(1));
         Assert.That(Take(signals, PosixSignal.SIGINT), Is.False);
     }
 
@@ -38,7 +39,7 @@ internal sealed class CliSignalsTests
         foreach (var signal in (PosixSignal[])[PosixSignal.SIGHUP, PosixSignal.SIGHUP, PosixSignal.SIGTERM])
         {
             Assert.That(Take(signals, signal), Is.True);
-            _time.Ticks += TimeSpan.TicksPerSecond;
+            _time.Advance(TimeSpan.FromSeconds(1));
         }
 
         Assert.That(counts, Is.EqualTo(new[] { 1, 2 }));

@@ -14,6 +14,7 @@ using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -169,7 +170,7 @@ internal sealed class ClusterSetupTests
         _ = (await CliRun.RunAsync("cluster", "test", "-o", options, _images.Meta, _images.Data)).Expect(0);
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         await using var error = new WatchedWriter("leader", stop);
-        var console = new CliConsole(Stream.Null, error, false, false, new HurriedTime());
+        var console = new CliConsole(Stream.Null, error, false, false, new AdjustableTime { Speed = 100 });
         _ = await Program.RunAsync(
             ["mount", "-o", options, _images.Meta, _images.Data, _first.MountPoint], console, stop.Token);
         CliSession.DeleteLog(_first.MountPoint);
@@ -185,11 +186,5 @@ internal sealed class ClusterSetupTests
             if (value?.Contains(word, StringComparison.Ordinal) == true)
                 stop.Cancel();
         }
-    }
-
-    /// <summary>Elapsed times look a hundred times as long.</summary>
-    private sealed class HurriedTime : TimeProvider
-    {
-        public override long TimestampFrequency => base.TimestampFrequency / 100;
     }
 }

@@ -1,13 +1,13 @@
 using System;
 using System.Diagnostics;
 using System.IO;
-using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Integration.Tests.Devices;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -120,7 +120,9 @@ internal sealed class RunningClusterTests
         await using var spare = TestDisk.Create(DiskKind.Image, 1 << 20);
         await using var lower = spare.AddLoop(isMeta ? _images.Meta : _images.Data, "--direct-io=on");
         await using var upper = spare.AddLoop(lower.Path, "--direct-io=on");
-        var guard = new DeviceGuard(new SlowTime(), static _ => { })
+
+        // Gives the node half a minute for a heartbeat.
+        var guard = new DeviceGuard(new ScaledTime(8), static _ => { })
         {
             Policy = HolderPolicy.Force,
             Records = new(new LocalMountRegistry(_images.InDirectory("other host"), "another boot")),
@@ -155,11 +157,4 @@ internal sealed class RunningClusterTests
 
     private Task<CliRun> RepairAsync(string meta, string data) => CliRun.RunAsync(
         "repair", meta, data, "--take-over", "--to", _images.InDirectory("new.img"), "--create", "8G");
-
-    // Gives the node half a minute for a heartbeat.
-    private sealed class SlowTime : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime * 8, period);
-    }
 }

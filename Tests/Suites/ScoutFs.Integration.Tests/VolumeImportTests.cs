@@ -7,11 +7,13 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cli;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Import;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Integration.Tests;
@@ -105,12 +107,12 @@ internal sealed class VolumeImportTests
     {
         string tree = _images.InDirectory("tree");
         ImportTree.Make(tree);
-        using var interrupt = new CancellationTokenSource();
         await using var error = new StringWriter();
 
-        // Every change asks for the time.
-        var time = new InterruptingTime(interrupt, callsBefore: 200);
-        var console = new CliConsole(Stream.Null, error, false, false, time);
+        // Every change reads the date, and the 200th reading interrupts.
+        var calendar = new FakeTimeProvider(DateTimeOffset.UtcNow) { AutoAdvanceAmount = TimeSpan.FromMilliseconds(1) };
+        using var interrupt = new CancellationTokenSource(TimeSpan.FromMilliseconds(200), calendar);
+        var console = new CliConsole(Stream.Null, error, false, false, new ScaledTime { Calendar = calendar });
         string[] words = ["volume", "import", tree, _images.Meta, _images.Data, "/"];
         int exitCode = await Program.RunAsync(words, console, interrupt.Token);
         Assert.That(exitCode, Is.EqualTo(Program.ExitInterrupted), error.ToString());
@@ -421,18 +423,5 @@ internal sealed class VolumeImportTests
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());
-    }
-
-    /// <summary>A clock that interrupts when it has been looked at often enough.</summary>
-    private sealed class InterruptingTime(CancellationTokenSource interrupt, int callsBefore) : TimeProvider
-    {
-        private int _calls;
-
-        public override DateTimeOffset GetUtcNow()
-        {
-            if (Interlocked.Increment(ref _calls) == callsBefore)
-                interrupt.Cancel();
-            return base.GetUtcNow();
-        }
     }
 }

@@ -10,6 +10,7 @@ using NUnit.Framework;
 using ScoutFs.AdminApi;
 using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
@@ -359,7 +360,7 @@ public sealed class ArchiveServiceTests
     [Test]
     public async Task Unmount_WhileSomebodyFollows_EndsHisCall(CancellationToken cancellationToken)
     {
-        var time = new GatedTime();
+        var time = new SteppedTime();
         await using var service = await TestService.ListenAsync(adminTime: time);
         await service.MountAsync();
         var request = new WalkRequest { Index = InodeIndex.MetaSeq, Follows = true };
@@ -368,7 +369,7 @@ public sealed class ArchiveServiceTests
         Assert.That(await pieces.MoveNextAsync(), Is.True);
 
         // Until the call waits for changes: an unmount during a write resets the stream instead.
-        await time.Waiting.Task.WaitAsync(cancellationToken);
+        _ = await time.WaitForTimerAsync(cancellationToken);
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
         var failure = await Assert.ThrowsAsync<NodeAdminException>(async () =>
         {

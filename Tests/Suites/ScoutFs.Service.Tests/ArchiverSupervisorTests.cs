@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using System.Linq;
 using System.Runtime.Versioning;
@@ -6,6 +7,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Tests.Network;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Service.Tests;
 
@@ -29,7 +31,9 @@ public sealed class ArchiverSupervisorTests
             File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
             var log = new ListLog();
             using var stop = new CancellationTokenSource();
-            var running = new ArchiverSupervisor(program, "/a.json", new HastyTime(), log).RunAsync(stop.Token);
+            var time = new SteppedTime();
+            var running = new ArchiverSupervisor(program, "/a.json", time, log).RunAsync(stop.Token);
+            await time.ExpireAsync(TimeSpan.FromSeconds(5), cancellationToken);
             while (!log.Lines.Any(static line => line.Contains("run --config /a.json --until-eof")))
                 await Task.Delay(5, cancellationToken);
             await stop.CancelAsync();

@@ -6,6 +6,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -150,28 +151,17 @@ internal sealed class DeviceGuardTests
 
     private async Task<string?> FindRefusalAsync(HolderPolicy policy, Func<Task>? everySecond = null)
     {
-        var time = new SteppedTime(delay =>
-            (_waited += delay).Milliseconds == 0 && everySecond is not null ? everySecond() : Task.CompletedTask);
+        var time = new SteppedTime();
         var guard = new DeviceGuard(time, static _ => { }) { Policy = policy, Records = new(_records) };
         try
         {
-            await guard.CheckAsync([_meta, _data], None);
+            await time.RunAsync(guard.CheckAsync([_meta, _data], None), meanwhile: delay =>
+                (_waited += delay).Milliseconds == 0 && everySecond is not null ? everySecond() : Task.CompletedTask);
             return null;
         }
         catch (VolumeException refusal)
         {
             return refusal.Message;
-        }
-    }
-
-    // A timer fires as soon as the test has acted out its delay.
-    private sealed class SteppedTime(Func<TimeSpan, Task> pass) : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            var timer = base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
-            _ = pass(dueTime).ContinueWith(_ => timer.Change(TimeSpan.Zero, period), TaskScheduler.Default);
-            return timer;
         }
     }
 }

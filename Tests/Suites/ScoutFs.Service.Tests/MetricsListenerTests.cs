@@ -15,6 +15,7 @@ using ScoutFs.Hosting;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Observability;
 using ScoutFs.Service.Tests.Network;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Service.Tests;
 
@@ -76,7 +77,9 @@ public sealed class MetricsListenerTests
     public async Task Request_WithTokenFile_NeedsTheCurrentToken(CancellationToken cancellationToken)
     {
         string file = Save("token", Token + "\n");
-        await using var listener = await StartAsync(Address, _tls with { TokenFile = file }, new HastyTime());
+        var time = new SteppedTime();
+        await using var listener = await StartAsync(Address, _tls with { TokenFile = file }, time);
+        var interval = await time.WaitForTimerAsync(cancellationToken);
         Assert.That(await GetAsync(Address, Token), Is.EqualTo(HttpStatusCode.OK));
         foreach (string? wrong in new[] { null, Token[..^1], Token + "x" })
             Assert.That(await GetAsync(Address, wrong), Is.EqualTo(HttpStatusCode.Unauthorized));
@@ -84,13 +87,20 @@ public sealed class MetricsListenerTests
 
         // An unusable file changes nothing, and a usable one takes effect.
         _ = Save("token", "");
-        await Task.Delay(300, cancellationToken);
+        await ReloadAsync();
         Assert.That(await GetAsync(Address, token: null), Is.EqualTo(HttpStatusCode.Unauthorized));
         Assert.That(await GetAsync(Address, Token), Is.EqualTo(HttpStatusCode.OK));
         _ = Save("token", Token + "-second");
-        while (await GetAsync(Address, Token + "-second") != HttpStatusCode.OK)
-            await Task.Delay(50, cancellationToken);
+        await ReloadAsync();
+        Assert.That(await GetAsync(Address, Token + "-second"), Is.EqualTo(HttpStatusCode.OK));
         Assert.That(await GetAsync(Address, Token), Is.EqualTo(HttpStatusCode.Unauthorized));
+
+        // The listener creates its next timer after it has read the files.
+        async Task ReloadAsync()
+        {
+            time.Advance(interval);
+            _ = await time.WaitForTimerAsync(cancellationToken);
+        }
     }
 
     [Test]

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Supervision;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Service.Tests;
 
@@ -14,12 +15,14 @@ public sealed class MountSupervisorTests
 {
     private readonly Queue<TestChild> _children = new();
     private CancellationTokenSource _stop = new();
+    private SteppedTime _time = new();
     private int _countStarts;
 
     [SetUp]
     public void Begin()
     {
         _stop = new CancellationTokenSource();
+        _time = new SteppedTime();
         _children.Clear();
         _countStarts = 0;
     }
@@ -34,8 +37,8 @@ public sealed class MountSupervisorTests
         var last = TestChild.Mounted();
         Prepare(TestChild.Failed("There is no disk yet.", ExitCodes.Failed), dying, last);
         dying.End(134);
-        var running = RunAsync(isPatient: true);
-        await WaitForStartsAsync(3);
+        var running = RunAsync();
+        await _time.RunAsync(WaitForStartsAsync(3));
         Assert.That(running.IsCompleted, Is.False);
         await _stop.CancelAsync();
         await running;
@@ -88,7 +91,7 @@ public sealed class MountSupervisorTests
         var running = RunAsync();
         await WaitForStartsAsync(1);
         await _stop.CancelAsync();
-        await running;
+        await _time.RunAsync(running);
         Assert.That(child.WasKilled, Is.True);
     }
 
@@ -100,7 +103,7 @@ public sealed class MountSupervisorTests
         Prepare(child);
         var running = RunAsync(force: CancellationToken.None);
         await _stop.CancelAsync();
-        await running.WaitAsync(cancellationToken);
+        await _time.RunAsync(running).WaitAsync(cancellationToken);
         Assert.That(child.WasKilled, Is.True);
     }
 
@@ -109,7 +112,7 @@ public sealed class MountSupervisorTests
     {
         var child = TestChild.Mounted(isObedient: false);
         Prepare(child);
-        var running = RunAsync(isPatient: true, force: new CancellationToken(canceled: true));
+        var running = RunAsync(force: new CancellationToken(canceled: true));
         await _stop.CancelAsync();
         await running;
         Assert.That((child.WasForced, child.WasKilled), Is.EqualTo((true, false)));
@@ -121,16 +124,14 @@ public sealed class MountSupervisorTests
             _children.Enqueue(child);
     }
 
-    // A patient supervisor kills a node after 20 seconds of real time, any other after a third of a second.
-    private Task RunAsync(bool isPatient = false, CancellationToken force = default) =>
-        new MountSupervisor(
-            "test", Start, TimeSpan.FromSeconds(isPatient ? 1970 : 1), new HastyTime(), NullLogger.Instance)
-        .RunAsync(_stop.Token, force);
+    private Task RunAsync(CancellationToken force = default) =>
+        new MountSupervisor("test", Start, TimeSpan.FromSeconds(1), _time, NullLogger.Instance)
+            .RunAsync(_stop.Token, force);
 
     // The children have already ended, so the supervisor runs synchronously until its first delay.
     private async Task<int> CountStartsWithoutDelayAsync()
     {
-        var running = new MountSupervisor("test", Start, TimeSpan.Zero, new StoppedTime(), NullLogger.Instance)
+        var running = new MountSupervisor("test", Start, TimeSpan.Zero, _time, NullLogger.Instance)
             .RunAsync(_stop.Token);
         await _stop.CancelAsync();
         await running;
@@ -147,13 +148,5 @@ public sealed class MountSupervisorTests
     {
         while (Volatile.Read(ref _countStarts) < count)
             await Task.Delay(5);
-    }
-
-    private sealed class StoppedTime : TimeProvider
-    {
-        public override long GetTimestamp() => 0;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
     }
 }

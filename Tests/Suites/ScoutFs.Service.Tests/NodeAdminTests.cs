@@ -11,6 +11,7 @@ using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Admin;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -99,9 +100,7 @@ public sealed class NodeAdminTests
     [Test]
     public async Task Unmount_DeviceSilent_SaysWhatItWaitsForAndForcedEnds(CancellationToken cancellationToken)
     {
-        // The isolated mount gets its real time to stop.
-        await using var service = await TestService.ListenAsync(
-            time: new HastyTime { Spared = TimeSpan.FromSeconds(3) });
+        await using var service = await TestService.ListenAsync(time: new ScaledTime(ShortenAllButTheStop));
         _ = await WriteToASilentDeviceAsync(service, cancellationToken);
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
         await AwaitFinalCommitAsync(service, cancellationToken);
@@ -118,7 +117,7 @@ public sealed class NodeAdminTests
     [Test]
     public async Task Signal_DeviceSilent_EndsAfterTheUnmountTimeout(CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(200), new HastyTime());
+        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(200), new ScaledTime(0.01));
         _ = await WriteToASilentDeviceAsync(service, cancellationToken);
         service.Signal();
         Assert.That(await service.ExitCode.WaitAsync(cancellationToken), Is.EqualTo(ExitCodes.NotClean));
@@ -129,7 +128,7 @@ public sealed class NodeAdminTests
     public async Task Unmount_CallOfTheOsHangs_ForcedEnds([Values] bool isSignal, CancellationToken cancellationToken)
     {
         using var returns = new ManualResetEventSlim();
-        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(200), new HastyTime());
+        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(200), new ScaledTime(0.01));
         await service.MountAsync();
         service.FrontEnd.Unmounting = () => returns.Wait(cancellationToken);
         if (isSignal)
@@ -143,8 +142,7 @@ public sealed class NodeAdminTests
     [Test]
     public async Task Unmount_StuckAfterACommitTimedOut_NamesTheCommit(CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(
-            time: new HastyTime { Spared = TimeSpan.FromSeconds(3) });
+        await using var service = await TestService.ListenAsync(time: new ScaledTime(ShortenAllButTheStop));
         var device = await WriteToASilentDeviceAsync(service, cancellationToken);
         service.Node.Mount!.AddLoop(static _ => new TaskCompletionSource().Task);
         _ = service.FrontEnd.Fs.SyncAsync(CancellationToken.None).AsTask();
@@ -163,7 +161,7 @@ public sealed class NodeAdminTests
     public async Task Node_ThatEndsWithAWriteUnderWay_IsNotTakenForDead(
         [Values] bool isUnmountStuck, CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(time: new HastyTime());
+        await using var service = await TestService.ListenAsync(time: new ScaledTime(0.01));
         var device = await WriteToASilentDeviceAsync(service, cancellationToken);
         if (isUnmountStuck)
             service.Node.Mount!.AddLoop(static _ => new TaskCompletionSource().Task);
@@ -479,4 +477,8 @@ public sealed class NodeAdminTests
         _ = await fs.WriteAsync(ino, 0, new byte[4096], false, false, cancellationToken);
         return device;
     }
+
+    // The isolated mount gets its real time to stop.
+    private static TimeSpan ShortenAllButTheStop(TimeSpan delay) =>
+        delay == TimeSpan.FromSeconds(3) ? delay : delay / 100;
 }

@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Devices;
 using ScoutFs.Service.Observability;
@@ -18,8 +19,7 @@ internal sealed class ReadErrorLogTests
     {
         string path = Path.Combine(Path.GetTempPath(), "scoutfs-" + Path.GetRandomFileName());
         BlockDevices.CreateImage(path, 1 << 20);
-        var (log, time) = (new ListLog(), new AdjustableTime());
-        time.Pause();
+        var (log, time) = (new ListLog(), new FakeTimeProvider());
         await using (var device = BlockDevices.Open(path, DeviceOpenOptions.ForReading).Device!)
         {
             device.ReadFailed = new ReadErrorLog(time, log).Report;

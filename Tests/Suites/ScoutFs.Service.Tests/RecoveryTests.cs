@@ -12,6 +12,7 @@ using ScoutFs.Service.Lifecycle;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -34,7 +35,7 @@ internal sealed class RecoveryTests
     private DirectoryInfo _folder = null!;
     private IBlockDevice _meta = null!;
     private IBlockDevice _data = null!;
-    private ShortWaits _time = new(WriterPollSeconds);
+    private ScaledTime _time = ShortWaits(WriterPollSeconds);
     private string _options = "";
     private string _records = "";
     private bool _isTakeOver;
@@ -93,7 +94,7 @@ internal sealed class RecoveryTests
     public async Task Mount_DiskRemovedWhileWaitingForALeader_Fails()
     {
         await FormatClusterAsync(countSlots: 3);
-        _time = new ShortWaits(DevicePollSeconds);
+        _time = ShortWaits(DevicePollSeconds);
         _loss = new DeviceLoss("meta was removed.", IsRemoved: true);
         var refusal = await Assert.ThrowsAsync<NodeException>(
             () => MountAsync("boot 1", Server).WaitAsync(TimeSpan.FromSeconds(50)));
@@ -105,7 +106,7 @@ internal sealed class RecoveryTests
     {
         await using var meta = _meta;
         (_meta, _options) = (new RemovedDevice(meta), options);
-        _time = new ShortWaits(DevicePollSeconds);
+        _time = ShortWaits(DevicePollSeconds);
         _loss = new DeviceLoss("meta was removed.", IsRemoved: true);
 
         var refusal = await Assert.ThrowsAsync<NodeException>(
@@ -176,13 +177,13 @@ internal sealed class RecoveryTests
         ulong rid = original.Mount!.Transaction.Rid;
         var clone = _folder.CreateSubdirectory("clone");
         new LocalMountRegistry(clone.FullName, "boot 1", Server).Record(rid)!.Dispose();
-        var time = new GatedTime();
+        var time = new SteppedTime();
         var proof = new DeadMountProof(new(clone.FullName, "boot 2", Server), _meta, false, time, static _ => { });
         var judging = proof.EvaluateAsync(rid, CancellationToken.None).AsTask();
-        await time.Waiting.Task;
+        var delay = await time.WaitForTimerAsync(CancellationToken.None);
         await CreateAsync(original);
-        time.Open.SetResult();
-        Assert.That((await judging).IsDead, Is.False);
+        time.Advance(delay);
+        Assert.That((await time.RunAsync(judging)).IsDead, Is.False);
         Assert.That(proof.Refusal, Does.Contain("is writing to the volume"));
     }
 
@@ -208,7 +209,7 @@ internal sealed class RecoveryTests
     [TestCase(true)]
     public async Task Serve_DiskRemovedWithAFileOpen_ExitsAndTheNextMountRecovers(bool isIsolatedBefore)
     {
-        _time = new ShortWaits(DevicePollSeconds);
+        _time = ShortWaits(DevicePollSeconds);
         var frontEnd = new TestFrontEnd { User = "vim (process 7)" };
         var node = await MountAsync("boot 1", Server, frontEnd);
         await CreateAsync(node);
@@ -310,20 +311,6 @@ internal sealed class RecoveryTests
     }
 
     /// <summary>Shortens waits of one length, and leaves all other timeouts alone.</summary>
-    private sealed class ShortWaits(int seconds) : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            new ShortTimer(base.CreateTimer(callback, state, Shorten(dueTime), period), this);
-
-        private TimeSpan Shorten(TimeSpan time) => time == TimeSpan.FromSeconds(seconds) ? time / 100 : time;
-
-        private sealed class ShortTimer(ITimer timer, ShortWaits time) : ITimer
-        {
-            public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(time.Shorten(dueTime), period);
-
-            public void Dispose() => timer.Dispose();
-
-            public ValueTask DisposeAsync() => timer.DisposeAsync();
-        }
-    }
+    private static ScaledTime ShortWaits(int seconds) =>
+        new(delay => delay == TimeSpan.FromSeconds(seconds) ? delay / 100 : delay);
 }

@@ -11,6 +11,7 @@ using ScoutFs.AdminApi;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Service.Tests;
 
@@ -28,7 +29,7 @@ internal sealed class SupervisedVolumesTests : IDisposable
     private bool _isAllowed = true;
 
     public SupervisedVolumesTests() => _volumes = new SupervisedVolumes(
-        Start, TimeSpan.FromSeconds(1), new QuickRestarts(), NullLogger.Instance, _stop.Token, CancellationToken.None);
+        Start, TimeSpan.FromSeconds(1), QuickRestarts(), NullLogger.Instance, _stop.Token, CancellationToken.None);
 
     public void Dispose()
     {
@@ -157,9 +158,5 @@ internal sealed class SupervisedVolumesTests : IDisposable
     }
 
     /// <summary>Skips the first restart delay, and leaves the timeouts alone.</summary>
-    private sealed class QuickRestarts : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime == TimeSpan.FromSeconds(5) ? TimeSpan.Zero : dueTime, period);
-    }
+    private static ScaledTime QuickRestarts() => new(delay => delay == TimeSpan.FromSeconds(5) ? TimeSpan.Zero : delay);
 }

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Testing.Windows.Recordings;
 using ScoutFs.WinFsp.Host;
@@ -12,7 +13,7 @@ namespace ScoutFs.WinFsp;
 /// <summary>The simulated host does what WinFsp's own code was recorded to do, line for line.</summary>
 public sealed class RecordingsTests
 {
-    private static readonly ManualTime Time = new();
+    private readonly FakeTimeProvider _time = new();
 
     private static IEnumerable<TestCaseData> Groups
         => RecordedFiles.Groups.Select(group => new TestCaseData(group).SetArgDisplayNames(group));
@@ -20,7 +21,7 @@ public sealed class RecordingsTests
     [OneTimeSetUp]
     public void InstallHost()
     {
-        SimulatedHost.Install(Time);
+        SimulatedHost.Install(_time);
     }
 
     [TestCaseSource(nameof(Groups))]
@@ -41,12 +42,12 @@ public sealed class RecordingsTests
         => Assert.That(RecordedFiles.Groups.SelectMany(RecordedFiles.Scenarios).Count(), Is.EqualTo(746));
 
     /// <summary>The first line that is not as recorded; null when all are.</summary>
-    private static async Task<string?> FindDifferenceAsync(Scenario scenario)
+    private async Task<string?> FindDifferenceAsync(Scenario scenario)
     {
         List<string> played;
         try
         {
-            played = await new ScenarioPlayer(scenario, Time).PlayAsync();
+            played = await new ScenarioPlayer(scenario, _time).PlayAsync();
         }
         catch (Exception exception) when (exception is NotSupportedException or TimeoutException)
         {

@@ -3,7 +3,9 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using ScoutFs.Testing.Model;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -90,7 +92,9 @@ public sealed class ThreadsMachine(ThreadsOptions options)
 
     private async Task WorkAsync(ulong seed, Action<long> onDone)
     {
-        var time = new StandingTime();
+        // The date stands still, so that the model knows the time of an operation; timers are real.
+        var calendar = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(60));
+        var time = new ScaledTime { Calendar = calendar };
         var prng = new Prng(seed);
         var (meta, data) = await TestNode.FormatAsync();
         var node = await TestNode.StartAsync(meta, data, prng.NextUInt64(), time: time);
@@ -115,20 +119,10 @@ public sealed class ThreadsMachine(ThreadsOptions options)
             options.OnUnmounted(done);
             if (mount == options.CountMounts)
                 return;
-            time.GoOn();
+            calendar.Advance(TimeSpan.FromTicks(12_345_678));
             node = await TestNode.StartAsync(meta, data, prng.NextUInt64(), time: time);
             foreach (var caller in callers)
                 caller.Driver.Fs = node.Fs;
         }
-    }
-
-    // Stands still, so that the model knows the time of an operation; timers are real.
-    private sealed class StandingTime : TimeProvider
-    {
-        private long _ticks = DateTimeOffset.UnixEpoch.AddYears(60).UtcTicks;
-
-        public override DateTimeOffset GetUtcNow() => new(Interlocked.Read(ref _ticks), TimeSpan.Zero);
-
-        public void GoOn() => Interlocked.Add(ref _ticks, 12_345_678);
     }
 }

@@ -12,6 +12,7 @@ using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Catalogue;
 
@@ -37,8 +38,8 @@ internal sealed class FirstReleaseTests
         Assert.That(mark.Format, Is.EqualTo(1));
         if (isUpgraded)
         {
-            var time = new InstantTimers(static () => Task.CompletedTask);
-            Assert.That(await FormatUpgrade.RunAsync(archive.Store, time, None));
+            var time = new SteppedTime();
+            Assert.That(await time.RunAsync(FormatUpgrade.RunAsync(archive.Store, time, None)));
             Assert.That(await StoreMark.ReadAsync(archive.Store, None), Is.EqualTo(mark with { Format = 2 }));
         }
 
@@ -65,7 +66,7 @@ internal sealed class FirstReleaseTests
                 record.Ino, record.Copy! with { Version = inode!.DataVersion }, isBorrowed: false, None);
         }
 
-        archive.Time.Pass(TimeSpan.FromDays(3650));
+        archive.Time.Advance(TimeSpan.FromDays(3650));
         var cleaner = new CatalogueCleaner(
             archive.Volume, archive.Store, new CleanSettings(default, default), archive.Time);
         var result = await cleaner.CleanAsync(fsid, isDry: false, null, None);
@@ -85,9 +86,11 @@ internal sealed class FirstReleaseTests
         ulong fsid = Convert.ToUInt64((await VolumeRecord.ListAsync(archive.Store, None)).Single().Fsid, 16);
         var other = new MoverGroup(archive.Store, fsid, "other", archive.Time);
         await other.BeatAsync(archive.Positions, None);
-        var time = new InstantTimers(() => isRunning ? other.BeatAsync(archive.Positions, None) : Task.CompletedTask);
+        var time = new SteppedTime();
         Assert.That(
-            () => FormatUpgrade.RunAsync(archive.Store, time, None),
+            () => time.RunAsync(
+                FormatUpgrade.RunAsync(archive.Store, time, None),
+                meanwhile: _ => isRunning ? other.BeatAsync(archive.Positions, None) : Task.CompletedTask),
             isRunning ? Throws.TypeOf<StoreException>().With.Message.Contain("other") : Throws.Nothing);
         Assert.That((await StoreMark.ReadAsync(archive.Store, None)).Format, Is.EqualTo(isRunning ? 1 : 2));
     }
@@ -114,15 +117,5 @@ internal sealed class FirstReleaseTests
         }
 
         return archive;
-    }
-
-    // Each delay ends immediately, after a step that stands for what happens during it.
-    private sealed class InstantTimers(Func<Task> meanwhile) : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Assert.That(meanwhile().IsCompletedSuccessfully);
-            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
-        }
     }
 }

@@ -1,6 +1,6 @@
 using System;
 using System.Collections.Generic;
-using System.Threading;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Commands;
 
@@ -14,32 +14,22 @@ internal sealed class StallNoticeTests
     public void Check_SamplesOfProgress_ReportsEachStallOnce(string samples, string expected)
     {
         var pending = new Queue<string>(samples.Split(' '));
-        var clock = new SteppedTime();
+        var clock = new FakeTimeProvider();
         var messages = new List<string>();
         var marks = new List<string>();
         using var notice = new StallNotice(clock, pending.Dequeue, messages.Add);
 
         while (pending.Count > 0)
         {
-            int before = messages.Count;
-            clock.Step();
+            var (before, left) = (messages.Count, pending.Count);
+            clock.Advance(StallNotice.Interval - TimeSpan.FromTicks(1));
+            Assert.That(pending, Has.Count.EqualTo(left));
+            clock.Advance(TimeSpan.FromTicks(1));
+            Assert.That(pending, Has.Count.EqualTo(left - 1));
             marks.Add(messages.Count > before ? "x" : ".");
         }
 
         Assert.That(string.Join(' ', marks), Is.EqualTo(expected));
         Assert.That(messages, Has.All.Contains("scoutfs status"));
-    }
-
-    // Its one timer fires only when the test says so.
-    private sealed class SteppedTime : TimeProvider
-    {
-        public Action Step { get; private set; } = static () => { };
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Assert.That((dueTime, period), Is.EqualTo((StallNotice.Interval, StallNotice.Interval)));
-            Step = () => callback(state);
-            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        }
     }
 }

@@ -235,7 +235,7 @@ internal sealed class ContainerTests
             await archive.Store.DeleteAsync(part, None);
         archive.Volume.Write(99, "other", [1]);
         await archive.ArchiveAsync();
-        archive.Time.Pass(Keep * 2);
+        archive.Time.Advance(Keep * 2);
         Assert.That((await CleanAsync(archive)).ForgottenCount, Is.Zero);
         await AssertRecalledAsync(archive, All);
     }
@@ -252,7 +252,7 @@ internal sealed class ContainerTests
         await archive.ArchiveAsync();
         _ = await CleanAsync(archive);
         Assert.That(archive.KeysIn("tar"), Has.Length.EqualTo(1));
-        archive.Time.Pass(TimeSpan.FromDays(3));
+        archive.Time.Advance(TimeSpan.FromDays(3));
         _ = await CleanAsync(archive);
         Assert.That(archive.KeysIn("tar").Concat(archive.KeysIn("indexes")), Is.Empty);
     }
@@ -325,7 +325,7 @@ internal sealed class ContainerTests
     {
         Array.ForEach(inos, archive.Volume.Delete);
         Assert.That((await CleanAsync(archive)).ForgottenCount, Is.Zero);
-        archive.Time.Pass(Keep + TimeSpan.FromDays(1));
+        archive.Time.Advance(Keep + TimeSpan.FromDays(1));
     }
 
     private static Task<CleanResult> CleanAsync(SimulatedArchive archive, bool isDry = false) =>

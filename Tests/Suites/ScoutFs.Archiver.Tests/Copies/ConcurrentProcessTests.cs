@@ -64,7 +64,7 @@ internal sealed class ConcurrentProcessTests
                 await _site.ArchiveAsync();
                 for (int round = 0; round < 2; round++)
                 {
-                    _site.Time.Pass(TimeSpan.FromHours(1));
+                    _site.Time.Advance(TimeSpan.FromHours(1));
                     _ = await CleanAsync(keep);
                 }
             });
@@ -96,7 +96,7 @@ internal sealed class ConcurrentProcessTests
         await BeginAsync("a", hasContainers: true);
         var copy = await _site.CopyOfAsync(10);
         _ = await CleanAsync(Month);
-        _site.Time.Pass(Month * 2);
+        _site.Time.Advance(Month * 2);
         _site.Volume.Delete(10);
         await AtEachCallAsync(MergeAsync, async () =>
         {
@@ -219,7 +219,7 @@ internal sealed class ConcurrentProcessTests
         await BeginAsync("a", hasContainers: true);
         var copy = await _site.CopyOfAsync(10);
         _ = await CleanAsync(TimeSpan.Zero);
-        _site.Time.Pass(Month);
+        _site.Time.Advance(Month);
         await AtEachCallAsync(() => CleanAsync(TimeSpan.Zero), async () =>
         {
             _ = await CleanAsync(TimeSpan.Zero);

@@ -109,7 +109,7 @@ internal sealed class CopyCheckTests(bool hasContainers)
         Assert.That(whole.Repaired, Is.EqualTo(hasContainers ? 3 : 4), "A container is repaired as a whole");
         Assert.That(await site.ScrubAsync(), Is.EqualTo(whole), "The next one is not due");
         _ = await site.RunOnceAsync();
-        site.Time.Pass(TimeSpan.FromDays(1));
+        site.Time.Advance(TimeSpan.FromDays(1));
         var next = await site.ScrubAsync();
         Assert.That((next.Copies, next.Repaired, next.Unrepaired), Is.EqualTo((8L, 0L, 0L)));
     }

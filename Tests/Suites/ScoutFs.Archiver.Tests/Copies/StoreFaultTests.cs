@@ -67,7 +67,7 @@ internal sealed class StoreFaultTests
 
         async Task StepAsync(int step)
         {
-            site.Time.Pass(TimeSpan.FromSeconds(2));
+            site.Time.Advance(TimeSpan.FromSeconds(2));
             ulong ino = model.Keys.ElementAt(random.Next(model.Count));
             switch (step)
             {

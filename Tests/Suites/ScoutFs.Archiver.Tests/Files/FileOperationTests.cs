@@ -155,7 +155,7 @@ internal sealed class FileOperationTests
         Assert.That(await RunAsync(new FilePinning(_archive.Volume, Recall)), Is.EqualTo(FileResult.Done));
         Assert.That(_archive.Volume.Read(Ino), Is.EqualTo(Data));
         await _archive.ArchiveAsync();
-        _archive.Time.Pass(TimeSpan.FromDays(1));
+        _archive.Time.Advance(TimeSpan.FromDays(1));
         Assert.That(await _archive.ReleaseAsync(), Is.Zero);
         Assert.That((await RunAsync(Releasing)).Message, Does.Contain("pinned"));
         Assert.That(await RunAsync(new FilePinning(_archive.Volume, recall: null)), Is.EqualTo(FileResult.Done));
@@ -236,7 +236,7 @@ internal sealed class FileOperationTests
             _archive.Volume, _archive.Store, new CleanSettings(TimeSpan.Zero, TimeSpan.Zero), _archive.Time);
         for (int day = 0; day < 2; day++)
         {
-            _archive.Time.Pass(TimeSpan.FromDays(1));
+            _archive.Time.Advance(TimeSpan.FromDays(1));
             _ = await cleaner.CleanAsync(SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
         }
 

@@ -37,7 +37,7 @@ internal sealed class RestoreGuardTests(bool hasContainers)
         _site.Volume.Delete(11);
         _site.Volume.Delete(12);
         _ = await CleanAsync();
-        _site.Time.Pass(TimeSpan.FromDays(1));
+        _site.Time.Advance(TimeSpan.FromDays(1));
     }
 
     [Test]
@@ -54,7 +54,7 @@ internal sealed class RestoreGuardTests(bool hasContainers)
     {
         _ = await Assert.CatchAsync<OperationCanceledException>(
             () => RestoreAsync(isTree: false, () => throw new OperationCanceledException()));
-        _site.Time.Pass(TimeSpan.FromDays(100));
+        _site.Time.Advance(TimeSpan.FromDays(100));
         await _site.CleanAsync();
         Assert.That(await FindAsync("file12"), Is.Null);
         Assert.That(await FindAsync("file11"), Is.Not.Null);
@@ -73,7 +73,7 @@ internal sealed class RestoreGuardTests(bool hasContainers)
         kill!();
         Assert.That(await CleanAsync(), Has.Property(nameof(CleanResult.IsPostponed)).True);
         Assert.That(await FindAsync("file12"), Is.Not.Null);
-        _site.Time.Pass(RestoreGuard.Duration);
+        _site.Time.Advance(RestoreGuard.Duration);
         Assert.That(await CleanAsync(), Has.Property(nameof(CleanResult.IsPostponed)).False);
         Assert.That(await FindAsync("file12"), Is.Null);
         Assert.That(await AssertReadableAsync(), Is.EqualTo(1));
@@ -95,7 +95,7 @@ internal sealed class RestoreGuardTests(bool hasContainers)
         await guard.RunAsync(() => Task.FromResult(guard.HasBorrowed = true), None);
         await _site.CleanAsync();
         Assert.That(await _site.Contents.FindFaultAsync(_expired, None), Is.Null);
-        _site.Time.Pass(RestoreGuard.Duration);
+        _site.Time.Advance(RestoreGuard.Duration);
         await _site.CleanAsync();
         Assert.That(await _site.Contents.FindFaultAsync(_expired, None), Is.Not.Null);
         Assert.That(Leases, Is.Empty);

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Health;
 
@@ -20,6 +21,8 @@ internal sealed class StatusReaderTests
     private const ulong Fsid = SimulatedVolume.Fsid;
 
     private static readonly CancellationToken None = CancellationToken.None;
+
+    private static ScaledTime ShortPauses => new(0.001);
 
     [Test]
     public async Task FailedFile_AcrossARestart_IsListedUntilItIsArchived()
@@ -65,7 +68,7 @@ internal sealed class StatusReaderTests
         await WriteAsync("silent", fresh with { Time = now - 60 });
         await WriteAsync("replaced", fresh with { Time = now - 1000 });
         await WriteAsync("killed", fresh with { Host = Environment.MachineName, ProcessId = int.MaxValue });
-        var status = await ReadAsync(archive, new StoppedClock(archive.Time.GetUtcNow()));
+        var status = await ReadAsync(archive, new ScaledTime(0) { Calendar = archive.Time });
         Assert.That(status.Alive, Is.EqualTo(["running"]));
         Assert.That(status.Dead, Is.EqualTo(["killed", "silent"]));
 
@@ -76,13 +79,13 @@ internal sealed class StatusReaderTests
     }
 
     private static async Task<ArchiveStatus> ReadAsync(SimulatedArchive archive, TimeProvider? time = null) =>
-        await new StatusReader(archive.Volume, archive.Store, time ?? new ShortPauses()).ReadAsync(
+        await new StatusReader(archive.Volume, archive.Store, time ?? ShortPauses).ReadAsync(
             await VolumeEpoch.FindAsync(archive.Volume, archive.Store, None), archive.Release, None);
 
     private static async Task RunOnceAsync(SimulatedArchive archive, string name = "one")
     {
         using var mover = new Mover(
-            archive.Volume, archive.Store, SettingsOf(archive) with { Name = name }, archive.Report, new ShortPauses());
+            archive.Volume, archive.Store, SettingsOf(archive) with { Name = name }, archive.Report, ShortPauses);
         await mover.RunOnceAsync(None);
     }
 
@@ -97,12 +100,4 @@ internal sealed class StatusReaderTests
         Recall = new RecallSettings(1, 1, [], []),
         Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
     };
-
-    private sealed class StoppedClock(DateTimeOffset now) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => now;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime / 1000, period);
-    }
 }

@@ -7,12 +7,14 @@ using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Hosting;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Hosting;
 
@@ -25,7 +27,7 @@ internal sealed class ServiceTests
     {
         var lines = new List<string>();
         using var log = new ArchiverLog(lines.Add, isCaptured);
-        var report = new MoverReport(new SettableTime(), log.Warn, log.Inform);
+        var report = new MoverReport(new FakeTimeProvider(), log.Warn, log.Inform);
         report.Inform("Started {0}.");
         report.Say("a\e\nb");
         Assert.That(lines, Has.Count.EqualTo(2));
@@ -37,8 +39,9 @@ internal sealed class ServiceTests
     public async Task Start_BeforeVolumeAndStore_WaitsAndSaysWhyOnce()
     {
         var archive = new SimulatedArchive();
+        var time = new SteppedTime();
         int attempts = 0;
-        _ = await StartupWait.RetryAsync(
+        var starting = StartupWait.RetryAsync(
             () => ++attempts switch
             {
                 1 => throw new VolumeCallException(VolumeFault.Lost, "Not mounted."),
@@ -46,8 +49,9 @@ internal sealed class ServiceTests
                 _ => Task.FromResult(true),
             },
             archive.Report,
-            new ShortPauses(),
+            time,
             CancellationToken.None);
+        _ = await time.RunAsync(starting);
         Assert.That(archive.Said, Is.EqualTo(["Waiting to start: Not mounted.", "Waiting to start: No store."]));
     }
 

@@ -30,7 +30,7 @@ internal sealed class CatalogueCleanerTests
         Assert.That(archive.Volume.Read(10), Is.Null);
         for (int i = 0; i < 3; i++)
         {
-            archive.Time.Pass(TimeSpan.FromDays(31));
+            archive.Time.Advance(TimeSpan.FromDays(31));
             await CleanAsync(archive, Keep);
         }
 
@@ -48,7 +48,7 @@ internal sealed class CatalogueCleanerTests
         archive.Volume.Delete(10);
         await CleanAsync(archive, Keep);
         archive.Volume.Crash();
-        archive.Time.Pass(TimeSpan.FromDays(31));
+        archive.Time.Advance(TimeSpan.FromDays(31));
         await CleanAsync(archive, Keep);
         Assert.That(archive.Store.Objects.Keys, Has.Member((await FindLastAsync(archive))!.Copy?.Key));
     }
@@ -62,7 +62,7 @@ internal sealed class CatalogueCleanerTests
         archive.Volume.Delete(10);
         await CleanAsync(archive, Keep);
         await VolumeRecord.AddHeirAsync(archive.Store, SimulatedVolume.Fsid, 0xdef, CancellationToken.None);
-        archive.Time.Pass(TimeSpan.FromDays(31));
+        archive.Time.Advance(TimeSpan.FromDays(31));
         await CleanAsync(archive, Keep);
         Assert.That(archive.Store.Objects.Keys, Has.Some.Contain("/contents/"));
     }
@@ -80,7 +80,7 @@ internal sealed class CatalogueCleanerTests
         for (int i = 0; i < 2; i++)
         {
             await CleanAsync(archive, TimeSpan.Zero);
-            archive.Time.Pass(TimeSpan.FromSeconds(10));
+            archive.Time.Advance(TimeSpan.FromSeconds(10));
         }
 
         Assert.That(archive.Store.Objects.Keys, Has.None.Contain("/contents/"));
@@ -93,7 +93,7 @@ internal sealed class CatalogueCleanerTests
         Assert.That((await FindLastAsync(archive))!.IsGone);
 
         // And all of it is forgotten in the end.
-        archive.Time.Pass(TimeSpan.FromDays(10));
+        archive.Time.Advance(TimeSpan.FromDays(10));
         await CleanAsync(archive, TimeSpan.Zero);
         Assert.That(await FindLastAsync(archive), Is.Null);
     }
@@ -110,7 +110,7 @@ internal sealed class CatalogueCleanerTests
         await archive.ArchiveAsync();
         archive.Volume.Delete(11);
         await CleanAsync(archive, Keep);
-        archive.Time.Pass(TimeSpan.FromDays(31));
+        archive.Time.Advance(TimeSpan.FromDays(31));
         await CleanAsync(archive, Keep);
         Assert.That(archive.Store.Objects.Keys, Has.Member(part).And.One.Contain("/contents/"));
     }

@@ -285,7 +285,7 @@ internal sealed class ChangeArchiverTests
 
         var result = await cleaner.CleanAsync(SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
         Assert.That((result.DeletedCount, result.ForgottenCount), Is.EqualTo((1L, 0L)));
-        archive.Time.Pass(TimeSpan.FromDays(31));
+        archive.Time.Advance(TimeSpan.FromDays(31));
         result = await cleaner.CleanAsync(SimulatedVolume.Fsid, isDry: true, null, CancellationToken.None);
         Assert.That(result.ForgottenCount, Is.EqualTo(2));
         Assert.That(CountContents(), Is.EqualTo(5));
@@ -335,7 +335,7 @@ internal sealed class ChangeArchiverTests
         // It changes twice in the transaction that is open while it is looked at.
         archive.Volume.AfterList = () => archive.Volume.Write(10, "file", Bytes(2, 100));
         await archive.ArchiveAsync();
-        archive.Time.Pass(TimeSpan.FromSeconds(5));
+        archive.Time.Advance(TimeSpan.FromSeconds(5));
         archive.Volume.Write(10, "file", Bytes(3, 100));
         await archive.ArchiveAsync();
         var parts = await CatalogueReader.ListAsync(archive.Store, SimulatedVolume.Fsid, CancellationToken.None);
@@ -427,11 +427,11 @@ internal sealed class ChangeArchiverTests
         _ = await archive.ReleaseAsync();
         _ = await archive.RecallAsync(10);
         Assert.That(await archive.ReleaseAsync(), Is.Zero, "Nobody knows yet that it takes space");
-        archive.Time.Pass(TimeSpan.FromHours(1));
+        archive.Time.Advance(TimeSpan.FromHours(1));
         await archive.ArchiveAsync();
         archive.Release = archive.Release with { MinAge = TimeSpan.FromMinutes(1) };
         Assert.That(await archive.ReleaseAsync(), Is.Zero, "It was used just now");
-        archive.Time.Pass(TimeSpan.FromHours(1));
+        archive.Time.Advance(TimeSpan.FromHours(1));
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Copies;
@@ -13,7 +14,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Testing;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Moving;
 
@@ -313,7 +314,7 @@ internal sealed class MoverTests
             archive.Volume.Waiting.Add(new WaitingProgram(ino, 0, "cat", (long)ino));
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = MakeMover(archive, new NoTimers());
+        using var mover = MakeMover(archive, new FakeTimeProvider(DateTimeOffset.UtcNow));
         var running = mover.RunAsync(ending.Token);
         while (archive.Volume.Read(12) is null && !running.IsCompleted)
             await Task.Delay(10, cancellationToken);
@@ -339,7 +340,7 @@ internal sealed class MoverTests
         archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "cat", 0));
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = MakeMover(archive, new NoTimers());
+        using var mover = MakeMover(archive, new FakeTimeProvider(DateTimeOffset.UtcNow));
         var running = mover.RunAsync(ending.Token);
         while (!archive.Volume.Explained.Contains((10UL, "")) && !running.IsCompleted)
             await Task.Delay(10, cancellationToken);
@@ -496,7 +497,7 @@ internal sealed class MoverTests
             Recall = new RecallSettings(1, 1, [], []),
             Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
         };
-        return new Mover(archive.Volume, archive.Store, settings, archive.Report, time ?? new ShortPauses());
+        return new Mover(archive.Volume, archive.Store, settings, archive.Report, time ?? new ScaledTime(0.001));
     }
 
     // The records that hold.

@@ -33,7 +33,7 @@ internal sealed class SpaceReleaserTests
         archive.Volume.Access(11, archive.Time.GetUtcNow().AddYears(50));
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(2));
         Assert.That(archive.Volume.Read(10), Is.Not.Null);
-        archive.Time.Pass(TimeSpan.FromDays(2));
+        archive.Time.Advance(TimeSpan.FromDays(2));
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
     }
 

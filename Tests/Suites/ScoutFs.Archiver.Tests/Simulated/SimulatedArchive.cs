@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
@@ -21,7 +22,7 @@ internal sealed class SimulatedArchive
 
     public ChangePositions Positions { get; set; } = new();
 
-    public SettableTime Time { get; } = new();
+    public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public List<string> Said { get; } = [];
 

@@ -4,12 +4,14 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 
@@ -35,7 +37,7 @@ internal sealed class SimulatedSite
     /// <summary>What "init" is given with --abandon.</summary>
     public string[] Abandoned { get; set; } = [];
 
-    public SettableTime Time { get; } = new();
+    public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public List<string> Said { get; } = [];
 
@@ -102,7 +104,7 @@ internal sealed class SimulatedSite
     /// <summary>Does what "run --once" does, and returns whether all stores are complete.</summary>
     public async Task<bool> RunOnceAsync()
     {
-        using var mover = MakeMover(new NoPauses(Time));
+        using var mover = MakeMover(new ScaledTime(0) { Calendar = Time });
         await mover.RunOnceAsync(None);
         return !mover.Copies.IsIncomplete;
     }
@@ -144,7 +146,7 @@ internal sealed class SimulatedSite
     {
         for (int round = 0; round < 2; round++)
         {
-            Time.Pass(TimeSpan.FromHours(1));
+            Time.Advance(TimeSpan.FromHours(1));
             _ = await new CatalogueCleaner(Volume, Contents.Store, new(default, default), Time)
                 .CleanAsync(Fsid, isDry: false, null, None);
         }
@@ -236,13 +238,5 @@ internal sealed class SimulatedSite
             await work();
             return true;
         }
-    }
-
-    private sealed class NoPauses(TimeProvider clock) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, TimeSpan.Zero, period);
     }
 }

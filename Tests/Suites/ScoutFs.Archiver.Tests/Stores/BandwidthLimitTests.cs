@@ -1,4 +1,3 @@
-using System;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
@@ -6,10 +5,11 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Stores;
 
-/// <summary>Bandwidth limits, on a clock that stands still and notes the delays.</summary>
+/// <summary>Bandwidth limits, in simulated time.</summary>
 internal sealed class BandwidthLimitTests
 {
     private const int Rate = 1 << 16;
@@ -19,38 +19,31 @@ internal sealed class BandwidthLimitTests
     [Test]
     public async Task Recall_BehindOtherTransfers_WaitsOnlyForItselfAndDelaysThem()
     {
-        var time = new NotedDelays();
+        var time = new SteppedTime();
         var limit = new BandwidthLimit(Rate, time);
-        await limit.PayAsync(100 * Rate, isUrgent: false, None);
-        await limit.PayAsync(2 * Rate, isUrgent: true, None);
-        Assert.That(time.Last.TotalSeconds, Is.EqualTo(2));
-        await limit.PayAsync(Rate, isUrgent: false, None);
-        Assert.That(time.Last.TotalSeconds, Is.EqualTo(103));
+        Assert.That(await SecondsToPayAsync(100 * Rate, isUrgent: false), Is.EqualTo(100));
+        Assert.That(await SecondsToPayAsync(2 * Rate, isUrgent: true), Is.EqualTo(2));
+        Assert.That(await SecondsToPayAsync(Rate, isUrgent: false), Is.EqualTo(103));
+
+        async Task<double> SecondsToPayAsync(long bytes, bool isUrgent)
+        {
+            var paying = limit.PayAsync(bytes, isUrgent, None);
+            return paying.IsCompleted ? 0 : (await time.WaitForTimerAsync(None)).TotalSeconds;
+        }
     }
 
     [Test]
     public async Task Store_WithALimit_DelaysFileDataOnly([Values] bool isData)
     {
-        var time = new NotedDelays();
+        var time = new SteppedTime();
         using var inner = new SimulatedStore();
         using var store = new ThrottledStore(inner, new BandwidthLimit(Rate, time), isUrgent: false);
         string key = isData ? ArchiveKeys.OfContents(1, 2, 3) : ArchiveKeys.Movers(1) + "one.json";
-        await store.WriteTextAsync(key, new string('x', Rate), None);
+        await time.RunAsync(store.WriteTextAsync(key, new string('x', Rate), None));
         await using var stream = await store.OpenAsync(key, 0, null, None);
-        await stream.CopyToAsync(Stream.Null);
-        Assert.That(time.Last.TotalSeconds, Is.EqualTo(isData ? 2 : 0));
-    }
+        await time.RunAsync(stream.CopyToAsync(Stream.Null));
 
-    private sealed class NotedDelays : TimeProvider
-    {
-        public TimeSpan Last { get; private set; }
-
-        public override long GetTimestamp() => 0;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Last = dueTime;
-            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
-        }
+        // Task.Delay rounds the last wait down to a whole millisecond.
+        Assert.That((time.GetUtcNow() - time.Start).TotalMilliseconds, isData ? Is.InRange(1999, 2000) : Is.Zero);
     }
 }

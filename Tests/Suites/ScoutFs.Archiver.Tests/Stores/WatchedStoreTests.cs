@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Stores;
 
@@ -25,36 +26,51 @@ internal sealed class WatchedStoreTests
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
         _ = await site.ReleaseAsync();
-        var time = new HurriedTime();
-        var hanging = new Hanging(site.Disks['a'], time);
+        var time = new SteppedTime();
+        var hanging = new Hanging(site.Disks['a']);
+        var nextOpened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var stores = new StoreSet(
             (await StoreMark.ReadAsync(site.Disks['a'], cancellationToken)).Id,
             [new("/a", null, "", "") { Name = "a" }, new("/b", null, "", "") { Name = "b" }],
             Open,
             time);
         var recall = new ContentsRecall(site.Volume, new ContentsArchive(site.Volume, stores.First, readsBack: true));
-        _ = await recall.RecallAsync(10, 0, long.MaxValue, cancellationToken).WaitAsync(cancellationToken);
+        var recalling = recall.RecallAsync(10, 0, long.MaxValue, cancellationToken);
+        _ = await hanging.Buffer.Task.WaitAsync(cancellationToken);
+
+        // Each step is one poll of the watchdog, which is too short to time out the health check of the next store.
+        while (await Task.WhenAny(nextOpened.Task, time.WaitForTimerAsync(cancellationToken)) != nextOpened.Task)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            time.Advance(TimeSpan.FromSeconds(10));
+        }
+
+        _ = await recalling.WaitAsync(cancellationToken);
         Assert.That(site.Volume.Read(10), Is.EqualTo(SimulatedSite.DataOf(10)));
         Assert.That(stores.First.TakeStall(), Does.Contain("does not respond"));
         Assert.That(stores.InReadOrder[0].Label.Name, Is.EqualTo("b"));
 
         IObjectStore Open(StoreSettings settings)
         {
-            time.IsRunning = false;
-            return settings.Name == "a" ? hanging : site.Disks['b'];
+            if (settings.Name == "a")
+                return hanging;
+            _ = nextOpened.TrySetResult();
+            return site.Disks['b'];
         }
     }
 
     [Test]
     public async Task Read_ThatReturnsAfterItWasAbandoned_LeavesTheCallersBuffer(CancellationToken cancellationToken)
     {
-        var time = new HurriedTime();
-        var hanging = new Hanging(new SimulatedStore(), time);
+        var time = new SteppedTime();
+        var hanging = new Hanging(new SimulatedStore());
         using var store = new WatchedStore(hanging, new StoreWatchdog("a", () => Task.FromResult<string?>("x"), time));
         await using var stream = await store.OpenAsync(ArchiveKeys.OfContents(1, 1, 1), 0, null, cancellationToken);
         byte[] buffer = [0];
-        _ = await Assert.ThrowsAsync<StoreException>(() => stream.ReadAsync(buffer, cancellationToken).AsTask());
-        (await hanging.Buffer.Task).Span[0] = 1;
+        var reading = stream.ReadAsync(buffer, cancellationToken).AsTask();
+        var lent = await hanging.Buffer.Task.WaitAsync(cancellationToken);
+        _ = await Assert.ThrowsAsync<StoreException>(() => time.RunAsync(reading));
+        lent.Span[0] = 1;
         Assert.That(buffer[0], Is.Zero);
     }
 
@@ -62,7 +78,7 @@ internal sealed class WatchedStoreTests
     public async Task Status_WhileAReadOfTheOnlyStoreHangs_ShowsIt(CancellationToken cancellationToken)
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
-        var hanging = new Hanging(site.Disks['a'], new HurriedTime());
+        var hanging = new Hanging(site.Disks['a']);
         using var stores = new StoreSet(
             (await StoreMark.ReadAsync(site.Disks['a'], cancellationToken)).Id,
             [new("/a", null, "", "") { Name = "a" }],
@@ -73,7 +89,7 @@ internal sealed class WatchedStoreTests
         var reading = stream.ReadAsync(new byte[1], cancellationToken).AsTask();
         Assert.That(stores.First.Hang, Is.Null);
 
-        site.Time.Pass(TimeSpan.FromMinutes(3));
+        site.Time.Advance(TimeSpan.FromMinutes(3));
         await new MoverGroup(stores.First, SimulatedVolume.Fsid, "one", site.Time)
             .BeatAsync(new ChangePositions(), cancellationToken);
         var epoch = await VolumeEpoch.FindAsync(site.Volume, stores.First, cancellationToken);
@@ -86,45 +102,33 @@ internal sealed class WatchedStoreTests
     [Test]
     public async Task Run_CanceledWhileACallHangs_Ends(CancellationToken cancellationToken)
     {
+        var time = new SteppedTime();
         var stopping = RunCommand.RunUntilStoppedAsync(
-            _ => new TaskCompletionSource().Task, new ShortPauses(), new CancellationToken(canceled: true));
-        _ = await Assert.ThrowsAsync<StoreException>(() => stopping.WaitAsync(cancellationToken));
-    }
-
-    // Polls take 10 ms once a read hangs. Until then they are postponed, so that a busy host times nothing out.
-    private sealed class HurriedTime : TimeProvider
-    {
-        private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(10);
-
-        public bool IsRunning { get; set; }
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            dueTime > TimeSpan.FromSeconds(10)
-                ? base.CreateTimer(callback, state, dueTime, period)
-                : base.CreateTimer(_ => (IsRunning ? callback : null)?.Invoke(state), null, Tick, Tick);
+            _ => new TaskCompletionSource().Task, time, new CancellationToken(canceled: true));
+        _ = await Assert.ThrowsAsync<StoreException>(() => time.RunAsync(stopping).WaitAsync(cancellationToken));
     }
 
     // Reads of file data never return.
-    private sealed class Hanging(SimulatedStore disk, HurriedTime time) : ForwardingStore
+    private sealed class Hanging(SimulatedStore disk) : ForwardingStore
     {
         public override string Name => disk.Name;
 
-        public TaskCompletionSource<Memory<byte>> Buffer { get; } = new();
+        public TaskCompletionSource<Memory<byte>> Buffer { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public override Task<Stream> OpenAsync(
             string key, long offset, long? length, CancellationToken cancellationToken) =>
             ArchiveKeys.IsOfContents(key)
-                ? Task.FromResult<Stream>(new Reader(this, time))
+                ? Task.FromResult<Stream>(new Reader(this))
                 : base.OpenAsync(key, offset, length, cancellationToken);
 
         protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(disk);
 
-        private sealed class Reader(Hanging store, HurriedTime time) : ReadOnlyStream
+        private sealed class Reader(Hanging store) : ReadOnlyStream
         {
             public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
             {
                 _ = store.Buffer.TrySetResult(buffer);
-                time.IsRunning = true;
                 return new(new TaskCompletionSource<int>().Task);
             }
         }

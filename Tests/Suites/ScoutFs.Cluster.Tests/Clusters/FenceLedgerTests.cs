@@ -1,4 +1,5 @@
 using System;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
@@ -13,13 +14,13 @@ internal sealed class FenceLedgerTests
     private static readonly DeathClaim Vouch = new(Rid, DeathClaimKind.Vouch, 0);
     private static readonly DeathClaim Confirmation = new(Rid, DeathClaimKind.Confirmation, 1);
 
-    private Clock _time = null!;
+    private FakeTimeProvider _time = null!;
     private FenceLedger _ledger = null!;
 
     [SetUp]
     public void CreateLedger()
     {
-        _time = new Clock();
+        _time = new FakeTimeProvider();
         _ledger = new FenceLedger(_time);
     }
 
@@ -27,12 +28,12 @@ internal sealed class FenceLedgerTests
     public void Vouch_ConnectionOutlivesTheMount_CountsOnceItIsSilent()
     {
         _ledger.Receive(Peer, [Vouch]);
-        _time.Seconds += 4;
+        _time.Advance(TimeSpan.FromSeconds(4));
         _ = _ledger.OnAlive(Rid, TimeSpan.Zero);
-        _time.Seconds += 4;
+        _time.Advance(TimeSpan.FromSeconds(4));
         _ledger.Receive(Peer, [Vouch]);
         Assert.That((_ledger.IsVouchedFor(Rid), _ledger.IsDead(Rid)), Is.EqualTo((true, false)));
-        _time.Seconds += 1;
+        _time.Advance(TimeSpan.FromSeconds(1));
         Assert.That(_ledger.IsDead(Rid), Is.True);
     }
 
@@ -41,9 +42,9 @@ internal sealed class FenceLedgerTests
     {
         _ledger.Receive(Peer, [Vouch]);
         _ = _ledger.Claim(Rid, DeathClaimKind.Vouch);
-        _time.Seconds += 10;
+        _time.Advance(TimeSpan.FromSeconds(10));
         Assert.That(_ledger.OnAlive(Rid, TimeSpan.Zero), Is.True);
-        _time.Seconds += 100;
+        _time.Advance(TimeSpan.FromSeconds(100));
         _ledger.Receive(Peer, [Vouch]);
         Assert.That(_ledger.Claim(Rid, DeathClaimKind.Vouch), Is.False);
         Assert.That((_ledger.IsVouchedFor(Rid), _ledger.IsDead(Rid)), Is.EqualTo((false, false)));
@@ -55,7 +56,7 @@ internal sealed class FenceLedgerTests
         _ledger.Receive(Peer, [Confirmation]);
         Assert.That(_ledger.IsDead(Rid), Is.True);
         _ = _ledger.OnAlive(Rid, TimeSpan.Zero);
-        _time.Seconds += 100;
+        _time.Advance(TimeSpan.FromSeconds(100));
         _ledger.Receive(Peer, []);
         _ledger.Receive(Peer, [Confirmation]);
         Assert.That(_ledger.IsDead(Rid), Is.False);
@@ -70,7 +71,7 @@ internal sealed class FenceLedgerTests
         _ledger.Receive(Peer, []);
         Assert.That(_ledger.IsDead(Rid), Is.False);
         _ledger.Receive(Peer, [Confirmation]);
-        _time.Seconds += 10;
+        _time.Advance(TimeSpan.FromSeconds(10));
         Assert.That(_ledger.IsDead(Rid), Is.False);
     }
 
@@ -88,17 +89,8 @@ internal sealed class FenceLedgerTests
         _ledger.Receive(Peer, []);
         _ = _ledger.OnAlive(Peer, TimeSpan.Zero);
         _ = _ledger.OnAlive(Rid, TimeSpan.Zero);
-        _time.Seconds += 5;
+        _time.Advance(TimeSpan.FromSeconds(5));
         Assert.That(
             (_ledger.IsMissing(Peer), _ledger.IsMissing(Rid), _ledger.IsMissing(3)), Is.EqualTo((true, false, true)));
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
     }
 }

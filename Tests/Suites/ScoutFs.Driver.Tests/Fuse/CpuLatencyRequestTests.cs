@@ -1,9 +1,9 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Driver.Fuse.Transport;
-using ScoutFs.Driver.Tests.WinFsp;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 
@@ -17,7 +17,7 @@ internal sealed class CpuLatencyRequestTests
         string path = Path.GetTempFileName();
         try
         {
-            var time = new ManualTime();
+            var time = new FakeTimeProvider();
             using var processors = CpuLatencyRequest.TryCreate(path, time);
             Assert.That(ReadAsked(path), Is.EqualTo(new[] { -1 }));
             while (!processors!.AreAwake)

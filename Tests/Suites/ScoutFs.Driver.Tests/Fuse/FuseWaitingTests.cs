@@ -1,10 +1,10 @@
 using System;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.Fuse.Operations;
 using ScoutFs.Driver.Fuse.Protocol;
-using ScoutFs.Driver.Tests.WinFsp;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -17,7 +17,7 @@ internal sealed class FuseWaitingTests : MountedFixture
 {
     private const uint WriteBack = FuseWriteIn.IsWriteBack;
 
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private FuseOperations _operations = null!;
     private byte[] _contents = null!;
     private ulong _ino;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Attributes;
@@ -96,7 +97,7 @@ internal sealed class WinFspContentTests : WinFspFixture
     [Test]
     public async Task Requests_ThatTheArchiveAnswersTooLate_FailAndSucceedTheNextTime()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var options = new WinFspOptions { MountPoint = "X:" };
         Initialize(options, time);
         int timedOut = 0;
@@ -147,7 +148,7 @@ internal sealed class WinFspContentTests : WinFspFixture
     [Test]
     public async Task Size_OfAnOfflineFile_IsWaitedForAMomentAndCanBeSetOnceItIsThere()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         Initialize(new WinFspOptions { MountPoint = "X:" }, time);
         var (file, contents, version) = await ReleaseAsync();
         var sizing = Windows.SetSizeAsync(file, 9, None).AsTask();
@@ -172,7 +173,7 @@ internal sealed class WinFspContentTests : WinFspFixture
     [Test]
     public async Task File_ForWhichARequestWaitsLong_CannotBeOpenedMeanwhile()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         Initialize(new WinFspOptions { MountPoint = "X:" }, time);
         var (file, contents, version) = await ReleaseAsync();
         var reading = Windows.ReadAsync(file, 0, new byte[10], None).AsTask();
@@ -191,7 +192,7 @@ internal sealed class WinFspContentTests : WinFspFixture
     [Test]
     public async Task File_ForWhichADiskTakesLong_CannotBeOpenedMeanwhile()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         Initialize(new WinFspOptions { MountPoint = "X:" }, time);
         ulong ino = await CreateAsync("f");
         Assert.That(Windows.Unanswered.TryBegin(ino), Is.True);
@@ -206,7 +207,7 @@ internal sealed class WinFspContentTests : WinFspFixture
     [Test]
     public async Task Request_OfAProgramThatHasEnded_Ends()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         Initialize(new WinFspOptions { MountPoint = "X:" }, time);
         var (file, _, _) = await ReleaseAsync();
         var reading = Windows.ReadAsync(file, 0, new byte[10], None).AsTask();

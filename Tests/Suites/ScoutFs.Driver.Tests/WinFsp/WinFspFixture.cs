@@ -5,6 +5,7 @@ using System.Linq;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Attributes;
@@ -47,7 +48,7 @@ internal abstract class WinFspFixture : MountedFixture
     {
         Changed.Clear();
         Windows?.Dispose();
-        Windows = new WinFspOperations(Fs, options, time ?? new ManualTime()) { Changed = Changed.Add };
+        Windows = new WinFspOperations(Fs, options, time ?? new FakeTimeProvider()) { Changed = Changed.Add };
     }
 
     /// <summary>Opens what exists: the question for its security first.</summary>

@@ -4,9 +4,11 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cli.SelfTest;
 using ScoutFs.Cli.SelfTest.Checks;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Integration.Tests.SelfTest;
 
@@ -14,6 +16,8 @@ namespace ScoutFs.Integration.Tests.SelfTest;
 [Platform("Linux")]
 internal sealed class SelfTestRunTests
 {
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(60);
+
     private string _directory = null!;
 
     private string Tested => Path.Combine(_directory, "tested");
@@ -35,7 +39,7 @@ internal sealed class SelfTestRunTests
     [Test]
     public async Task Run_FailedCheckLeftLinksToOutside_RemovesOnlyTheLinks()
     {
-        var results = await RunAsync(new SteppingTime(), new Check("test.links", test =>
+        var results = await RunAsync(new FakeTimeProvider(), new Check("test.links", test =>
         {
             _ = Directory.CreateDirectory(test.PathOf("d"));
             _ = Directory.CreateSymbolicLink(test.PathOf("d/directory"), Outside);
@@ -62,7 +66,7 @@ internal sealed class SelfTestRunTests
             File.WriteAllText(test.PathOf("f"), "written");
             Expect.Listing(Outside, ["precious"], "outside");
         });
-        var results = await RunAsync(new SteppingTime(), swap, write);
+        var results = await RunAsync(new FakeTimeProvider(), swap, write);
         Assert.That(
             results.Where(result => result.Outcome != CheckOutcome.Passed).Select(result => result.Name),
             Is.EqualTo(new[] { "cleanup" }));
@@ -72,14 +76,17 @@ internal sealed class SelfTestRunTests
     [Test]
     public async Task Run_OneCheckTimesOut_FailsItAndRunsTheNext()
     {
-        var time = new SteppingTime();
-        var slow = new Check("test.slow", test =>
+        var time = new SteppedTime();
+        var expiring = Task.CompletedTask;
+        Check[] checks = [new("test.slow", test => test.Token.WaitHandle.WaitOne()), new("test.next", _ => { })];
+        var results = await RunAsync(time, checks, progress: index =>
         {
-            do
-                time.Expire(test.Token);
-            while (!test.Token.WaitHandle.WaitOne(1));
+            if (index > 0)
+                return;
+            time.SkipTimers();
+            expiring = time.ExpireAsync(CheckTimeout, CancellationToken.None);
         });
-        var results = await RunAsync(time, slow, new Check("test.next", _ => { }));
+        await expiring;
         Assert.That(
             results.Select(result => (result.Outcome, result.Detail)),
             Is.EqualTo(new[] { (CheckOutcome.Failed, "timed out after 60 s"), (CheckOutcome.Passed, string.Empty) }));
@@ -89,7 +96,8 @@ internal sealed class SelfTestRunTests
     [Test]
     public async Task Speed_ClockAdvancesATenthPerReading_ReportsRatesByThatClock()
     {
-        var results = await RunAsync(new SteppingTime(), SpeedChecks.All);
+        var time = new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromMilliseconds(100) };
+        var results = await RunAsync(time, SpeedChecks.All);
         var figures = results.SelectMany(result => result.Measurements).ToDictionary(figure => figure.Name);
         Assert.That(figures.Keys, Is.EqualTo(new[]
         {
@@ -103,37 +111,15 @@ internal sealed class SelfTestRunTests
         Assert.That(figures["fsync_median"].Value, Is.EqualTo(100).Within(0.01));
     }
 
-    private async Task<List<CheckResult>> RunAsync(TimeProvider time, params Check[] checks)
+    private Task<List<CheckResult>> RunAsync(TimeProvider time, params Check[] checks) =>
+        RunAsync(time, checks, progress: _ => { });
+
+    private async Task<List<CheckResult>> RunAsync(TimeProvider time, Check[] checks, Action<int> progress)
     {
         var results = new List<CheckResult>();
-        var settings = new SelfTestSettings(Tested, null, TimeSpan.FromSeconds(60), Seed: 1, AllowsDiskFull: false);
+        var settings = new SelfTestSettings(Tested, null, CheckTimeout, Seed: 1, AllowsDiskFull: false);
         var run = new SelfTestRun(settings, time, results.Add, warning => Assert.Fail(warning));
-        await run.RunAsync(checks, _ => { }, CancellationToken.None);
+        await run.RunAsync(checks, progress, CancellationToken.None);
         return results;
-    }
-
-    // Advances by 0.1 s whenever it is read. Its timers fire only on request.
-    private sealed class SteppingTime : TimeProvider
-    {
-        private long _tenths;
-        private Action? _expire;
-
-        public override long TimestampFrequency => 10;
-
-        public override long GetTimestamp() => Interlocked.Increment(ref _tenths);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Volatile.Write(ref _expire, () => callback(state));
-            return System.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        }
-
-        // Fires the newest timer, unless it was created after the caller was cancelled.
-        public void Expire(CancellationToken token)
-        {
-            var expire = Volatile.Read(ref _expire);
-            if (!token.IsCancellationRequested)
-                expire?.Invoke();
-        }
     }
 }

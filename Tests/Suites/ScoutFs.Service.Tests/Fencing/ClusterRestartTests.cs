@@ -19,6 +19,7 @@ using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Lifecycle;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -179,7 +180,8 @@ internal sealed class ClusterRestartTests
         }
 
         await using var fences = CreateFences();
-        bool isTakenOver = await TakeOver.ConfirmHoldersAsync(_meta, network, fences, new HastyTime(), _log, None);
+        var time = new SteppedTime();
+        bool isTakenOver = await time.RunAsync(TakeOver.ConfirmHoldersAsync(_meta, network, fences, time, _log, None));
         Assert.That((isTakenOver, fences.IsDead(linux)), Is.EqualTo((!isAlive, !isAlive)));
     }
 
@@ -196,8 +198,9 @@ internal sealed class ClusterRestartTests
         datagrams.Send(_slots[0], new QuorumMessage(QuorumMessageKind.Heartbeat, 1, standalone.Term), _fsid);
         await UntilAsync(() => network.HasOverheard(_slots[1]));
         await using var fences = CreateFences();
+        var time = new SteppedTime();
         var refusal = await Assert.ThrowsAsync<NodeException>(
-            () => TakeOver.ConfirmHoldersAsync(_meta, network, fences, new HastyTime(), _log, None));
+            () => time.RunAsync(TakeOver.ConfirmHoldersAsync(_meta, network, fences, time, _log, None)));
         Assert.That(refusal!.Message, Does.Contain("is alive and sending heartbeats"));
     }
 

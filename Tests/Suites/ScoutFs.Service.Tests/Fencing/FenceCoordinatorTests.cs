@@ -9,6 +9,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Fencing;

@@ -10,6 +10,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;

@@ -7,6 +7,7 @@ using System.Runtime.Versioning;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.Transport;
@@ -15,7 +16,6 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
-using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Fencing;
@@ -223,6 +223,6 @@ internal sealed class ProgramFenceTests
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         return timeoutMs is { } timeout
             ? new ProgramFence(path, TimeSpan.FromMilliseconds(timeout), TimeProvider.System, _log)
-            : new ProgramFence(path, Timeout.InfiniteTimeSpan, new NoTimers(), _log);
+            : new ProgramFence(path, Timeout.InfiniteTimeSpan, new FakeTimeProvider(), _log);
     }
 }

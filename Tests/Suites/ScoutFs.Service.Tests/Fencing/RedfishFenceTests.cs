@@ -7,6 +7,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.Fencing.Redfish;
@@ -76,15 +77,15 @@ internal sealed class RedfishFenceTests
     [Test]
     public async Task Try_HostNeverGoesOff_TimesOut()
     {
-        var time = new ManualTimeout();
+        var time = new FakeTimeProvider();
         _bmc.Host.TransitionReads = int.MaxValue;
         _bmc.Intercept = _ =>
         {
             if (_bmc.Requests.Count > 8)
-                time.Expire();
+                time.Advance(Limit);
             return Task.FromResult(false);
         };
-        await using var fence = Create(time);
+        await using var fence = Create(time, pollMs: 0);
         var result = await fence.TryAsync(Request, CancellationToken.None);
         Assert.That(result.IsFenced, Is.False);
         Assert.That(result.Text, Does.Contain("last reported PowerState PoweringOff"));
@@ -395,13 +396,13 @@ internal sealed class RedfishFenceTests
         Assert.That(_fence.Warnings, Is.Empty);
     }
 
-    private RedfishFence Create(TimeProvider time)
+    private RedfishFence Create(TimeProvider time, int pollMs = 1)
     {
         var power = new RedfishPower(Limit, time)
         {
             OwnUuid = _ownUuid,
             OwnAddresses = static () => new HashSet<string> { "10.0.1.1" },
-            PollInterval = TimeSpan.FromMilliseconds(1),
+            PollInterval = TimeSpan.FromMilliseconds(pollMs),
         };
         return new RedfishFence(FilePath, power, time, _log) { PowerOnDelay = TimeSpan.FromMilliseconds(1) };
     }
@@ -433,21 +434,5 @@ internal sealed class RedfishFenceTests
     {
         var refusal = await Assert.ThrowsAsync<NodeException>(() => _fence.JoinAsync([], CancellationToken.None));
         Assert.That(refusal!.Message, Does.Contain(reason).And.Not.Contain("s3cret"));
-    }
-
-    /// <summary>The timeout of an attempt expires when the test says so.</summary>
-    private sealed class ManualTimeout : TimeProvider
-    {
-        private ITimer? _timeout;
-
-        public void Expire() => _timeout!.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            var timer = base.CreateTimer(callback, state, dueTime, period);
-            if (dueTime == Limit)
-                _timeout = timer;
-            return timer;
-        }
     }
 }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;

@@ -13,6 +13,7 @@ using ScoutFs.Testing;
 using ScoutFs.Testing.Linux;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;

@@ -59,6 +59,7 @@ internal sealed class GrpcClusterTests
     }
 
     [Test]
+    [NonParallelizable]
     public async Task Heartbeats_WhileAllThreadsOfThePoolAreTaken_GoOn()
     {
         await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
@@ -66,10 +67,8 @@ internal sealed class GrpcClusterTests
             cluster.Slots.Free(nr);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1), cluster.MountAsync(2));
         var leader = await GrpcCluster.SettleAsync(nodes);
-
-        // Datagrams count only after the leader has had a response to a protected message.
-        await Task.Delay(TimeSpan.FromSeconds(1));
         var followers = nodes.Where(node => node != leader).Select(static node => node.Node).ToArray();
+        await WaitForResponsesAsync();
         _ = await nodes[0].CreateAsync("before");
         ulong term = nodes[0].Node.Term;
 
@@ -78,13 +77,23 @@ internal sealed class GrpcClusterTests
             () =>
             {
                 var freed = new TaskCompletionSource();
+                int taken = 0;
                 for (int i = 0; i < 200; i++)
-                    _ = ThreadPool.QueueUserWorkItem(_ => SleepUntil(() => freed.Task.IsCompleted, 60));
-                Thread.Sleep(500);
+                {
+                    _ = ThreadPool.QueueUserWorkItem(state =>
+                    {
+                        _ = Interlocked.Increment(ref taken);
+                        _ = SleepUntil(() => freed.Task.IsCompleted, 120);
+                    });
+                }
+
+                // Work that is queued from now on waits behind the remaining items.
+                ThreadPool.GetMinThreads(out int minThreads, out _);
+                bool areTaken = SleepUntil(() => Volatile.Read(ref taken) >= Math.Min(minThreads, 200), 60);
                 long[] before = Heard();
                 bool goOn = SleepUntil(() => Heard().Zip(before).All(static one => one.First > one.Second + 10), 15);
                 freed.SetResult();
-                return goOn;
+                return areTaken && goOn;
             },
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
@@ -96,6 +105,22 @@ internal sealed class GrpcClusterTests
         await cluster.UnmountAsync();
 
         long[] Heard() => [.. followers.Select(static node => node.Mount.Counters[Counter.QuorumRecvHeartbeat])];
+
+        // Datagrams count only after the leader has had a response to a protected message. It sends those one at a
+        // time and counts each without a response as dropped, so a series without a drop proves a response.
+        async Task WaitForResponsesAsync()
+        {
+            var counters = leader.Node.Mount.Counters;
+            long dropped;
+            do
+            {
+                dropped = counters[Counter.QuorumSendHeartbeatDropped];
+                long[] start = Heard();
+                await TestPeer.UntilAsync(
+                    () => Heard().Zip(start).All(static one => one.First >= one.Second + 3), "three heartbeats");
+            }
+            while (counters[Counter.QuorumSendHeartbeatDropped] != dropped);
+        }
 
         // Unlike a wait for a task, this does not make the pool add a thread.
         static bool SleepUntil(Func<bool> condition, int seconds)

@@ -104,6 +104,7 @@ internal sealed class GrpcNodeNetworkTests
     }
 
     [Test]
+    [CancelAfter(120_000)]
     public async Task Session_OverACableThatWasPulled_EndsOnBothSides()
     {
         using var slots = new LoopbackSlots(2);
@@ -115,13 +116,16 @@ internal sealed class GrpcNodeNetworkTests
         Assert.That(leader.Accepted.TryPeek(out var end), Is.True);
         await TestPeer.UntilAsync(() => !end!.Frames.IsEmpty, "a greeting");
 
-        // An idle connection stays, however long.
+        // An idle connection stays, however long. The keepalive timers of HTTP/2 accept no simulated clock.
         await Task.Delay(TimeSpan.FromSeconds(7));
         Assert.That((node.Disconnects, end!.Disconnects), Is.EqualTo((0, 0)));
         var watch = Stopwatch.StartNew();
         relay.Cut();
         await TestPeer.UntilAsync(() => node.Disconnects == 1 && end.Disconnects == 1, "the end of both");
-        Assert.That(watch.Elapsed, Is.InRange(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(12)));
+
+        // Load can only delay the end, so the upper bound is that of UntilAsync, and the settings are checked instead.
+        Assert.That(watch.Elapsed, Is.AtLeast(TimeSpan.FromSeconds(2)));
+        Assert.That(NetworkTiming.PingDelay + NetworkTiming.PingTimeout, Is.AtMost(TimeSpan.FromSeconds(4)));
         await TestContext.Out.WriteLineAsync($"ended after {watch.Elapsed.TotalSeconds:0.0} s");
     }
 

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Quorum;
 using ScoutFs.Cluster.Quorum;
@@ -13,13 +14,13 @@ internal sealed class HeartbeatTokensTests
     private static readonly QuorumMessage Beat = new(QuorumMessageKind.Heartbeat, From: 1, Term: 7);
 
     private List<QuorumMessage> _heard = null!;
-    private Clock _clock = null!;
+    private FakeTimeProvider _clock = null!;
     private HeartbeatTokens _tokens = null!;
 
     [SetUp]
     public void HearOne()
     {
-        (_heard, _clock) = ([], new Clock());
+        (_heard, _clock) = ([], new FakeTimeProvider());
         _tokens = new HeartbeatTokens(_clock, _heard.Add);
         _tokens.Receive(Beat, Token);
         _heard.Clear();
@@ -31,7 +32,7 @@ internal sealed class HeartbeatTokensTests
     [TestCase(20_000, 0)]
     public void Datagram_WithTheToken_CountsWhileProtectedHeartbeatsAreLate(int afterMs, int heard)
     {
-        _clock.Now = TimeSpan.FromMilliseconds(afterMs);
+        _clock.Advance(TimeSpan.FromMilliseconds(afterMs));
 
         Assert.That((_tokens.TryAcceptDatagram(Beat, Token), _heard.Count), Is.EqualTo((true, heard)));
     }
@@ -39,7 +40,7 @@ internal sealed class HeartbeatTokensTests
     [Test]
     public void Datagram_WithoutTheTokenOfItsSlot_IsNobodys()
     {
-        _clock.Now = TimeSpan.FromSeconds(1);
+        _clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.That(_tokens.TryAcceptDatagram(Beat, Token + 1), Is.False);
         Assert.That(_tokens.TryAcceptDatagram(Beat, 0), Is.False);
@@ -53,25 +54,16 @@ internal sealed class HeartbeatTokensTests
     public void Datagram_ThatSaysAnythingNew_DoesNotCount()
     {
         var resignation = Beat with { Kind = QuorumMessageKind.Resignation };
-        _clock.Now = TimeSpan.FromSeconds(1);
+        _clock.Advance(TimeSpan.FromSeconds(1));
         _ = _tokens.TryAcceptDatagram(Beat with { Term = 8 }, Token);
         _ = _tokens.TryAcceptDatagram(resignation, Token);
         Assert.That(_heard, Is.Empty);
 
         _tokens.Receive(resignation, Token);
-        _clock.Now = TimeSpan.FromSeconds(2);
+        _clock.Advance(TimeSpan.FromSeconds(1));
         _ = _tokens.TryAcceptDatagram(Beat, Token);
         _ = _tokens.TryAcceptDatagram(resignation, Token);
 
         Assert.That(_heard, Is.EqualTo(new[] { resignation }));
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public TimeSpan Now { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
     }
 }

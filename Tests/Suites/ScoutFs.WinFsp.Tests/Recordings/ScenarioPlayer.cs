@@ -5,6 +5,7 @@ using System.Linq;
 using System.Runtime.ExceptionServices;
 using System.Threading.Tasks;
 using Fsp;
+using Microsoft.Extensions.Time.Testing;
 using ScoutFs.Testing.Windows.Recordings;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Threads;
@@ -24,13 +25,13 @@ internal sealed partial class ScenarioPlayer
     private readonly Transcript _transcript = new();
     private readonly SampleTree _tree;
     private readonly SampleFileSystem _files;
-    private readonly ManualTime _time;
+    private readonly FakeTimeProvider _time;
     private readonly List<BackgroundCall> _background = [];
     private FileSystemHost? _host;
     private NtCalls? _calls;
     private CallPlayer? _player;
 
-    public ScenarioPlayer(Scenario scenario, ManualTime time)
+    public ScenarioPlayer(Scenario scenario, FakeTimeProvider time)
     {
         _scenario = scenario;
         _time = time;

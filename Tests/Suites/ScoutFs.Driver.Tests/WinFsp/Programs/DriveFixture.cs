@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Testing.Nodes;
@@ -55,7 +56,7 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
     {
         if (RootPermissions is not null)
             _ = await Fs.SetAttributesAsync(Root, new AttributeChanges { Permissions = RootPermissions }, None);
-        SimulatedHost.Install(new ManualTime());
+        SimulatedHost.Install(new FakeTimeProvider());
         Mount = await WinFspMount.StartAsync(
             Fs,
             Options,

@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Fsp;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Testing.Nodes;
@@ -52,7 +53,7 @@ internal sealed class RecordedVolume : IAsyncDisposable
     /// <param name="isCached">Windows keeps contents in memory.</param>
     public static async Task<RecordedVolume> MakeAsync(bool isCaseSensitive, bool isCached)
     {
-        SimulatedHost.Install(new ManualTime());
+        SimulatedHost.Install(new FakeTimeProvider());
         var (meta, data) = await TestNode.FormatAsync(20_000, 100_000);
         var node = await TestNode.StartAsync(meta, data, reservedMetaBlocks: 0);
         var mount = await WinFspMount.StartAsync(

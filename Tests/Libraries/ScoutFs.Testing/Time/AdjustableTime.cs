@@ -1,33 +1,44 @@
 using System;
 using System.Threading;
 
-namespace ScoutFs.Service.Tests;
+namespace ScoutFs.Testing.Time;
 
-/// <summary>A clock whose timestamps a test can advance or pause. Its timers keep real time.</summary>
-internal sealed class AdjustableTime : TimeProvider
+/// <summary>The real clock with timestamps that a test can advance, pause or speed up. Timers keep real time.
+/// </summary>
+public sealed class AdjustableTime : TimeProvider
 {
     private readonly Lock _mutex = new();
     private long _offset;
     private long? _pausedAt;
 
+    /// <summary>Factor by which elapsed times appear longer.</summary>
+    public int Speed { get; init; } = 1;
+
+    /// <inheritdoc/>
+    public override long TimestampFrequency => base.TimestampFrequency / Speed;
+
+    /// <inheritdoc/>
     public override long GetTimestamp()
     {
         lock (_mutex)
             return (_pausedAt ?? base.GetTimestamp()) + _offset;
     }
 
+    /// <summary>Adds to all later timestamps.</summary>
     public void Advance(TimeSpan time)
     {
         lock (_mutex)
             _offset += (long)(time.TotalSeconds * TimestampFrequency);
     }
 
+    /// <summary>Stops the timestamps.</summary>
     public void Pause()
     {
         lock (_mutex)
             _pausedAt ??= base.GetTimestamp();
     }
 
+    /// <summary>Lets the timestamps continue from where they stopped.</summary>
     public void Resume()
     {
         lock (_mutex)
