@@ -71,6 +71,13 @@ public static class CSharpRules
            where $"{type}.{name.Name}" is "DeviceOpenOptions.ForWriting" or "DeviceAccess.ReadWrite"
            select file.At(name, $"{name}: use DeviceGuard, or BlockDevices.OpenNewImage for a new file");
 
+    /// <summary>Tests use <c>FakeTimeProvider</c> or a clock of <c>Tests/Libraries</c>, and declare none.</summary>
+    public static IEnumerable<Violation> TestClocks(SourceFile file)
+        => from type in file.Root.DescendantNodes().OfType<BaseTypeSyntax>()
+           where file.IsBelow("Tests/") && !file.IsBelow("Tests/Libraries/")
+           where type.Type.GetLastToken().Text is "TimeProvider" or "FakeTimeProvider"
+           select file.At(type, "a clock of its own: use FakeTimeProvider, SimTime or a clock of ScoutFs.Testing.Time");
+
     /// <summary>Whoever silences the compiler says why: on the pragma's line, or in the attribute.</summary>
     public static IEnumerable<Violation> Suppressions(SourceFile file)
     {

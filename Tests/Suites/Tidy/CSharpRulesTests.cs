@@ -35,6 +35,20 @@ public sealed class CSharpRulesTests
         => Assert.That(Report.Of(CSharpRules.GuardedWrites, text, "Admin/ScoutFs.Cli/A.cs"), Has.Count.EqualTo(1));
 
     [Test]
+    public void TestClocks_Repository_Hold() => Report.None(SourceTree.CSharp.SelectMany(CSharpRules.TestClocks));
+
+    [TestCase("class A : TimeProvider;")]
+    [TestCase("class A { sealed class B(int c) : System.TimeProvider, IDisposable; }")]
+    [TestCase("class A(DateTimeOffset start) : FakeTimeProvider(start);")]
+    public void TestClocks_OutsideTheLibraries_AreFound(string text)
+    {
+        Assert.That(Report.Of(CSharpRules.TestClocks, text, "Tests/Suites/A/A.cs"), Has.Count.EqualTo(1));
+        Assert.That(Report.Of(CSharpRules.TestClocks, text, "Tests/Labs/A/A.cs"), Has.Count.EqualTo(1));
+        Assert.That(Report.Of(CSharpRules.TestClocks, text, "Tests/Libraries/A/A.cs"), Is.Empty);
+        Assert.That(Report.Of(CSharpRules.TestClocks, text), Is.Empty);
+    }
+
+    [Test]
     public void Suppressions_Repository_Hold() => Report.None(SourceTree.CSharp.SelectMany(CSharpRules.Suppressions));
 
     [TestCase("#pragma warning disable CA1000\nclass A;")]
