@@ -29,7 +29,7 @@ string[] UnitTests =
     "ScoutFs.Tidy", "ScoutFs.Volume.Tests", "ScoutFs.Engine.Tests", "ScoutFs.Cluster.Tests", "ScoutFs.Driver.Tests",
     "ScoutFs.WinFsp.Tests",
 ];
-string[] SystemTests = ["ScoutFs.Integration.Tests", "ScoutFs.Posix.Tests"];
+string[] SystemTests = ["ScoutFs.Integration.Tests", "ScoutFs.Posix.Tests", "ScoutFs.PowerShell.Tests"];
 const string Help = """
     dotnet run build.cs [verb] [arguments]
 
@@ -37,7 +37,7 @@ const string Help = """
       check         build, check formatting, and run Tidy and the unit tests
       build         build the solution in Release
       test          run the unit, simulation and component tests: test --filter FullyQualifiedName~Btree
-      test-system   run the command line and POSIX tests, on real mounts and devices
+      test-system   run the command line, POSIX and PowerShell tests, on real mounts and devices
       format        reformat the sources according to .editorconfig
       format-check  fail if `format` would change a file
       format-doc    regenerate the reference pages, the format tables and the cmdlet help
@@ -155,7 +155,17 @@ void Bench(string[] filter)
 }
 
 void Soak(string[] arguments)
-    => Dotnet(["run", "--project", "Tests/Labs/ScoutFs.Soak", "-c", "Release", "--", .. arguments]);
+{
+    if (arguments is ["suites", .. var options])
+    {
+        Environment.SetEnvironmentVariable("SCOUTFS_TEST_SIZE", "full");
+        Test(project => !SystemTests.Contains(project), options);
+    }
+    else
+    {
+        Dotnet(["run", "--project", "Tests/Labs/ScoutFs.Soak", "-c", "Release", "--", .. arguments]);
+    }
+}
 
 void Pack()
 {

@@ -31,7 +31,8 @@ internal static class Program
 
         // One program more than cores, because some suites mostly wait for their daemons.
         int concurrency = Environment.ProcessorCount + 1;
-        var results = await RunAsync(suites, folder, options.With("Category!=RealTime"), concurrency);
+        string size = Environment.GetEnvironmentVariable("SCOUTFS_TEST_SIZE") == "full" ? "" : "&Category!=Large";
+        var results = await RunAsync(suites, folder, options.With("Category!=RealTime" + size), concurrency);
         results.AddRange(await RunAsync(
             [.. suites.Where(suite => suite.UsesRealTime)],
             Path.Combine(folder, "real-time"),

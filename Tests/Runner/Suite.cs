@@ -33,13 +33,13 @@ internal sealed record Suite(string Name, string Project, string Folder)
 
     public int Rank => Order.TakeWhile(name => name != Project).Count();
 
-    /// <summary>The programs of a project: one for each target framework.</summary>
+    /// <summary>The programs of a project: one for each target framework, built beside the runner.</summary>
     public static IEnumerable<Suite> Find(string project)
     {
         string file = Directory.GetFiles("Tests/Suites", project + ".csproj", SearchOption.AllDirectories).Single();
         var frameworks = XDocument.Load(file)
             .Descendants("TargetFrameworks").SelectMany(element => element.Value.Split(';')).ToList();
-        string folder = Path.GetFullPath($"artifacts/bin/{project}/release");
+        string folder = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, $"../../{project}/release"));
         return frameworks.Count == 0
             ? [new Suite(project, project, folder)]
             : frameworks.Select(framework => new Suite($"{project}.{framework}", project, $"{folder}_{framework}"));
@@ -84,6 +84,14 @@ internal sealed record Suite(string Name, string Project, string Folder)
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        if (!UsesRealTime)
+        {
+            // Each simulated node allocates and frees its caches. glibc would return the memory to the kernel each
+            // time, and a fifth of the CPU time would go to page faults.
+            start.Environment["GLIBC_TUNABLES"] =
+                "glibc.malloc.arena_max=1:glibc.malloc.mmap_max=0:glibc.malloc.trim_threshold=2000000000";
+        }
+
         await File.WriteAllTextAsync(log, "");
         using var process = Process.Start(start)!;
         var copies = Task.WhenAll(CopyAsync(process.StandardOutput), CopyAsync(process.StandardError));

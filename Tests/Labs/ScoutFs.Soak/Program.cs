@@ -124,6 +124,10 @@ internal static class Program
           Runs the commands of the archiving guides as written, from setup to the rebuild of a lost volume, on
           a private root directory. Linux with FUSE, as root.
 
+        soak suites [--filter FILTER]
+
+          Runs the suites of `test` with all their seeds and at full size. Only `dotnet run build.cs` has it.
+
         soak manual [SCENARIO] [--dir DIR]
 
           Runs the commands of the other tutorials and how-to guides as written, on simulated hosts and image files.

@@ -330,7 +330,11 @@ internal sealed class ArchiveTests
 
         var failing = Task.Run(() => other.RunFailing($"Request-ScoutFsRecall '{path}' -Wait"));
         while (!failing.IsCompleted)
+        {
             _ = _shell.Run("Get-ScoutFsDataWaiter | Where-Object Ino -eq $file.Ino | Stop-ScoutFsRecall");
+            _ = await Task.WhenAny(failing, Task.Delay(100));
+        }
+
         Assert.That((await failing).FullyQualifiedErrorId, Does.StartWith("ScoutFs.Io,"));
         _ = _shell.Run("Set-ScoutFsRecallPolicy -ImplicitRecall $true");
     }

@@ -6,6 +6,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using ScoutFs.Testing.Faults;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Soak.Faults;
 
@@ -149,6 +150,7 @@ internal static class FaultSoak
             RedirectStandardError = true,
         };
         start.Environment[Variable] = id;
+        start.Environment[TestSize.Variable] = "full";
         using var process = Process.Start(start)!;
         var output = new List<string>();
         var mutex = new Lock();

@@ -5,6 +5,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
 
@@ -12,7 +13,7 @@ namespace ScoutFs.Cluster.Tests.Clusters;
 internal sealed class AdministratorTests
 {
     [Test]
-    public void Cluster_WithMistakesAndPowerFailures_ReclaimsOnlyDeadMounts([Range(1, 4)] int seed)
+    public void Cluster_WithMistakesAndPowerFailures_ReclaimsOnlyDeadMounts([SampledRange(1, 4)] int seed)
     {
         var options = new ClusterOptions
         {

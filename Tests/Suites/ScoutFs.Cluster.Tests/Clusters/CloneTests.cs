@@ -8,6 +8,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -218,7 +219,7 @@ internal sealed class CloneTests
     });
 
     [Test]
-    public void Cluster_WhoseNodesFirstTryClones_NeverAdmitsOne([Range(1, 4)] int seed)
+    public void Cluster_WhoseNodesFirstTryClones_NeverAdmitsOne([SampledRange(1, 4)] int seed)
     {
         var options = new ClusterOptions
         {

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Model;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -133,7 +134,7 @@ internal sealed class ClusterSpaceTests
     // The check after the unmount finds any block that has two owners or none.
     [Test]
     public void Data_MovingWhileANodeDies_IsNeitherLostNorDuplicated(
-        [Range(1, 4)] int seed, [Values] bool isLeaderKilled) => Run(
+        [SampledRange(1, 4)] int seed, [Values] bool isLeaderKilled) => Run(
         async (cluster, nodes) =>
         {
             var victim = nodes.First(node => node.Node.IsLeading == isLeaderKilled);

@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Model;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -45,7 +46,7 @@ internal sealed class ClusterTotalsTests
     }
 
     [Test]
-    public void Totals_ChangedOnOneNodeAfterTheOther_AreExactOnAll([Range(1, 4)] int seed)
+    public void Totals_ChangedOnOneNodeAfterTheOther_AreExactOnAll([SampledRange(1, 4)] int seed)
     {
         var cluster = new SimCluster((ulong)seed);
         var prng = new Prng((ulong)seed);
@@ -79,7 +80,7 @@ internal sealed class ClusterTotalsTests
     }
 
     [Test]
-    public void Totals_ReadWhileFiveNodesChangeThem_CountEachFileOnceAtMost([Range(1, 2)] int seed)
+    public void Totals_ReadWhileFiveNodesChangeThem_CountEachFileOnceAtMost([SampledRange(1, 2)] int seed)
     {
         var cluster = new SimCluster((ulong)seed);
         var prng = new Prng((ulong)seed);

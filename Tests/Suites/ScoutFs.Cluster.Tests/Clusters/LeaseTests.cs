@@ -8,6 +8,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
@@ -266,7 +267,7 @@ internal sealed class LeaseTests
     }
 
     [Test]
-    public void Reads_WhileNodesAndNetworksFail_AreNeverStale([Range(1, 6)] int seed)
+    public void Reads_WhileNodesAndNetworksFail_AreNeverStale([SampledRange(1, 6, Usual = 2)] int seed)
     {
         var options = new ClusterOptions
         {

@@ -6,9 +6,11 @@ using NUnit.Framework;
 using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Tests.Clusters;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
+
 using static ScoutFs.Volume.Locking.FileLockResult;
 
 namespace ScoutFs.Cluster.Tests.FileLocks;
@@ -23,7 +25,7 @@ internal sealed class ClusterFileLockTests
         Run(seed, (cluster, nodes) => new FileLockMachine(cluster, nodes, (ulong)seed).CompareAsync());
 
     [Test]
-    public void Calls_ConcurrentThroughFailures_ExcludeAndEnd([Range(1, 24)] int seed) =>
+    public void Calls_ConcurrentThroughFailures_ExcludeAndEnd([SampledRange(1, 24, Usual = 8)] int seed) =>
         Run(seed, (cluster, nodes) => new FileLockMachine(cluster, nodes, (ulong)seed).ContendAsync());
 
     [Test]

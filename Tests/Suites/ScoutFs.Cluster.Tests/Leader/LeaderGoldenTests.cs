@@ -2,6 +2,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Leader;
@@ -30,6 +31,7 @@ internal sealed class LeaderGoldenTests
     }
 
     [Test]
+    [Category(TestSize.Large)]
     public async Task BusySample_TakenOver_StaysClean()
     {
         // Three log trees, a merge and compactions under way, on a device too small to write much.

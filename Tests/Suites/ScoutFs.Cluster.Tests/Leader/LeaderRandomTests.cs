@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -13,7 +14,7 @@ namespace ScoutFs.Cluster.Tests.Leader;
 internal sealed class LeaderRandomTests
 {
     [Test]
-    public async Task RandomRounds_WithRestartsAndReclaims_LoseNoBlock([Range(1, 12)] int seed)
+    public async Task RandomRounds_WithRestartsAndReclaims_LoseNoBlock([SampledRange(1, 12, Usual = 4)] int seed)
     {
         await using var world = await LeaderWorld.CreateAsync(400_000, 6_000_000, (ulong)seed, growBlocks: 5000);
         if (seed > 6)

@@ -1,6 +1,7 @@
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Mkfs;
@@ -119,7 +120,7 @@ internal sealed class LeaderVolumeTests
 
     [Test]
     public async Task TinyVolume_WhateverIsAsked_AnswersAndStaysClean(
-        [Values(FormatPlan.MinMetaBlocks, 1200UL, 1500UL, 2500UL, 5000UL, 10_000UL, 20_000UL)] ulong metaBlocks,
+        [SampledValues(FormatPlan.MinMetaBlocks, 1200UL, 1500UL, 2500UL, 5000UL, 10_000UL, 20_000UL, Usual = 4)] ulong metaBlocks,
         [Values] bool isLow)
     {
         await using var world = await LeaderWorld.CreateAsync(metaBlocks, 100_000);

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Leader;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Forest;
@@ -37,6 +38,7 @@ internal sealed class LogMergeCoordinatorTests
     }
 
     [Test]
+    [Category(TestSize.Large)]
     public async Task Merge_IntoATreeOfThreeLevels_HandsOutPartsThatGoOn()
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, 12_000_000);
@@ -80,6 +82,7 @@ internal sealed class LogMergeCoordinatorTests
 
     // Neither adds dirty blocks: a join frees the dirty sibling, and the deletion of an absent item changes nothing.
     [Test]
+    [Category(TestSize.Large)]
     public async Task Merge_OfMassDeletions_IsLeftToTheMounts()
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, 12_000_000);
@@ -113,7 +116,7 @@ internal sealed class LogMergeCoordinatorTests
 
     [Test]
     public async Task Merge_WithLostLeadersErrorsAndFencedMounts_KeepsEveryItemAndBlock(
-        [Values(1UL, 2UL, 3UL, 4UL)] ulong seed)
+        [SampledValues(1UL, 2UL, 3UL, 4UL)] ulong seed)
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, seed: seed);
         var mounts = await MountAsync(world, 4);

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -124,6 +125,7 @@ internal sealed class LogTreesServiceTests
     }
 
     [Test]
+    [Category(TestSize.Large)]
     public async Task FreedExtents_InGreatNumber_GoBackOverSeveralCommits()
     {
         await using var world = await LeaderWorld.CreateAsync();

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
@@ -33,7 +34,8 @@ internal sealed class SrchCoordinatorTests
     }
 
     [Test]
-    public async Task Compactions_WithLostLeadersErrorsAndFencedMounts_LoseNoBlock([Values(1UL, 2UL, 3UL)] ulong seed)
+    public async Task Compactions_WithLostLeadersErrorsAndFencedMounts_LoseNoBlock(
+        [SampledValues(1UL, 2UL, 3UL)] ulong seed)
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, seed: seed);
         var mounts = new List<TestMount> { await world.MountAsync(1), await world.MountAsync(2) };

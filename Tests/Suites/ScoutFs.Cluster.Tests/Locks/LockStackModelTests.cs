@@ -6,6 +6,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Cluster.Tests.Sessions;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
@@ -24,7 +25,7 @@ internal sealed class LockStackModelTests
     private const int CountKeys = 48;
 
     [Test]
-    public void Locks_AnyFaults_NeverShowAnOldValue([Range(1, 40)] int seed)
+    public void Locks_AnyFaults_NeverShowAnOldValue([SampledRange(1, 40, Usual = 10)] int seed)
     {
         ulong first = Run((ulong)seed);
         if (seed % 10 == 0)

@@ -15,10 +15,6 @@ namespace ScoutFs.Engine.Tests.Acceptance;
 /// <summary>Base class for the single-node scenarios listed in docs/internals/acceptance.md.</summary>
 internal abstract class AcceptanceFixture : MountedFixture
 {
-    /// <summary>The count of a test: as in the row when SCOUTFS_ROWS is "full", which takes minutes.</summary>
-    protected static int Count(int usual, int ofTheRow) =>
-        Environment.GetEnvironmentVariable("SCOUTFS_ROWS") == "full" ? ofTheRow : usual;
-
     protected async Task WriteBlocksAsync(ulong ino, ulong first, int count = 1) =>
         await WriteAsync(ino, first * Block, Random(count * (int)Block, first + 1));
 

@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
@@ -11,7 +12,7 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
     [Test]
     public async Task Create_ManyLargeNamesByManyCallers_ListsThemAll()
     {
-        int names = Count(1_000, 100_000);
+        int names = TestSize.Of(1_000, 100_000);
         const int Callers = 4;
         ulong[] directories = new ulong[Callers];
         for (int i = 0; i < Callers; i++)
@@ -35,8 +36,8 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
     [Test]
     public async Task Rename_ThereAndBackInALargeDirectory_Succeeds()
     {
-        int entries = Count(20_000, 1_220_608);
-        int renames = Count(300, 5000);
+        int entries = TestSize.Of(20_000, 1_220_608);
+        int renames = TestSize.Of(300, 5000);
         ulong directory = await MakeDirectoryAsync("large");
         for (int i = 0; i < entries; i++)
             _ = await CreateAsync($"entry{i}", directory);

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
@@ -52,6 +53,7 @@ internal sealed class EnospcTests : AcceptanceFixture
     }
 
     [Test]
+    [Category(TestSize.Large)]
     public Task Metadata_FilledAndDeleted_TakesFilesAgain() => SimulateAsync(async time =>
     {
         ulong early = await CreateAsync("early");

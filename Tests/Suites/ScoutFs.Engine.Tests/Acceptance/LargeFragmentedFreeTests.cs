@@ -1,6 +1,7 @@
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
@@ -8,7 +9,7 @@ namespace ScoutFs.Engine.Tests.Acceptance;
 /// <summary>Scenario large-fragmented-free: freeing a file with very many extents completes.</summary>
 internal sealed class LargeFragmentedFreeTests : AcceptanceFixture
 {
-    private static readonly int Extents = Count(5_000, 600 * 8192);
+    private static readonly int Extents = TestSize.Of(5_000, 600 * 8192);
 
     [Test]
     public async Task Unlink_OfAFileOfSingleBlocks_Ends()

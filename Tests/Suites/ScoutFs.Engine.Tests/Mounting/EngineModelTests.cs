@@ -7,6 +7,7 @@ using NUnit.Framework;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -56,8 +57,8 @@ internal sealed class EngineModelTests
     }
 
     [TestCase(1UL)]
-    [TestCase(2UL)]
-    [TestCase(3UL)]
+    [FullSizeCase(2UL)]
+    [FullSizeCase(3UL)]
     public void RandomOperations_SeveralCallers_AreAsEachModelSays(ulong seed)
     {
         var world = new SimNode(seed, TinyCaches, SimLatency.Usual);
@@ -88,7 +89,7 @@ internal sealed class EngineModelTests
     }
 
     private static TestCaseData Case(string name, WorkloadProfile profile, int operations) =>
-        new TestCaseData(profile, operations).SetArgDisplayNames(name);
+        new TestCaseData(profile, TestSize.Of(operations / 4, operations)).SetArgDisplayNames(name);
 
     private static ulong Seed(string text) => NameHash.Compute(System.Text.Encoding.UTF8.GetBytes(text));
 

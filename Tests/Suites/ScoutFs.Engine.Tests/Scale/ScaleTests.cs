@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Scale;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Synthetic;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -17,10 +18,12 @@ public sealed class ScaleTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Test]
+    [Category(TestSize.Large)]
     public void Operations_FromAMillionToATrillionFiles_GrowWithTheHeightOfTheTrees() =>
         AssertWithinBounds(RunFiles(1_000_000), RunFiles(1_000_000_000_000));
 
     [Test]
+    [Category(TestSize.Large)]
     public void Operations_FromTenToSixtyMounts_GrowWithinTheirBounds() =>
         AssertWithinBounds(RunMounts(10), RunMounts(60));
 

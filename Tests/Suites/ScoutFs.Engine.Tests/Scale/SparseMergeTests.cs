@@ -12,6 +12,7 @@ using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
+
 using static ScoutFs.Testing.Scale.ScaleWorld;
 
 namespace ScoutFs.Engine.Tests.Scale;

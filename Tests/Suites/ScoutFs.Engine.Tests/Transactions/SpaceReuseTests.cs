@@ -4,6 +4,7 @@ using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -47,7 +48,8 @@ internal sealed class SpaceReuseTests : MountedFixture
     }
 
     [TestCase(RoomUse.Contents)]
-    [TestCase(RoomUse.Xattrs)]
+    [FullSizeCase(RoomUse.Xattrs)]
+    [Category(TestSize.Large)]
     public void Unmount_OfAVolumeFilledAndEmptiedAgainAndAgain_GivesItsRoomBack(RoomUse use)
     {
         var options = new RoomOptions(1L << 30, 96 << 20, use) { CountRounds = 2, OnRound = TestContext.Out.WriteLine };

@@ -2,6 +2,7 @@ using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Simulation.Clusters;
 
@@ -16,11 +17,12 @@ public sealed class ClusterMachineTests
     }
 
     [Test]
-    public void Operations_SeveralCallersOnManyNodes_AnswerAsTheModel([Values(1, 2, 3, 326)] int seed) =>
+    public void Operations_SeveralCallersOnManyNodes_AnswerAsTheModel([SampledValues(1, 2, 3, 326)] int seed) =>
         Assert.That(new ClusterMachine(new ClusterOptions()).Run((ulong)seed).Failure, Is.Null);
 
     [Test]
-    public void Operations_WhileNodesAndNetworksFail_LoseWholeEndsAlone([Values(1, 2, 3, 153, 207)] int seed)
+    public void Operations_WhileNodesAndNetworksFail_LoseWholeEndsAlone(
+        [SampledValues(1, 2, 3, 153, 207, Usual = 2)] int seed)
     {
         var machine = new ClusterMachine(new ClusterOptions { HasFaults = true });
 
@@ -29,7 +31,7 @@ public sealed class ClusterMachineTests
 
     [Test]
     public void Operations_BesideNodesWithTheLinuxModule_AnswerAsTheModel(
-        [Range(1, 4)] int seed, [Values] bool hasFaults)
+        [SampledRange(1, 4)] int seed, [Values] bool hasFaults)
     {
         var machine = new ClusterMachine(new ClusterOptions { HasLinux = true, HasFaults = hasFaults });
 
@@ -62,7 +64,7 @@ public sealed class ClusterMachineTests
 
     [Test]
     public void MixedClusters_ThatFailedOnce_AnswerAsTheModel(
-        [Values(121, 1669, 2817, 4321, 4627, 4833, 4864)] int seed)
+        [SampledValues(121, 1669, 2817, 4321, 4627, 4833, 4864, Usual = 2)] int seed)
     {
         var options = new ClusterOptions { HasLinux = true, CountOperations = 10, CountRounds = 2 };
 
@@ -71,7 +73,7 @@ public sealed class ClusterMachineTests
 
     [Test]
     public void Clusters_ThatFailedOnce_AnswerAsTheModel(
-        [Values(8907, 61889)] int seed, [Values(SimCache.OfEachView, SimCache.WrittenThrough)] SimCache cache)
+        [SampledValues(8907, 61889)] int seed, [Values(SimCache.OfEachView, SimCache.WrittenThrough)] SimCache cache)
     {
         var options = new ClusterOptions { HasFaults = true, CountOperations = 10, CountRounds = 1, Cache = cache };
 
@@ -101,7 +103,7 @@ public sealed class ClusterMachineTests
         var latency = new SimLatency(MinTicks: 500, MaxTicks: 2_000_000, SlowPerMille: 0);
         var options = new ClusterOptions { CountCallers = 0, CountRounds = 0, Latency = latency };
         var machine = new ClusterMachine(options);
-        for (ulong seed = 1; seed <= 500; seed++)
+        for (ulong seed = 1; seed <= (ulong)TestSize.Of(40, 500); seed++)
             Assert.That(machine.Run(seed).Failure, Is.Null, $"seed {seed}");
     }
 

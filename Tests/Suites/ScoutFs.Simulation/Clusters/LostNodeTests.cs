@@ -7,6 +7,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -18,7 +19,7 @@ public sealed class LostNodeTests
 {
     /// <summary>Row quorum-heartbeat-timeout.</summary>
     [Test]
-    public void Leader_UnmountedByForce_IsReplacedAfterTheTimeout([Values(3, 10, 29)] int seconds) => Run(
+    public void Leader_UnmountedByForce_IsReplacedAfterTheTimeout([SampledValues(3, 10, 29)] int seconds) => Run(
         async world =>
         {
             long start = world.Time.GetTimestamp();

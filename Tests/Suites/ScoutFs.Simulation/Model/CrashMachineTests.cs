@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using NUnit.Framework;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Simulation.Model;
 
@@ -10,7 +11,7 @@ public sealed class CrashMachineTests
     private static readonly CrashOptions Options = new() { CountOperations = 100, CutAgainPerMille = 200 };
 
     [Test]
-    public void Run_SoundFileSystem_SurvivesEveryCrash([Range(1, 4)] int seed)
+    public void Run_SoundFileSystem_SurvivesEveryCrash([SampledRange(1, 4)] int seed)
     {
         var result = new CrashMachine(new JournalSubject(JournalDefect.None), Options).Run((ulong)seed);
 
@@ -20,7 +21,7 @@ public sealed class CrashMachineTests
     }
 
     [Test]
-    public void Run_SoundFileSystemOnSlowDisksThatFail_SurvivesEveryCrash([Range(1, 4)] int seed)
+    public void Run_SoundFileSystemOnSlowDisksThatFail_SurvivesEveryCrash([SampledRange(1, 4)] int seed)
     {
         var options = Options with
         {

@@ -10,6 +10,7 @@ using ScoutFs.Platform.Text;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -17,6 +18,7 @@ using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Offline.Check;
 using ScoutFs.Volume.Offline.Metadump;
 using ScoutFs.Volume.Primitives;
+
 using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Simulation.Volumes;
@@ -46,7 +48,7 @@ public sealed class MetadataDumpTests
 
     [Test]
     public async Task Write_VolumeOfLinuxObfuscated_HasTheSameFindings(
-        [Values("g1-basic", "g4-archive", "g8-srch")] string name)
+        [SampledValues("g1-basic", "g4-archive", "g8-srch")] string name)
     {
         var golden = await GoldenVolume.LoadAsync(name);
 

@@ -1,15 +1,17 @@
 using NUnit.Framework;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Simulation.Volumes;
 
 public sealed class VolumeCrashTests
 {
     [Test]
-    public void Crash_AtEveryWrite_LosesNothingThatWasSynced([Range(1, 3)] int seed)
+    public void Crash_AtEveryWrite_LosesNothingThatWasSynced([SampledRange(1, 3)] int seed)
     {
-        var result = new CrashMachine(new VolumeSubject(), new CrashOptions { CountOperations = 120 }).Run((ulong)seed);
+        var options = new CrashOptions { CountOperations = TestSize.Of(30, 120) };
+        var result = new CrashMachine(new VolumeSubject(), options).Run((ulong)seed);
 
         Assert.That(result.Failure, Is.Null);
         Assert.That(result.CountCrashes, Is.GreaterThan(20));
@@ -17,7 +19,7 @@ public sealed class VolumeCrashTests
     }
 
     [Test]
-    public void Crash_WhileLogsAreMerged_LosesNothingThatWasSynced([Range(21, 22)] int seed)
+    public void Crash_WhileLogsAreMerged_LosesNothingThatWasSynced([SampledRange(21, 22)] int seed)
     {
         var subject = VolumeSubject.Busy;
         var options = new CrashOptions { CountOperations = 80, PausePerMille = 200, CutPerMille = 250 };
@@ -30,7 +32,7 @@ public sealed class VolumeCrashTests
     }
 
     [Test]
-    public void Crash_WhileFreeBlocksAreDiscarded_LosesNothingThatWasSynced([Range(51, 52)] int seed)
+    public void Crash_WhileFreeBlocksAreDiscarded_LosesNothingThatWasSynced([SampledRange(51, 52)] int seed)
     {
         var options = new CrashOptions
         {
@@ -76,11 +78,11 @@ public sealed class VolumeCrashTests
         Fill(VolumeSubject.SmallMeta, seed, comesBack: false);
 
     [Test]
-    public void Crash_SlowDisksThatFail_LosesNothingThatWasSynced([Range(11, 12)] int seed)
+    public void Crash_SlowDisksThatFail_LosesNothingThatWasSynced([SampledRange(11, 12)] int seed)
     {
         var options = new CrashOptions
         {
-            CountOperations = 80,
+            CountOperations = TestSize.Of(20, 80),
             Latency = SimLatency.Usual,
             FailPerMillion = 10_000,
         };
@@ -92,7 +94,7 @@ public sealed class VolumeCrashTests
     }
 
     [Test]
-    public void Crash_FlushesThatLoseWhatOthersWrote_LosesNothingThatWasSynced([Range(6, 9)] int seed)
+    public void Crash_FlushesThatLoseWhatOthersWrote_LosesNothingThatWasSynced([SampledRange(6, 9)] int seed)
     {
         var options = new CrashOptions
         {

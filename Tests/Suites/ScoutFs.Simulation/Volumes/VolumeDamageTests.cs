@@ -1,13 +1,14 @@
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Simulation.Volumes;
 
 public sealed class VolumeDamageTests
 {
     [Test]
-    public void Damage_OfGoldenVolumes_HangsAndBreaksNothing([Range(1, 70)] int seed)
+    public void Damage_OfGoldenVolumes_HangsAndBreaksNothing([SampledRange(1, 70, Usual = 12)] int seed)
     {
         var result = DamageMachine.Run((ulong)seed);
 

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using NUnit.Framework;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Simulation.Volumes;
 
@@ -19,6 +20,7 @@ public sealed class VolumeModelTests
     [TestCaseSource(nameof(Profiles))]
     public void Operations_OneCaller_AnswerAsTheModel(WorkloadProfile profile, int operationCount)
     {
+        operationCount /= TestSize.Of(4, 1);
         var options = new ModelOptions { Profile = profile, CountOperations = operationCount };
 
         var result = new ModelMachine(new VolumeSubject(), options).Run(1);
@@ -28,7 +30,7 @@ public sealed class VolumeModelTests
     }
 
     [Test]
-    public void Operations_SeveralCallersOnADiskWithLatency_AnswerAsTheModel([Range(1, 2)] int seed)
+    public void Operations_SeveralCallersOnADiskWithLatency_AnswerAsTheModel([SampledRange(1, 2)] int seed)
     {
         var options = new ModelOptions
         {
@@ -46,7 +48,7 @@ public sealed class VolumeModelTests
 
     // Callers that want space while a commit gives back what is left of it.
     [Test]
-    public void Operations_SeveralCallersThatWrite_AnswerAsTheModel([Range(1, 2)] int seed)
+    public void Operations_SeveralCallersThatWrite_AnswerAsTheModel([SampledRange(1, 2)] int seed)
     {
         var options = new ModelOptions
         {

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
@@ -18,8 +19,8 @@ public sealed class BtreeWriterModelTests
     private const int MetaBlocks = 1 << 16;
 
     [TestCase(1UL, 896, 12_000)]
-    [TestCase(2UL, 0, 60_000)]
-    [TestCase(3UL, 200, 40_000)]
+    [FullSizeCase(2UL, 0, 60_000)]
+    [FullSizeCase(3UL, 200, 40_000)]
     [TestCase(4UL, -1, 40_000)]
     public async Task RandomChanges_WithCommits_AgreeWithDictionaryAndLeakNothing(
         ulong seed, int valueBytes, int operations)
@@ -36,6 +37,7 @@ public sealed class BtreeWriterModelTests
     }
 
     [Test]
+    [Category(TestSize.Large)]
     public async Task Removals_OfATreeOfThreeLevels_ShrinkItToNothing()
     {
         using var world = new World(9);
@@ -48,8 +50,8 @@ public sealed class BtreeWriterModelTests
     }
 
     [TestCase(11UL, 896, 30)]
-    [TestCase(12UL, 0, 60)]
-    [TestCase(13UL, -1, 60)]
+    [FullSizeCase(12UL, 0, 60)]
+    [FullSizeCase(13UL, -1, 60)]
     public async Task Batches_MixedWithRemovals_AgreeWithDictionaryAndLeakNothing(
         ulong seed, int valueBytes, int batches)
     {

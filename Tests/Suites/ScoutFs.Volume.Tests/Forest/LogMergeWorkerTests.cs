@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Forest;
@@ -16,12 +17,12 @@ namespace ScoutFs.Volume.Tests.Forest;
 /// <summary>Whole log merges, part by part, against a dictionary.</summary>
 public sealed class LogMergeWorkerTests
 {
-    [TestCase(1UL, 40_000, 3, 5_000, 1024)]
+    [FullSizeCase(1UL, 40_000, 3, 5_000, 1024)]
     [TestCase(2UL, 40_000, 5, 8_000, 40)]
-    [TestCase(3UL, 120_000, 2, 60_000, 100)]
+    [FullSizeCase(3UL, 120_000, 2, 60_000, 100)]
     [TestCase(4UL, 300, 4, 300, 1024)]
     [TestCase(5UL, 0, 2, 5_000, 1024)]
-    [TestCase(6UL, 120_000, 300, 60, 1024)]
+    [FullSizeCase(6UL, 120_000, 300, 60, 1024)]
     public async Task Merges_OfRandomLogs_AgreeWithDictionaryAndLeakNothing(
         ulong seed, int items, int logs, int itemsPerLog, int maxDirtyBlocks)
     {
@@ -39,8 +40,9 @@ public sealed class LogMergeWorkerTests
         await world.CheckAsync();
     }
 
-    [TestCase(11UL, 1, 60_000, 1024)]
+    [FullSizeCase(11UL, 1, 60_000, 1024)]
     [TestCase(12UL, 3, 20_000, 64)]
+    [Category(TestSize.Large)]
     public async Task Merges_IntoSubtrees_AgreeWithDictionaryAndLeakNothing(
         ulong seed, int logs, int itemsPerLog, int maxDirtyBlocks)
     {

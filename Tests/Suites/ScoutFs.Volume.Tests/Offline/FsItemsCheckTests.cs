@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Forest;
@@ -64,8 +65,8 @@ internal sealed class FsItemsCheckTests
     }
 
     [TestCase(0x01)]
-    [TestCase(0x80)]
-    [TestCase(0xff)]
+    [FullSizeCase(0x80)]
+    [FullSizeCase(0xff)]
     public void Check_AnyByteChanged_FindsAtMostOneInvariant(byte change)
     {
         var healthy = FsItemsBuilder.Healthy();

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Srch;
@@ -16,7 +17,7 @@ public sealed class SrchQueryTests
 
     [Test]
     public async Task Search_RandomFiles_AgreesWithCounting(
-        [Values(1UL, 2UL, 3UL)] ulong seed, [Values(3, 50, 100_000)] int maxCandidates)
+        [SampledValues(1UL, 2UL, 3UL)] ulong seed, [Values(3, 50, 100_000)] int maxCandidates)
     {
         using var world = new MetaWorld(seed, cacheBlocks: 24);
         var all = new List<SrchEntry>();

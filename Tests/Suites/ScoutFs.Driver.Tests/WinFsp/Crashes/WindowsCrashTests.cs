@@ -1,4 +1,5 @@
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Windows.Crashes;
 
 namespace ScoutFs.Driver.Tests.WinFsp.Crashes;
@@ -8,7 +9,7 @@ internal sealed class WindowsCrashTests
     private const int CountPrograms = 90;
 
     [Test]
-    public void Crash_UnderWindowsPrograms_LosesNothingThatWasFlushed([Range(1, 4)] int seed)
+    public void Crash_UnderWindowsPrograms_LosesNothingThatWasFlushed([SampledRange(1, 4)] int seed)
     {
         var result = new WindowsCrashMachine(CountPrograms, maxCrashes: 30).Run((ulong)seed);
 
