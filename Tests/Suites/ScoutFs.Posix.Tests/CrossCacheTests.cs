@@ -5,6 +5,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
+
 using static ScoutFs.Testing.Syscalls.OpenFlags;
 
 namespace ScoutFs.Posix.Tests;
@@ -177,6 +179,7 @@ public sealed class CrossCacheTests : ClusterFixture
     /// <summary>The caller holds the directory's inode lock, which the invalidation of the stale dentry needs.
     /// </summary>
     [Test]
+    [Category(TestCategories.RealTime)]
     public async Task Calls_ThatLockADirectoryWithStaleDentries_DoNotWaitForTheirTimeout(
         [Values("create", "mkdir", "rename", "chmod", "setxattr")] string call)
     {

@@ -8,9 +8,6 @@ public static class TestSize
     /// <summary>The environment variable that selects the full size with the value "full".</summary>
     public const string Variable = "SCOUTFS_TEST_SIZE";
 
-    /// <summary>The category of tests that need a large volume. The runner selects them only at full size.</summary>
-    public const string Large = "Large";
-
     public static bool IsFull { get; } = Environment.GetEnvironmentVariable(Variable) == "full";
 
     /// <summary>Chooses a count of files, operations or seeds.</summary>

@@ -31,7 +31,7 @@ internal sealed class LeaderGoldenTests
     }
 
     [Test]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public async Task BusySample_TakenOver_StaysClean()
     {
         // Three log trees, a merge and compactions under way, on a device too small to write much.

@@ -38,7 +38,7 @@ internal sealed class LogMergeCoordinatorTests
     }
 
     [Test]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public async Task Merge_IntoATreeOfThreeLevels_HandsOutPartsThatGoOn()
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, 12_000_000);
@@ -82,7 +82,7 @@ internal sealed class LogMergeCoordinatorTests
 
     // Neither adds dirty blocks: a join frees the dirty sibling, and the deletion of an absent item changes nothing.
     [Test]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public async Task Merge_OfMassDeletions_IsLeftToTheMounts()
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, 12_000_000);

@@ -125,7 +125,7 @@ internal sealed class LogTreesServiceTests
     }
 
     [Test]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public async Task FreedExtents_InGreatNumber_GoBackOverSeveralCommits()
     {
         await using var world = await LeaderWorld.CreateAsync();

@@ -53,7 +53,7 @@ internal sealed class EnospcTests : AcceptanceFixture
     }
 
     [Test]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public Task Metadata_FilledAndDeleted_TakesFilesAgain() => SimulateAsync(async time =>
     {
         ulong early = await CreateAsync("early");

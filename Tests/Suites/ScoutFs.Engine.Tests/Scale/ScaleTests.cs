@@ -18,12 +18,12 @@ public sealed class ScaleTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Test]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public void Operations_FromAMillionToATrillionFiles_GrowWithTheHeightOfTheTrees() =>
         AssertWithinBounds(RunFiles(1_000_000), RunFiles(1_000_000_000_000));
 
     [Test]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public void Operations_FromTenToSixtyMounts_GrowWithinTheirBounds() =>
         AssertWithinBounds(RunMounts(10), RunMounts(60));
 

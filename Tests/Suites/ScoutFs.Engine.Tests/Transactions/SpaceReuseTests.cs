@@ -49,7 +49,7 @@ internal sealed class SpaceReuseTests : MountedFixture
 
     [TestCase(RoomUse.Contents)]
     [FullSizeCase(RoomUse.Xattrs)]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public void Unmount_OfAVolumeFilledAndEmptiedAgainAndAgain_GivesItsRoomBack(RoomUse use)
     {
         var options = new RoomOptions(1L << 30, 96 << 20, use) { CountRounds = 2, OnRound = TestContext.Out.WriteLine };

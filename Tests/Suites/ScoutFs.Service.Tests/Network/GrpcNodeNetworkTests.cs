@@ -15,6 +15,7 @@ using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Cluster.Storage;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -105,6 +106,7 @@ internal sealed class GrpcNodeNetworkTests
 
     [Test]
     [CancelAfter(120_000)]
+    [Category(TestCategories.RealTime)]
     public async Task Session_OverACableThatWasPulled_EndsOnBothSides()
     {
         using var slots = new LoopbackSlots(2);

@@ -37,7 +37,7 @@ public sealed class BtreeWriterModelTests
     }
 
     [Test]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public async Task Removals_OfATreeOfThreeLevels_ShrinkItToNothing()
     {
         using var world = new World(9);

@@ -42,7 +42,7 @@ public sealed class LogMergeWorkerTests
 
     [FullSizeCase(11UL, 1, 60_000, 1024)]
     [TestCase(12UL, 3, 20_000, 64)]
-    [Category(TestSize.Large)]
+    [Category(TestCategories.Large)]
     public async Task Merges_IntoSubtrees_AgreeWithDictionaryAndLeakNothing(
         ulong seed, int logs, int itemsPerLog, int maxDirtyBlocks)
     {
