@@ -1,5 +1,3 @@
-using ScoutFs.Posix.Tests.Kernel;
-using ScoutFs.Testing.Syscalls;
 
 namespace ScoutFs.Posix.Tests;
 

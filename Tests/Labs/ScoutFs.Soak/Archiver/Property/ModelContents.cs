@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
-using ScoutFs.Soak.Mounted;
 using ScoutFs.Testing.FileScripts;
 
 namespace ScoutFs.Soak.Archiver.Property;
