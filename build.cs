@@ -1,7 +1,9 @@
 #:property PublishAot=false
+#:property UseSharedCompilation=false
 #:property IncludeProjectNameInArtifactsPaths=true
 
 // The build script. It needs only the .NET SDK; `dotnet run build.cs help` lists the verbs.
+// It is compiled without the compiler server, so that the server starts with the runtime settings below.
 
 using System;
 using System.Diagnostics;
@@ -14,7 +16,7 @@ Directory.SetCurrentDirectory(Root());
 const string Solution = "ScoutFs.Windows.sln";
 
 // Most processes of a test run are short-lived. These settings save them a third of their CPU time in the JIT compiler.
-if (args is [] or ["check" or "test" or "test-system", ..])
+if (args is [] or ["build" or "check" or "test" or "test-system", ..])
 {
     Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
     Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "800");
@@ -121,7 +123,7 @@ void Test(Func<string, bool> isSelected, string[] options)
         string filter = Path.Combine(Directory.CreateDirectory("artifacts").Name, $"{name}.slnf");
         File.WriteAllText(filter, new JsonObject { ["solution"] = solution }.ToJsonString());
 
-        // The analyzers would triple the build time. The verbs build and check run them.
+        // The analyzers would double the build time. The verbs build and check run them.
         Dotnet("build", filter, "-c", "Release", "-v", "quiet", "-p:RunAnalyzers=false");
     }
 
@@ -265,9 +267,18 @@ static void Dotnet(params string[] arguments) => Run("dotnet", arguments);
 static void Run(string program, params string[] arguments)
 {
     Console.WriteLine($"> {Path.GetFileName(program)} {string.Join(' ', arguments)}");
+    var start = new ProcessStartInfo(program, arguments);
+    if (arguments is ["build", ..])
+    {
+        // The compiler collects garbage less often, with a generation 0 of 256 MiB.
+        start.Environment["DOTNET_gcConcurrent"] = "0";
+        start.Environment["DOTNET_GCgen0size"] = "0x10000000";
+        start.Environment["DOTNET_GCDynamicAdaptationMode"] = "0";
+    }
+
     try
     {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments))!;
+        using Process process = Process.Start(start)!;
         process.WaitForExit();
         if (process.ExitCode != 0)
             throw new BuildException($"{Path.GetFileName(program)} failed with exit code {process.ExitCode}.");

@@ -1,3 +1,4 @@
+using ScoutFs.Testing.Syscalls;
 
 namespace ScoutFs.Posix.Tests;
 
