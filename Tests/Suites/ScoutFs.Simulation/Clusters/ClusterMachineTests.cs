@@ -22,7 +22,7 @@ public sealed class ClusterMachineTests
 
     [Test]
     public void Operations_WhileNodesAndNetworksFail_LoseWholeEndsAlone(
-        [SampledValues(1, 2, 3, 153, 207, Usual = 2)] int seed)
+        [SampledValues(1, 2, 3, 153, 207)] int seed)
     {
         var machine = new ClusterMachine(new ClusterOptions { HasFaults = true });
 
@@ -33,7 +33,8 @@ public sealed class ClusterMachineTests
     public void Operations_BesideNodesWithTheLinuxModule_AnswerAsTheModel(
         [SampledRange(1, 4)] int seed, [Values] bool hasFaults)
     {
-        var machine = new ClusterMachine(new ClusterOptions { HasLinux = true, HasFaults = hasFaults });
+        var machine = new ClusterMachine(
+            new ClusterOptions { HasLinux = true, HasFaults = hasFaults, CountRounds = Rounds });
 
         Assert.That(machine.Run((ulong)seed).Failure, Is.Null);
     }
@@ -73,7 +74,8 @@ public sealed class ClusterMachineTests
 
     [Test]
     public void Clusters_ThatFailedOnce_AnswerAsTheModel(
-        [SampledValues(8907, 61889)] int seed, [Values(SimCache.OfEachView, SimCache.WrittenThrough)] SimCache cache)
+        [SampledValues(8907, 61889)] int seed,
+        [SampledValues(SimCache.WrittenThrough, SimCache.OfEachView)] SimCache cache)
     {
         var options = new ClusterOptions { HasFaults = true, CountOperations = 10, CountRounds = 1, Cache = cache };
 

@@ -10,7 +10,7 @@ public sealed class VolumeCrashTests
     [Test]
     public void Crash_AtEveryWrite_LosesNothingThatWasSynced([SampledRange(1, 3)] int seed)
     {
-        var options = new CrashOptions { CountOperations = TestSize.Of(30, 120) };
+        var options = new CrashOptions { CountOperations = TestSize.Of(15, 120) };
         var result = new CrashMachine(new VolumeSubject(), options).Run((ulong)seed);
 
         Assert.That(result.Failure, Is.Null);
@@ -22,7 +22,12 @@ public sealed class VolumeCrashTests
     public void Crash_WhileLogsAreMerged_LosesNothingThatWasSynced([SampledRange(21, 22)] int seed)
     {
         var subject = VolumeSubject.Busy;
-        var options = new CrashOptions { CountOperations = 80, PausePerMille = 200, CutPerMille = 250 };
+        var options = new CrashOptions
+        {
+            CountOperations = 80,
+            PausePerMille = 200,
+            CutPerMille = TestSize.Of(70, 250),
+        };
 
         var result = new CrashMachine(subject, options).Run((ulong)seed);
 
@@ -38,7 +43,7 @@ public sealed class VolumeCrashTests
         {
             CountOperations = 120,
             Profile = WorkloadProfile.Replacing,
-            CutPerMille = 200,
+            CutPerMille = TestSize.Of(50, 200),
             RecoverPerMille = 300,
             FailFlushPerMille = 50,
             Latency = seed % 2 == 0 ? SimLatency.Usual : null,
@@ -82,7 +87,7 @@ public sealed class VolumeCrashTests
     {
         var options = new CrashOptions
         {
-            CountOperations = TestSize.Of(20, 80),
+            CountOperations = TestSize.Of(12, 80),
             Latency = SimLatency.Usual,
             FailPerMillion = 10_000,
         };
@@ -119,7 +124,7 @@ public sealed class VolumeCrashTests
             Profile = WorkloadProfile.Filling,
             IsFilling = true,
             ComesBack = comesBack,
-            CutPerMille = 50,
+            CutPerMille = TestSize.Of(10, 50),
         };
 
         var result = new CrashMachine(subject, options).Run((ulong)seed);

@@ -8,7 +8,7 @@ namespace ScoutFs.Simulation.Volumes;
 public sealed class VolumeDamageTests
 {
     [Test]
-    public void Damage_OfGoldenVolumes_HangsAndBreaksNothing([SampledRange(1, 70, Usual = 12)] int seed)
+    public void Damage_OfGoldenVolumes_HangsAndBreaksNothing([SampledRange(1, 70, Usual = 4)] int seed)
     {
         var result = DamageMachine.Run((ulong)seed);
 

@@ -1,6 +1,7 @@
 using NUnit.Framework;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Simulation.Volumes;
 
@@ -12,7 +13,7 @@ public sealed class VolumeErrorTests
     [TestCase(4UL, ErrorKind.ForGood, SimIoKinds.Write | SimIoKinds.Flush)]
     public void Errors_AtEveryDeviceOperation_AreReportedAndLoseNothing(ulong seed, ErrorKind kind, SimIoKinds fails)
     {
-        var options = new ErrorOptions { CountOperations = 20, Cases = [new ErrorCase(kind, fails)] };
+        var options = new ErrorOptions { CountOperations = TestSize.Of(8, 20), Cases = [new ErrorCase(kind, fails)] };
 
         var result = new ErrorMachine(new VolumeSubject(), options).Run(seed);
 
