@@ -25,8 +25,8 @@ internal sealed record Suite(string Name, string Project, string Folder)
     /// <summary>The starting order: long suites first, so that the short ones fill the gaps at the end.</summary>
     private static readonly string[] Order =
     [
-        .. WithDaemons, "ScoutFs.Simulation", "ScoutFs.Engine.Tests", "ScoutFs.Archiver.Tests", "ScoutFs.Cluster.Tests",
-        "ScoutFs.Volume.Tests", "ScoutFs.Driver.Tests",
+        .. WithDaemons, "ScoutFs.Volume.Tests", "ScoutFs.Simulation", "ScoutFs.Engine.Tests", "ScoutFs.Cluster.Tests",
+        "ScoutFs.Archiver.Tests", "ScoutFs.Client.Tests", "ScoutFs.Driver.Tests", "ScoutFs.Tidy",
     ];
 
     public bool UsesRealTime => WithDaemons.Contains(Project);
@@ -84,12 +84,19 @@ internal sealed record Suite(string Name, string Project, string Folder)
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+
+        // Idle threads that spin would take CPU time from the other suites.
+        start.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
         if (!UsesRealTime)
         {
             // Each simulated node allocates and frees its caches. glibc would return the memory to the kernel each
             // time, and a fifth of the CPU time would go to page faults.
             start.Environment["GLIBC_TUNABLES"] =
                 "glibc.malloc.arena_max=1:glibc.malloc.mmap_max=0:glibc.malloc.trim_threshold=2000000000";
+
+            // These suites compute for long, so their hot methods should be optimized early.
+            start.Environment["DOTNET_TC_CallCountThreshold"] = "0x100";
+            start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
         }
 
         await File.WriteAllTextAsync(log, "");

@@ -21,8 +21,12 @@ public sealed record SuiteResult(
         var tests = results.Descendants("test-case")
             .Concat(groups.Where(group => (string?)group.Attribute("site") == "TearDown"))
             .Select(ParseTest);
+
+        // A fixture's own duration would include the time that its NonParallelizable tests wait for their turn.
         var fixtures = groups.Where(group => (string?)group.Attribute("type") == "TestFixture")
-            .Select(fixture => (FullName(fixture), (double?)fixture.Attribute("duration") ?? 0));
+            .Select(fixture => (
+                FullName(fixture),
+                fixture.Descendants("test-case").Sum(test => (double?)test.Attribute("duration") ?? 0)));
         return new SuiteResult(name, elapsed, [.. tests], [.. fixtures]);
     }
 

@@ -45,8 +45,9 @@ public sealed class TestReportTests
     [Test]
     public void FixtureTimes_SeveralFixtures_ListsTheLongestFirst() => Assert.That(
         TestReport.FixtureTimes([Parse("""
-            <test-suite type="TestFixture" fullname="Short" duration="0.52" />
-            <test-suite type="TestFixture" fullname="Long" duration="12.0" />
+            <test-suite type="TestFixture" fullname="Short" duration="99"><test-case duration="0.52" /></test-suite>
+            <test-suite type="TestFixture" fullname="Long"><test-case duration="5" /><test-case duration="7" />
+            </test-suite>
             """)]),
         Is.EqualTo(["   12.0 s  Long", "    0.5 s  Short"]));
 

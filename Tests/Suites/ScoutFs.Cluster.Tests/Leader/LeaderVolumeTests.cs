@@ -120,7 +120,7 @@ internal sealed class LeaderVolumeTests
 
     [Test]
     public async Task TinyVolume_WhateverIsAsked_AnswersAndStaysClean(
-        [SampledValues(FormatPlan.MinMetaBlocks, 1200UL, 1500UL, 2500UL, 5000UL, 10_000UL, 20_000UL, Usual = 4)]
+        [SampledValues(FormatPlan.MinMetaBlocks, 1200UL, 1500UL, 2500UL, 5000UL, 10_000UL, 20_000UL, Usual = 2)]
         ulong metaBlocks,
         [Values] bool isLow)
     {

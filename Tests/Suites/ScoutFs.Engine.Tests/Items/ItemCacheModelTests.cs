@@ -27,7 +27,7 @@ internal sealed class ItemCacheModelTests
     private ulong _seq = 1;
 
     [Test]
-    public void RandomCalls_ManyRounds_NeverTellAnUntruth([SampledRange(1, 8, Usual = 2)] int seed)
+    public void RandomCalls_ManyRounds_NeverTellAnUntruth([SampledRange(1, 8)] int seed)
     {
         _prng = new Prng((ulong)seed);
         for (int i = 0; i < 20_000; i++)

@@ -9,7 +9,6 @@ using NUnit.Framework;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Nodes;
-using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Check;
 using ScoutFs.Volume.Primitives;
@@ -176,7 +175,6 @@ internal sealed class IscsiClusterTests
     }
 
     [Test]
-    [Category(TestCategories.RealTime)]
     public async Task Node_Killed_IsFencedWithoutWaitingForATimeout([Values] bool isLeader)
     {
         using var slots = new LoopbackSlots(Slots);

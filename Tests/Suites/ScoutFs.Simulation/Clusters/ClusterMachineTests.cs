@@ -8,6 +8,8 @@ namespace ScoutFs.Simulation.Clusters;
 
 public sealed class ClusterMachineTests
 {
+    private static int Rounds => TestSize.Of(2, new ClusterOptions().CountRounds);
+
     [Test]
     public void Operations_OneCallerOnManyNodes_AnswerAsTheModel([Range(1, 3)] int seed)
     {
@@ -24,7 +26,7 @@ public sealed class ClusterMachineTests
     public void Operations_WhileNodesAndNetworksFail_LoseWholeEndsAlone(
         [SampledValues(1, 2, 3, 153, 207)] int seed)
     {
-        var machine = new ClusterMachine(new ClusterOptions { HasFaults = true });
+        var machine = new ClusterMachine(new ClusterOptions { HasFaults = true, CountRounds = Rounds });
 
         Assert.That(machine.Run((ulong)seed).Failure, Is.Null);
     }

@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
@@ -88,7 +89,7 @@ public sealed class SharedFlushPairTests
     /// anything else, and shares the device with somebody whose flushes fail, too: whatever a commit refers to is on
     /// the disk when its flush has succeeded.</summary>
     [Test]
-    public void Commits_WhileFlushesFail_ReferToNothingThatIsLost([Range(1, 200)] int seed)
+    public void Commits_WhileFlushesFail_ReferToNothingThatIsLost([SampledRange(1, 200, Usual = 30)] int seed)
     {
         const int rounds = 20;
         var prng = new Prng((ulong)seed);

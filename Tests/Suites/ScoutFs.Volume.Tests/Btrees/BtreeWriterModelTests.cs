@@ -21,7 +21,8 @@ public sealed class BtreeWriterModelTests
     [TestCase(1UL, 896, 12_000)]
     [FullSizeCase(2UL, 0, 60_000)]
     [FullSizeCase(3UL, 200, 40_000)]
-    [TestCase(4UL, -1, 40_000)]
+    [TestCase(4UL, -1, 10_000)]
+    [FullSizeCase(4UL, -1, 40_000)]
     public async Task RandomChanges_WithCommits_AgreeWithDictionaryAndLeakNothing(
         ulong seed, int valueBytes, int operations)
     {
@@ -49,7 +50,8 @@ public sealed class BtreeWriterModelTests
         Assert.That(world.AllocatedBlocks, Is.Zero);
     }
 
-    [TestCase(11UL, 896, 30)]
+    [TestCase(11UL, 896, 10)]
+    [FullSizeCase(11UL, 896, 30)]
     [FullSizeCase(12UL, 0, 60)]
     [FullSizeCase(13UL, -1, 60)]
     public async Task Batches_MixedWithRemovals_AgreeWithDictionaryAndLeakNothing(

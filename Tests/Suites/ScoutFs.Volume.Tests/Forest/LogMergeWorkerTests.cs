@@ -18,7 +18,8 @@ namespace ScoutFs.Volume.Tests.Forest;
 public sealed class LogMergeWorkerTests
 {
     [FullSizeCase(1UL, 40_000, 3, 5_000, 1024)]
-    [TestCase(2UL, 40_000, 5, 8_000, 40)]
+    [FullSizeCase(2UL, 40_000, 5, 8_000, 40)]
+    [TestCase(2UL, 12_000, 5, 2_000, 40)]
     [FullSizeCase(3UL, 120_000, 2, 60_000, 100)]
     [TestCase(4UL, 300, 4, 300, 1024)]
     [TestCase(5UL, 0, 2, 5_000, 1024)]

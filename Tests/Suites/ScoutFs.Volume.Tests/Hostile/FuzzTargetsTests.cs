@@ -6,6 +6,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Fuzz;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Volume.Tests.Hostile;
 
@@ -15,7 +16,8 @@ namespace ScoutFs.Volume.Tests.Hostile;
 internal sealed class FuzzTargetsTests
 {
     private const int Seeds = 12;
-    private const int Rounds = 40;
+
+    private static int Rounds => TestSize.Of(12, 40);
 
     private static IEnumerable<string> Names => FuzzTargets.All.Select(target => target.Name);
 

@@ -16,14 +16,21 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Tests.Offline;
 
 /// <summary>What Linux says about whole golden volumes (.fsinfo), from the merged view.</summary>
-public sealed class GoldenTotalsTests
+[TestFixtureSource(typeof(GoldenVolume), nameof(GoldenVolume.Names))]
+public sealed class GoldenTotalsTests(string name)
 {
-    private static IEnumerable<string> Names => GoldenVolume.Names;
+    private GoldenVolume? _golden;
 
-    [TestCaseSource(nameof(Names))]
-    public async Task QuotaRules_GoldenVolume_AreThoseThatLinuxLists(string name)
+    [OneTimeSetUp]
+    public async Task LoadAsync() => _golden = await GoldenVolume.LoadAsync(name);
+
+    [OneTimeTearDown]
+    public void Release() => _golden = null;
+
+    [Test]
+    public async Task QuotaRules_GoldenVolume_AreThoseThatLinuxLists()
     {
-        using var volume = await OpenAsync(name);
+        using var volume = await OpenAsync();
         var rules = new List<QuotaRuleItem>();
         await ScanAsync(volume, KeyZone.Quota, (_, value) => rules.Add(Disk.Ref<QuotaRuleItem>(value)));
 
@@ -32,10 +39,10 @@ public sealed class GoldenTotalsTests
         Assert.That(lines, Is.EqualTo(Section(name, "# quota-list")));
     }
 
-    [TestCaseSource(nameof(Names))]
-    public async Task XattrTotals_GoldenVolume_AreThoseThatLinuxReads(string name)
+    [Test]
+    public async Task XattrTotals_GoldenVolume_AreThoseThatLinuxReads()
     {
-        using var volume = await OpenAsync(name);
+        using var volume = await OpenAsync();
         var totals = new SortedDictionary<ItemKey, (ulong Total, ulong Count)>();
         await ScanAsync(volume, KeyZone.XattrTotal, (key, value) =>
         {
@@ -49,10 +56,10 @@ public sealed class GoldenTotalsTests
         Assert.That(lines, Is.EqualTo(Section(name, "# read-xattr-totals")));
     }
 
-    [TestCaseSource(nameof(Names))]
-    public async Task XattrIndex_GoldenVolume_IsWhatLinuxReads(string name)
+    [Test]
+    public async Task XattrIndex_GoldenVolume_IsWhatLinuxReads()
     {
-        using var volume = await OpenAsync(name);
+        using var volume = await OpenAsync();
         var lines = new List<string>();
         await ScanAsync(volume, KeyZone.XattrIndex, (key, _) =>
         {
@@ -68,10 +75,10 @@ public sealed class GoldenTotalsTests
         Assert.That(lines, Is.EqualTo(Section(name, "# read-xattr-index 0.0.0 255.-1.-1")));
     }
 
-    [TestCaseSource(nameof(Names))]
-    public async Task Super_GoldenVolume_HasTheSizesOfStatfs(string name)
+    [Test]
+    public async Task Super_GoldenVolume_HasTheSizesOfStatfs()
     {
-        using var volume = await OpenAsync(name);
+        using var volume = await OpenAsync();
         var statfs = Section(name, "# statfs").Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .ToDictionary(words => words[0], words => words[1]);
         using (Assert.EnterMultipleScope())
@@ -82,12 +89,8 @@ public sealed class GoldenTotalsTests
         }
     }
 
-    private static async Task<OfflineVolume> OpenAsync(string name)
-    {
-        var golden = await GoldenVolume.LoadAsync(name);
-        return await OfflineVolume.OpenAsync(
-            golden.Meta, golden.DataDevice, OfflineVolume.DefaultCacheBytes, CancellationToken.None);
-    }
+    private async Task<OfflineVolume> OpenAsync() => await OfflineVolume.OpenAsync(
+        _golden!.Meta, _golden.DataDevice, OfflineVolume.DefaultCacheBytes, CancellationToken.None);
 
     // The mount that was asked had deleted them before.
     private static async Task SubtractOrphansAsync(
