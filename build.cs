@@ -35,7 +35,7 @@ string[] SystemTests = ["ScoutFs.Integration.Tests", "ScoutFs.Posix.Tests", "Sco
 const string Help = """
     dotnet run build.cs [verb] [arguments]
 
-      (none)        build, check formatting and style, and run all tests
+      (none)        build, check formatting and style, and run the suites of test and test-system
       check         build, check formatting, and run Tidy and the unit tests
       build         build the solution in Release
       test          run the unit, simulation and component tests: test --filter FullyQualifiedName~Btree
@@ -45,7 +45,7 @@ const string Help = """
       format-doc    regenerate the reference pages, the format tables and the cmdlet help
       bench         run benchmarks; arguments go to BenchmarkDotNet: bench --filter *Crc*
       soak          run a long crash, cluster or archive test; `-- soak --help` lists them
-      wine          run the unit tests built for Windows; on Linux, under Wine
+      wine          run the Volume suite built for Windows; on Linux, under Wine
       pack          publish the programs for win-x64 and linux-x64 to artifacts/pack
       msi           build the Windows installer, artifacts/msi/ScoutFs.msi
       deb           build the Debian package, artifacts/deb/scoutfs.deb

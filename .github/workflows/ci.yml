@@ -41,7 +41,9 @@ jobs:
         if: always()
         with:
           name: linux-logs
-          path: artifacts/ci
+          path: |
+            artifacts/ci
+            artifacts/results
 
   package-wixl:
     runs-on: ubuntu-24.04

@@ -31,13 +31,15 @@ internal static class Program
 
         // One program more than cores, because some suites mostly wait for their daemons.
         int concurrency = Environment.ProcessorCount + 1;
-        string size = Environment.GetEnvironmentVariable("SCOUTFS_TEST_SIZE") == "full" ? "" : "&Category!=Large";
-        var results = await RunAsync(suites, folder, options.With("Category!=RealTime" + size), concurrency);
+        string size = TestOptions.IsFullSize ? "" : "&Category!=Large";
+        var results = await RunAsync(
+            suites, folder, options.With("Category!=RealTime" + size), concurrency, options.Filter is not null);
         results.AddRange(await RunAsync(
             [.. suites.Where(suite => suite.UsesRealTime)],
             Path.Combine(folder, "real-time"),
             options.With("Category=RealTime"),
-            concurrency: 1));
+            concurrency: 1,
+            mayBeEmpty: true));
 
         string times = Path.Combine(folder, "fixtures.txt");
         await File.WriteAllLinesAsync(times, TestReport.FixtureTimes(results));
@@ -48,7 +50,7 @@ internal static class Program
     }
 
     private static async Task<List<SuiteResult>> RunAsync(
-        List<Suite> suites, string folder, string[] options, int concurrency)
+        List<Suite> suites, string folder, string[] options, int concurrency, bool mayBeEmpty)
     {
         ConcurrentQueue<SuiteResult> results = [];
         ConcurrentDictionary<string, bool> running = [];
@@ -62,7 +64,7 @@ internal static class Program
         await Parallel.ForEachAsync(suites, parallel, async (suite, _) =>
         {
             running[suite.Name] = true;
-            var result = await suite.RunAsync(folder, options);
+            var result = await suite.RunAsync(folder, options, mayBeEmpty);
             running.TryRemove(suite.Name, out bool _);
             results.Enqueue(result);
             if (result.Tests.Count > 0)

@@ -16,6 +16,9 @@ internal sealed record Suite(string Name, string Project, string Folder)
     /// <summary>The exit code of a test program whose filter selected nothing.</summary>
     private const int NoTests = 8;
 
+    /// <summary>A program that prints nothing for this long is taken to hang. Each test prints a line.</summary>
+    private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(15);
+
     /// <summary>The suites that start daemons or servers, longest first. Only they have real-time tests.</summary>
     private static readonly string[] WithDaemons =
     [
@@ -45,8 +48,8 @@ internal sealed record Suite(string Name, string Project, string Folder)
             : frameworks.Select(framework => new Suite($"{project}.{framework}", project, $"{folder}_{framework}"));
     }
 
-    /// <summary>Runs the program. A program that crashes or cannot start counts as a failed test.</summary>
-    public async Task<SuiteResult> RunAsync(string resultsFolder, string[] options)
+    /// <summary>Runs the program. A program that crashes, hangs or finds no tests counts as a failed test.</summary>
+    public async Task<SuiteResult> RunAsync(string resultsFolder, string[] options, bool mayBeEmpty)
     {
         string results = Directory.CreateDirectory(Path.Combine(resultsFolder, Name)).FullName;
         string settings = Path.Combine(results, "test.runsettings");
@@ -69,7 +72,8 @@ internal sealed record Suite(string Name, string Project, string Folder)
         var result = File.Exists(xml)
             ? SuiteResult.Parse(Name, XDocument.Load(xml), elapsed.Elapsed)
             : new SuiteResult(Name, elapsed.Elapsed, [], []);
-        if (exitCode == NoTests || (exitCode == 0 && result.Tests.Count > 0) || result.Count(TestOutcome.Failed) > 0)
+        bool isExplained = exitCode == 0 ? result.Tests.Count > 0 : result.Count(TestOutcome.Failed) > 0;
+        if (isExplained || (exitCode == NoTests && (mayBeEmpty || result.Tests.Count > 0)))
             return result;
         string tail = string.Join('\n', (await File.ReadAllLinesAsync(log)).TakeLast(40));
         var failure = SuiteResult.Failure(Name, $"The program exited with code {exitCode}. The end of {log}:\n{tail}");
@@ -93,16 +97,19 @@ internal sealed record Suite(string Name, string Project, string Folder)
             // time, and a fifth of the CPU time would go to page faults.
             start.Environment["GLIBC_TUNABLES"] =
                 "glibc.malloc.arena_max=1:glibc.malloc.mmap_max=0:glibc.malloc.trim_threshold=2000000000";
-
-            // These suites compute for long, so their hot methods should be optimized early.
-            start.Environment["DOTNET_TC_CallCountThreshold"] = "0x100";
-            start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
         }
 
         await File.WriteAllTextAsync(log, "");
         using var process = Process.Start(start)!;
         var copies = Task.WhenAll(CopyAsync(process.StandardOutput), CopyAsync(process.StandardError));
-        await process.WaitForExitAsync();
+        var exit = process.WaitForExitAsync();
+        while (await Task.WhenAny(exit, Task.Delay(TimeSpan.FromMinutes(1))) != exit)
+        {
+            if (TestOptions.IsFullSize || DateTime.UtcNow - File.GetLastWriteTimeUtc(log) < SilenceLimit)
+                continue;
+            Append($"No test has ended for {SilenceLimit.TotalMinutes} minutes, so the runner killed the program.");
+            process.Kill(entireProcessTree: true);
+        }
 
         // A daemon that outlives a crashed test program may keep the pipes open.
         await Task.WhenAny(copies, Task.Delay(TimeSpan.FromSeconds(5)));

@@ -31,7 +31,9 @@ public static class TestReport
     public static IEnumerable<string> Summary(IReadOnlyList<SuiteResult> results)
     {
         var tests = results.SelectMany(result => result.Tests).ToList();
-        string verdict = HasPassed(results) ? "Passed!" : tests.Count == 0 ? "No test matches the filter." : "Failed!";
+        string verdict = HasPassed(results) ? "Passed!"
+            : tests.Count > 0 ? "Failed!"
+            : "No test matches the filter. Tests of the category Large need SCOUTFS_TEST_SIZE=full.";
         yield return $"Test run summary: {verdict}";
         yield return Invariant($"  total: {tests.Count}");
         yield return Invariant($"  failed: {Count(results, TestOutcome.Failed)}");

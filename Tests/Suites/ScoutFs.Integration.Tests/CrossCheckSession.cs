@@ -71,19 +71,19 @@ internal sealed class CrossCheckSession : IAsyncDisposable
 
         def late(*_):
             raise TimeoutError("volcheck.py takes too long")
-        signal.signal(signal.SIGALRM, late)
+        signal.signal(signal.SIGPROF, late)
 
         for line in sys.stdin:
             case = json.loads(line)
             v.os = images = Images(case)
             report = v.Report()
             answer = {"crash": None}
-            signal.alarm(60)
+            signal.setitimer(signal.ITIMER_PROF, 60)
             try:
                 v.Volume(case["meta"], case["data"], report).check(Options)
             except Exception as e:
                 answer["crash"] = type(e).__name__ + ": " + str(e)
-            signal.alarm(0)
+            signal.setitimer(signal.ITIMER_PROF, 0)
             images.close()
             answer["codes"] = sorted(report.codes)
             answer["lines"] = report.lines

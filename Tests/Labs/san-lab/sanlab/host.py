@@ -6,7 +6,7 @@ from multiprocessing.pool import ThreadPool
 from pathlib import Path
 
 SOURCES = Path(__file__).resolve().parent.parent
-REPOSITORY = SOURCES.parent.parent
+REPOSITORY = SOURCES.parents[2]
 
 _PACKAGES = ['qemu-system-x86', 'qemu-utils', 'debootstrap', 'iproute2', 'kmod', 'cpio', 'xz-utils', 'e2fsprogs',
              'gcc', 'libc6-dev']

@@ -19,12 +19,12 @@ public sealed class ClusterMachineTests
     }
 
     [Test]
-    public void Operations_SeveralCallersOnManyNodes_AnswerAsTheModel([SampledValues(1, 2, 3, 326)] int seed) =>
+    public void Operations_SeveralCallersOnManyNodes_AnswerAsTheModel([SampledRange(1, 3)] int seed) =>
         Assert.That(new ClusterMachine(new ClusterOptions()).Run((ulong)seed).Failure, Is.Null);
 
     [Test]
     public void Operations_WhileNodesAndNetworksFail_LoseWholeEndsAlone(
-        [SampledValues(1, 2, 3, 153, 207)] int seed)
+        [SampledRange(1, 3)] int seed)
     {
         var machine = new ClusterMachine(new ClusterOptions { HasFaults = true, CountRounds = Rounds });
 
@@ -66,8 +66,9 @@ public sealed class ClusterMachineTests
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public void MixedClusters_ThatFailedOnce_AnswerAsTheModel(
-        [SampledValues(121, 1669, 2817, 4321, 4627, 4833, 4864, Usual = 2)] int seed)
+        [Values(121, 1669, 2817, 4321, 4627, 4833, 4864)] int seed)
     {
         var options = new ClusterOptions { HasLinux = true, CountOperations = 10, CountRounds = 2 };
 
@@ -75,14 +76,21 @@ public sealed class ClusterMachineTests
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public void Clusters_ThatFailedOnce_AnswerAsTheModel(
-        [SampledValues(8907, 61889)] int seed,
-        [SampledValues(SimCache.WrittenThrough, SimCache.OfEachView)] SimCache cache)
+        [Values(8907, 61889)] int seed, [Values(SimCache.OfEachView, SimCache.WrittenThrough)] SimCache cache)
     {
         var options = new ClusterOptions { HasFaults = true, CountOperations = 10, CountRounds = 1, Cache = cache };
 
         Assert.That(new ClusterMachine(options).Run((ulong)seed).Failure, Is.Null);
     }
+
+    [TestCase(326, false)]
+    [TestCase(153, true)]
+    [TestCase(207, true)]
+    [Category(TestCategories.Large)]
+    public void LongRuns_ThatFailedOnce_AnswerAsTheModel(int seed, bool hasFaults)
+        => Assert.That(new ClusterMachine(new() { HasFaults = hasFaults }).Run((ulong)seed).Failure, Is.Null);
 
     // Why nodes write past the cache of a shared disk.
     [Test]

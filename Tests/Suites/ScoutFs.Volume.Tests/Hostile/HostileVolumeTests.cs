@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Defects;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Tests.Hostile;
@@ -22,7 +23,6 @@ namespace ScoutFs.Volume.Tests.Hostile;
 [NonParallelizable]
 internal sealed class HostileVolumeTests
 {
-    private const int UsualSeeds = 25;
     private const int TimeLimitMs = 60_000;
 
     /// <summary>
@@ -50,7 +50,7 @@ internal sealed class HostileVolumeTests
         {
             if (Number("SCOUTFS_SEED") is { } seed)
                 return [seed];
-            int count = (int)(Number("SCOUTFS_HOSTILE") ?? UsualSeeds);
+            int count = (int)(Number("SCOUTFS_HOSTILE") ?? (ulong)TestSize.Of(8, 25));
             return Enumerable.Range(1, count).Select(number => (ulong)number);
         }
     }

@@ -20,7 +20,7 @@ public sealed class SrchCompactorTests
 
     [Test]
     public async Task Compact_LogsThenSortedThenDelete_KeepsWhatIsOddAndEveryBlock(
-        [SampledValues(1UL, 2UL, Usual = 2)] ulong seed, [Values(30, 512)] int maxDirtyBlocks)
+        [SampledValues(1UL, 2UL)] ulong seed, [Values(30, 512)] int maxDirtyBlocks)
     {
         using var world = new MetaWorld(seed, cacheBlocks: 24);
         var compactor = new SrchCompactor(world.Device, world.Cache, world.Prng.Fork("worker"), maxDirtyBlocks, 7);

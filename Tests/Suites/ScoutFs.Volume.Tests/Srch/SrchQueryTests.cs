@@ -23,7 +23,7 @@ public sealed class SrchQueryTests
         var all = new List<SrchEntry>();
         var roots = await BuildAsync(world, all);
         var query = new SrchQuery(world.Cache, _ => new((FsError.None, roots)), maxCandidates);
-        for (int i = 0; i < 20; i++)
+        for (int i = 0; i < TestSize.Of(4, 20); i++)
         {
             ulong first = world.Prng.NextUInt64(3000);
             ulong last = first + world.Prng.NextUInt64(3000);

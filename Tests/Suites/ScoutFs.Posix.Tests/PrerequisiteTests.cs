@@ -1,0 +1,16 @@
+using NUnit.Framework;
+using ScoutFs.Posix.Tests.Kernel;
+
+namespace ScoutFs.Posix.Tests;
+
+/// <summary>The tests on a mount are not listed if nothing can be mounted. This one reports that as a skip.</summary>
+public sealed class PrerequisiteTests
+{
+    [Test]
+    public void Mount_OnThisHost_IsAvailable()
+    {
+        if (!TestMount.IsThere)
+            Assert.Ignore("The POSIX tests need root and /dev/fuse.");
+        Assert.That(TestMount.Folder.Stat().Type, Is.EqualTo(FileType.Directory));
+    }
+}
