@@ -35,7 +35,9 @@ internal sealed class CliCopyMismatchTests
         await PutAsync(copy, "/second");
         await CopySparseAsync(copy.Data, images.Data);
 
-        await AssertRefusedAsync(images, "(clones or snapshots)");
+        // The number of commits of a put depends on timing, so either device may also count as the older one.
+        // CloneTests has the message for copies with equally many commits.
+        await AssertRefusedAsync(images, "This is not damage, and nothing was changed.");
     }
 
     [Test]
