@@ -52,7 +52,9 @@ internal sealed class OfflineExtentWaitingTests : AcceptanceFixture
     [Test]
     public async Task Waiters_OfOneBlock_AreListedWithAllTheyDo()
     {
-        var reading = StartRead(0);
+        // Only these bytes are the same in every order: after the truncation and then the write, zeros follow them.
+        byte[] read = new byte[100];
+        var reading = Fs.ReadAsync(_ino, 0, read, None).AsTask();
         var writing = Fs.WriteAsync(_ino, Block, new byte[1], false, false, None).AsTask();
         var truncating = Fs.TruncateAsync(_ino, 100, None).AsTask();
         const DataWaitOp All = DataWaitOp.Read | DataWaitOp.Write | DataWaitOp.ChangeSize;
@@ -61,7 +63,8 @@ internal sealed class OfflineExtentWaitingTests : AcceptanceFixture
 
         // Staged, and all go on one after the other, in any order.
         await StageAsync(_ino, 0, _contents);
-        Assert.That(await reading, Is.EqualTo(FsError.None));
+        Assert.That((await reading).Error, Is.EqualTo(FsError.None));
+        Assert.That(read, Is.EqualTo(_contents[..read.Length]));
         Assert.That((await writing).Error, Is.EqualTo(FsError.None));
         Assert.That((await truncating).Error, Is.EqualTo(FsError.None));
     }

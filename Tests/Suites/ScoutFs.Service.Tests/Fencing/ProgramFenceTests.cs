@@ -220,7 +220,7 @@ internal sealed class ProgramFenceTests
     {
         string path = Path.Combine(_folder.FullName, "fence");
         File.WriteAllText(path, "#!/bin/sh\n" + script + "\n");
-        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         return timeoutMs is { } timeout
             ? new ProgramFence(path, TimeSpan.FromMilliseconds(timeout), TimeProvider.System, _log)
             : new ProgramFence(path, Timeout.InfiniteTimeSpan, new FakeTimeProvider(), _log);
