@@ -78,7 +78,8 @@ internal sealed class CrossCheckSession : IAsyncDisposable
             v.os = images = Images(case)
             report = v.Report()
             answer = {"crash": None}
-            signal.setitimer(signal.ITIMER_PROF, 60)
+            # Ends an endless loop. The largest volume takes about one minute of CPU time.
+            signal.setitimer(signal.ITIMER_PROF, 600)
             try:
                 v.Volume(case["meta"], case["data"], report).check(Options)
             except Exception as e:
