@@ -61,12 +61,17 @@ internal sealed record ArchiveStatus
     /// <summary>The volume belongs to another archive; null: it does not.</summary>
     public string? Refusal { get; init; }
 
+    /// <summary>The <see cref="StandingProblems"/>, by name.</summary>
+    public IReadOnlyDictionary<string, string> Standing { get; init; } = new Dictionary<string, string>();
+
     /// <summary>What an administrator must attend to; nothing when it is healthy.</summary>
     public IEnumerable<string> ListProblems(ArchiverSettings settings)
     {
         if (Refusal is not null)
             yield return Refusal;
         foreach (string problem in Stores.Select(store => store.FindProblem(settings.OverdueAfter)).OfType<string>())
+            yield return problem;
+        foreach (string problem in Standing.Values)
             yield return problem;
         foreach (string hang in Hangs)
             yield return hang;
