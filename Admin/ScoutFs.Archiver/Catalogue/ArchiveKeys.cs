@@ -10,7 +10,7 @@ namespace ScoutFs.Archiver.Catalogue;
 /// scoutfs-archive.json                                   format version
 /// index/FSID.json                                        a volume that has copies here
 /// volumes/FSID/contents/INO:4096/INO.VERSION             file data, and a .map if it is stored in pieces
-/// volumes/FSID/catalogue/LEVEL-TIME-ID.jsonl.gz          inode records
+/// volumes/FSID/catalogue/NAME                            inode records: see PartName
 /// volumes/FSID/movers/NAME.json                          heartbeat and progress of a mover
 /// volumes/FSID/heirs/FSID                                another volume that was rebuilt from these copies
 /// volumes/FSID/restores/ID                               a restore that may borrow these copies
@@ -46,19 +46,23 @@ internal static class ArchiveKeys
     /// <summary>Folder of the catalogue.</summary>
     public static string Catalogue(ulong fsid) => OfVolume(fsid) + "catalogue/";
 
-    /// <summary>A unique key for a new catalogue part.</summary>
-    public static string NewSegment(ulong fsid, int level, DateTimeOffset time) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{Catalogue(fsid)}{level}-{time:yyyyMMddTHHmmss}-{Guid.NewGuid():n}.jsonl.gz");
+    /// <summary>Folder of the receipts of its parts: see <see cref="CatalogueProof"/>.</summary>
+    public static string Receipts(ulong fsid) => OfVolume(fsid) + "receipts/";
 
-    /// <summary>The level of a catalogue part: how many times its records have been merged.</summary>
-    public static int LevelOf(string segment)
-    {
-        string name = segment[(segment.LastIndexOf('/') + 1)..];
-        return int.TryParse(name.Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out int level)
-            ? level
-            : 0;
-    }
+    /// <summary>The receipt of a catalogue part.</summary>
+    public static string ReceiptOf(string part) => part.Replace("/catalogue/", "/receipts/", StringComparison.Ordinal);
+
+    /// <summary>Where a repair keeps a damaged catalogue part.</summary>
+    public static string DamagedOf(string part) => part.Replace("/catalogue/", "/damaged/", StringComparison.Ordinal);
+
+    /// <summary>The number of the catalogue's last batch.</summary>
+    public static string Head(ulong fsid) => OfVolume(fsid) + "head";
+
+    /// <summary>The <see cref="ClockLog"/>.</summary>
+    public static string Clock(ulong fsid) => OfVolume(fsid) + "clock";
+
+    /// <summary>Folder of the lists of copies that cleanings have yet to delete.</summary>
+    public static string Expired(ulong fsid) => OfVolume(fsid) + "expired/";
 
     /// <summary>Folder of the seqs for which the volume has had an <see cref="EpochMarker"/>.</summary>
     public static string Reached(ulong fsid) => OfVolume(fsid) + "reached/";

@@ -1,11 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
-using System.IO.Compression;
 using System.Linq;
 using System.Runtime.CompilerServices;
-using System.Text;
-using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
@@ -30,28 +27,23 @@ internal static class CatalogueReader
     public static IAsyncEnumerable<InodeRecord> ReadAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
-        Action<CatalogueError>? skip,
+        Action<CatalogueGap>? skip,
         CancellationToken cancellationToken) => MergeAsync(
-        store.Name, segments, async part => await FetchAsync(store, part, cancellationToken), skip, cancellationToken);
+        segments.Select(part => (PartName.Of(part).Range.LowIno, ReadOneAsync(store, part, skip, cancellationToken))),
+        cancellationToken);
 
-    /// <summary>Reads the records of parts that <paramref name="fetch"/> opens.</summary>
+    /// <summary>Merges sorted sources. Each is opened only when its lowest possible inode number is reached.</summary>
     public static async IAsyncEnumerable<InodeRecord> MergeAsync(
-        string storeName,
-        IReadOnlyList<string> segments,
-        Func<string, Task<Stream>> fetch,
-        Action<CatalogueError>? skip,
+        IEnumerable<(ulong LowIno, IAsyncEnumerable<InodeRecord> Records)> sources,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        var waiting = new Queue<(ulong LowIno, IAsyncEnumerable<InodeRecord> Records)>(
+            sources.OrderBy(source => source.LowIno));
         var open = new List<IAsyncEnumerator<InodeRecord>>();
-        var next = new PriorityQueue<IAsyncEnumerator<InodeRecord>, (ulong, ulong, long, ulong)>();
+        var next = new PriorityQueue<IAsyncEnumerator<InodeRecord>, (ulong Ino, ulong, long, ulong)>();
         try
         {
-            foreach (string segment in segments)
-            {
-                open.Add(ReadOneAsync(storeName, segment, fetch, skip, cancellationToken)
-                    .GetAsyncEnumerator(cancellationToken));
-                await AdvanceAsync(open[^1]);
-            }
+            await OpenAsync();
 
             // Records with the same sort key differ if two archivers have each put the file into a container.
             var last = default((ulong, ulong, long, ulong));
@@ -64,12 +56,22 @@ internal static class CatalogueReader
                     yield return source.Current;
                 last = place;
                 await AdvanceAsync(source);
+                await OpenAsync();
             }
         }
         finally
         {
             foreach (var source in open)
                 await source.DisposeAsync();
+        }
+
+        async ValueTask OpenAsync()
+        {
+            while (waiting.Count > 0 && (!next.TryPeek(out _, out var first) || waiting.Peek().LowIno <= first.Ino))
+            {
+                open.Add(waiting.Dequeue().Records.GetAsyncEnumerator(cancellationToken));
+                await AdvanceAsync(open[^1]);
+            }
         }
 
         async ValueTask AdvanceAsync(IAsyncEnumerator<InodeRecord> source)
@@ -83,8 +85,9 @@ internal static class CatalogueReader
     public static IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadInodesAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
-        Action<CatalogueError>? skip,
-        CancellationToken cancellationToken) => GroupAsync(ReadAsync(store, segments, skip, cancellationToken));
+        Action<CatalogueGap>? skip,
+        CancellationToken cancellationToken) =>
+        GroupAsync(ReadAsync(store, segments, skip, cancellationToken).Where(record => record.Loss is null));
 
     /// <summary>Groups ordered records by inode.</summary>
     public static async IAsyncEnumerable<IReadOnlyList<InodeRecord>> GroupAsync(IAsyncEnumerable<InodeRecord> records)
@@ -116,7 +119,7 @@ internal static class CatalogueReader
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var again = await ListOnceAsync(store, fsid, cancellationToken);
-            if (again.Except(parts).All(part => ArchiveKeys.LevelOf(part) == 0))
+            if (again.Except(parts).All(part => PartName.Of(part).Level == 0))
                 return parts;
             parts = again;
         }
@@ -124,25 +127,29 @@ internal static class CatalogueReader
         throw KeepsChanging(store);
     }
 
-    /// <summary>Lists the parts quickly. During a merge the result may lack records.</summary>
+    /// <summary>Lists the parts quickly, without stray files. During a merge the result may lack records.</summary>
     public static async Task<IReadOnlyList<string>> ListOnceAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
         await store.ListAsync(ArchiveKeys.Catalogue(fsid), cancellationToken)
             .Select(found => found.Key)
+            .Where(key => PartName.TryParse(key) is not null)
             .Order(StringComparer.Ordinal)
             .ToListAsync(cancellationToken);
 
-    /// <summary>Lists the parts and works on them. Both are repeated if the work fails after another process has
-    /// replaced a part.</summary>
+    /// <summary>Lists the present and the missing parts, and works on them. Both are repeated if the work fails after
+    /// another process has replaced a part.</summary>
     public static async Task<T> UsePartsAsync<T>(
-        IObjectStore store, ulong fsid, Func<IReadOnlyList<string>, Task<T>> work, CancellationToken cancellationToken)
+        IObjectStore store,
+        ulong fsid,
+        Func<IReadOnlyList<string>, IReadOnlyList<CatalogueGap>, Task<T>> work,
+        CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            var parts = await ListAsync(store, fsid, cancellationToken);
+            var (parts, missing) = await CatalogueProof.ListAsync(store, fsid, cancellationToken);
             try
             {
-                return await work(parts);
+                return await work(parts, missing);
             }
             catch (Exception exception) when (exception is StoreException or DamagedCopyException or IOException)
             {
@@ -160,37 +167,6 @@ internal static class CatalogueReader
         IObjectStore store, ulong fsid, IEnumerable<string> parts, CancellationToken cancellationToken) =>
         parts.Except(await ListOnceAsync(store, fsid, cancellationToken)).Any();
 
-    /// <summary>Downloads a part into a temporary file.</summary>
-    /// <remarks>A merge reads each part slowly, and the service would close idle connections.</remarks>
-    public static async Task<FileStream> FetchAsync(
-        IObjectStore store, string segment, CancellationToken cancellationToken)
-    {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.ReadWrite,
-            Options = FileOptions.DeleteOnClose | FileOptions.Asynchronous,
-        };
-
-        // The temporary file contains the names and attributes of all users' files.
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        var file = new FileStream(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), options);
-        try
-        {
-            await using var stream = await store.OpenAsync(segment, 0, null, cancellationToken);
-            await stream.CopyToAsync(file, cancellationToken);
-            await file.FlushAsync(cancellationToken);
-            file.Position = 0;
-            return file;
-        }
-        catch
-        {
-            await file.DisposeAsync();
-            throw;
-        }
-    }
-
     private static StoreException KeepsChanging(IObjectStore store) => new(
         $"Other archivers merged the catalogue in {store.Name} {MaxAttempts} times while it was being read. Try "
         + "again.");
@@ -199,45 +175,13 @@ internal static class CatalogueReader
         (record.Ino, record.Seq, record.Time, record.Copy?.Version ?? 0);
 
     private static async IAsyncEnumerable<InodeRecord> ReadOneAsync(
-        string storeName,
-        string segment,
-        Func<string, Task<Stream>> fetch,
-        Action<CatalogueError>? skip,
+        IObjectStore store,
+        string key,
+        Action<CatalogueGap>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using var part = await fetch(segment);
-        using var lines = new StreamReader(new GZipStream(part, CompressionMode.Decompress), Encoding.UTF8);
-        for (long number = 1; ; number++)
-        {
-            InodeRecord record;
-            try
-            {
-                if (await lines.ReadLineAsync(cancellationToken) is not { } line)
-                    yield break;
-                record = JsonSerializer.Deserialize(line, CatalogueJson.Default.InodeRecord)
-                    ?? throw new JsonException("The line is not a record.");
-            }
-            catch (JsonException exception) when (skip is not null)
-            {
-                Skip($"Line {number} of {segment} in {storeName} is damaged and skipped: {exception.Message}");
-                continue;
-            }
-            catch (InvalidDataException exception) when (skip is not null)
-            {
-                Skip($"{segment} in {storeName} is damaged and skipped from line {number} on: {exception.Message}");
-                yield break;
-            }
-            catch (Exception exception) when (exception is JsonException or InvalidDataException or IOException)
-            {
-                throw new StoreException(
-                    $"{segment} in {storeName} is damaged: {exception.Message} Restore it from a backup of the "
-                    + "archive; without it the volume cannot be rebuilt as it was.",
-                    inner: exception);
-            }
-
+        await using var part = await FetchedPart.FetchAsync(store, key, cancellationToken);
+        await foreach (var record in part.ReadAsync(skip, cancellationToken))
             yield return record;
-        }
-
-        void Skip(string message) => skip?.Invoke(new CatalogueError(segment, message));
     }
 }

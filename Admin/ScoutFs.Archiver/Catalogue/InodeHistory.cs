@@ -5,7 +5,7 @@ namespace ScoutFs.Archiver.Catalogue;
 
 /// <summary>The result of applying the retention period to the records of an inode.</summary>
 /// <param name="Kept">The records to keep.</param>
-/// <param name="Dropped">Copies with objects of their own that no record names any more.</param>
+/// <param name="Dropped">Copies that no record names any more.</param>
 internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyList<CopyRecord> Dropped)
 {
     // A merge that ran concurrently with the last cleaning may have resurrected records. Keep the deletion record until
@@ -14,17 +14,18 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
 
     /// <summary>Selects the records to keep.</summary>
     /// <param name="records">All records of an inode, ascending.</param>
-    /// <param name="since">States that were current at or after this time are kept. In seconds since 1970.</param>
-    public static InodeHistory Of(IReadOnlyList<InodeRecord> records, long since)
+    /// <param name="limit">States that were current at or after it are kept.</param>
+    public static InodeHistory Of(IReadOnlyList<InodeRecord> records, RetentionLimit limit)
     {
         // A state is current until the next record. If two archivers have copied the last state, the file's tag may
         // name either copy.
-        var kept = records.Where((record, i) => record.Seq == records[^1].Seq || records[i + 1].Time >= since).ToList();
-        if (kept is [{ IsGone: true } gone] && gone.Time < since - RememberedSeconds)
+        var kept = records.Where((record, i) => record.Seq == records[^1].Seq || !limit.IsAfter(records[i + 1]))
+            .ToList();
+        if (kept is [{ IsGone: true } gone] && (limit with { Time = limit.Time - RememberedSeconds }).IsAfter(gone))
             kept.Clear();
         var keys = kept.Select(record => record.Copy?.Key).ToHashSet();
         var dropped = records.Select(record => record.Copy).OfType<CopyRecord>()
-            .Where(copy => !copy.IsMember && !keys.Contains(copy.Key))
+            .Where(copy => !keys.Contains(copy.Key))
             .DistinctBy(copy => copy.Key);
         return new InodeHistory(kept, [.. dropped]);
     }

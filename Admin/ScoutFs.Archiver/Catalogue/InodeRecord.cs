@@ -80,4 +80,14 @@ internal sealed record InodeRecord
     /// <summary>The copy of its data; null if it is empty or not a regular file.</summary>
     [JsonPropertyName("copy")]
     public CopyRecord? Copy { get; init; }
+
+    /// <summary>Only for inode number 0: why records from before this one may be lost. The current state of every
+    /// inode was recorded again.</summary>
+    [JsonPropertyName("loss")]
+    public string? Loss { get; init; }
+
+    /// <summary>The message for a <see cref="Loss"/>.</summary>
+    public string DescribeLoss() =>
+        $"Versions that were replaced or deleted before {ClockLog.TextOf(Time)} may be missing, because a catalogue "
+        + $"part was lost: {Loss}";
 }

@@ -16,7 +16,7 @@ internal sealed record StoreMark
     public const string Key = "scoutfs-archive.json";
 
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
-    public const int CurrentFormat = 2;
+    public const int CurrentFormat = 3;
 
     /// <summary>Version of the archive's format.</summary>
     [JsonPropertyName("format")]
@@ -57,6 +57,20 @@ internal sealed record StoreMark
         catch (Exception exception) when (exception is JsonException or IOException)
         {
             throw new StoreException($"{Key} in {store.Name} cannot be read: {exception.Message}", inner: exception);
+        }
+    }
+
+    /// <summary>Whether the catalogues of an archive have a <see cref="CatalogueProof"/>.</summary>
+    public static async Task<bool> HasProofAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ReadAsync(store, cancellationToken)).Format >= 3;
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            // The loss of the mark must not switch the check off.
+            return true;
         }
     }
 

@@ -19,27 +19,34 @@ internal static class CleanCommand
     {
         var config = ArchiverSession.ConfigOption();
         var dryRun = new Option<bool>("--dry-run") { Description = "Count what would be deleted, but change nothing." };
+        var trust = new Option<bool>("--trust-clock")
+        {
+            Description = "Also count the time in which no archiver ran, or a clock jumped, toward clean.keepDays.",
+        };
         var command = new Command(
             "clean",
             "Deletes the copies of data that was deleted or overwritten more than clean.keepDays ago. \"run\" does "
             + "this automatically every clean.everyHours.")
         {
-            config, dryRun,
+            config, dryRun, trust,
         };
         command.SetAction((parse, cancellationToken) =>
-            RunAsync(parse.GetValue(config), parse.GetValue(dryRun), cancellationToken));
+            RunAsync(parse.GetValue(config), parse.GetValue(dryRun), parse.GetValue(trust), cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(string? config, bool isDry, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        string? config, bool isDry, bool trustsClock, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
         ulong number = await session.FindNumberAsync(cancellationToken);
         if (!isDry)
             await session.FillFirstAsync(number, cancellationToken);
-        var cleaner = new CatalogueCleaner(
-            session.Volume, session.Store, session.Settings.Clean, TimeProvider.System);
+        var cleaner = new CatalogueCleaner(session.Volume, session.Store, session.Settings.Clean, TimeProvider.System)
+        {
+            TrustsClock = trustsClock,
+        };
         long examined = 0;
         var result = new CleanResult();
         await ProgressLine.RunAsync(
@@ -56,8 +63,8 @@ internal static class CleanCommand
             + (result.RepackedCount == 0 ? "" : string.Create(
                 CultureInfo.InvariantCulture,
                 $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked")));
-        if (result.IsPostponed)
-            await Console.Error.WriteLineAsync(CleanResult.PostponedMessage);
+        foreach (string notice in result.Notices)
+            await Console.Error.WriteLineAsync(notice);
         if (await VolumeRecord.HasHeirsAsync(session.Store, number, cancellationToken))
         {
             await Console.Error.WriteLineAsync(

@@ -55,12 +55,6 @@ internal sealed class HistorySearch
         return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? epoch.Number), epoch.Number);
     }
 
-    /// <summary>A time as the commands print and accept it.</summary>
-    public static string TextOf(long seconds) => DateTimeOffset
-        .FromUnixTimeSeconds(Math.Clamp(
-            seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds()))
-        .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-
     /// <summary>The history of a path as typed, or why there is none.</summary>
     public async Task<(PathHistory? History, string Failure)> FindAsync(
         string path, CancellationToken cancellationToken)

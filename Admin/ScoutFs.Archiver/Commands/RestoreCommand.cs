@@ -95,7 +95,8 @@ internal sealed class RestoreCommand(
             await guard.RunAsync(RestoreAllAsync, cancellationToken);
 
             // A skipped record may have been a newer version, or a file of the tree.
-            foreach (string damage in search.Catalogue.Damage)
+            var catalogue = search.Catalogue;
+            foreach (string damage in wanted.Version is null ? catalogue.ListDoubts(wanted.At) : catalogue.Damage)
                 restore.Fail(session.Store.Name, damage);
             if (restore._hasArchived)
                 await FileCommands.ReplicateAsync(session, output, cancellationToken);

@@ -114,7 +114,8 @@ internal static class RunCommand
         if (mover is null)
             return ExitCodes.Success;
         Console.WriteLine(Describe(report, mover));
-        return isOnce && (mover.FailedCount > 0 || mover.Copies.IsIncomplete) ? ExitCodes.Failed : ExitCodes.Success;
+        bool isIncomplete = mover.FailedCount > 0 || mover.Copies.IsIncomplete || mover.HasGaps;
+        return isOnce && isIncomplete ? ExitCodes.Failed : ExitCodes.Success;
     }
 
     // A service that is stopped while it waits has not failed.

@@ -19,8 +19,8 @@ internal static class UpgradeCommand
         var config = ArchiverSession.ConfigOption();
         var command = new Command(
             "upgrade",
-            "Converts the archive to format 2, which stores small files in containers. Stop all archivers first. Older "
-            + "versions cannot use the archive afterwards.")
+            "Converts the archive to format 3, which has containers for small files and detects a lost catalogue part. "
+            + "Stop all archivers first. Older versions cannot use the archive afterwards.")
         {
             config,
         };

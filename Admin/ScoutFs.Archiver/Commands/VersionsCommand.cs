@@ -2,8 +2,10 @@ using System;
 using System.CommandLine;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
@@ -72,9 +74,10 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
             }
         }
 
-        foreach (string damage in search.Catalogue.Damage)
-            await MarkedErrors.WriteAsync(NameText.Escape(damage));
-        return isComplete && search.Catalogue.Damage.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        var doubts = search.Catalogue.ListDoubts(at: null).ToList();
+        foreach (string doubt in doubts)
+            await MarkedErrors.WriteAsync(NameText.Escape(doubt));
+        return isComplete && doubts.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     private async Task PrintAsync(string path, ArchivedVersion version, CancellationToken cancellationToken)
@@ -88,7 +91,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
             _ => "special",
         };
         ulong size = version.Inode.IsFile ? version.Record.Size : 0;
-        string archived = HistorySearch.TextOf(version.Time);
+        string archived = ClockLog.TextOf(version.Time);
         if (isJson)
         {
             JsonLines.Print(json =>
@@ -100,7 +103,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
                 json.WriteBoolean("restorable", version.IsRestorable);
                 json.WriteNumber("size", size);
                 json.WriteString("archived", archived);
-                json.WriteString("mtime", HistorySearch.TextOf(version.Record.Mtime.Seconds));
+                json.WriteString("mtime", ClockLog.TextOf(version.Record.Mtime.Seconds));
                 json.WriteString("sha256", version.Record.Copy?.Sha256);
             });
             return;

@@ -16,11 +16,13 @@ internal static class CatalogueReplicas
     private const int MaxReplacedOfLevel = CatalogueCleaner.PartsOfLevel * 4;
 
     /// <summary>Of the replaced parts that a store still has, in ascending order, those worth reading.</summary>
-    /// <remarks>A store that denies deleting has ever more of them. The latest cleaning's part sorts last.</remarks>
+    /// <remarks>A store that denies deleting has ever more of them. The latest cleaning's parts sort last.</remarks>
     public static string[] SelectReplaced(IEnumerable<string> parts) =>
     [
-        .. parts.GroupBy(ArchiveKeys.LevelOf).SelectMany(
-            level => level.TakeLast(level.Key == CatalogueCleaner.WholeLevel ? 1 : MaxReplacedOfLevel)),
+        .. parts.GroupBy(part => PartName.Of(part).Level).SelectMany(level => level
+            .GroupBy(part => PartName.Of(part).Run)
+            .TakeLast(level.Key == PartName.WholeLevel ? 1 : MaxReplacedOfLevel)
+            .SelectMany(run => run)),
     ];
 
     /// <summary>For each inode in a part: its records there, and those that another store has in the parts that this
@@ -34,8 +36,9 @@ internal static class CatalogueReplicas
             [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // Both are in the order of inode numbers.
-        await using var known = CatalogueReader
-            .ReadInodesAsync(target, ArchiveKeys.LevelOf(part) == 0 ? [] : replaced, _ => { }, cancellationToken)
+        var name = PartName.Of(part);
+        string[] sources = [.. replaced.Where(old => name.Level > 0 && PartName.Of(old).Range.SharesInodes(name.Range))];
+        await using var known = CatalogueReader.ReadInodesAsync(target, sources, _ => { }, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         bool hasKnown = await known.MoveNextAsync();
         await foreach (var records in CatalogueReader.ReadInodesAsync(source, [part], _ => { }, cancellationToken))
@@ -52,7 +55,11 @@ internal static class CatalogueReplicas
     {
         var parts = new SortedDictionary<string, long>(StringComparer.Ordinal);
         await foreach (var found in store.ListAsync(ArchiveKeys.Catalogue(fsid), cancellationToken))
-            parts[found.Key] = found.Bytes;
+        {
+            if (PartName.TryParse(found.Key) is not null)
+                parts[found.Key] = found.Bytes;
+        }
+
         return parts;
     }
 
@@ -61,6 +68,41 @@ internal static class CatalogueReplicas
         ArchiveStore store, ulong fsid, CancellationToken cancellationToken) =>
         [.. (await CatalogueReader.ListOnceAsync(store.Set.First, fsid, cancellationToken))
             .Except(await CatalogueReader.ListOnceAsync(store, fsid, cancellationToken))];
+
+    /// <summary>Gives a further store the receipts for its parts, and the head, once it has all of the first
+    /// store's.</summary>
+    /// <param name="replica">The further store.</param>
+    /// <param name="fsid">The volume.</param>
+    /// <param name="parts">The current parts, which both stores have.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public static async Task CopyProofAsync(
+        ArchiveStore replica, ulong fsid, IReadOnlyList<string> parts, CancellationToken cancellationToken)
+    {
+        if (!await StoreMark.HasProofAsync(replica, cancellationToken))
+            return;
+        var theirs = await CatalogueProof.ListReceiptsAsync(replica, fsid, cancellationToken);
+        var first = replica.Set.First;
+        foreach (string part in parts.Except(theirs))
+        {
+            string? replaced = await first.ReadTextAsync(ArchiveKeys.ReceiptOf(part), cancellationToken);
+            await replica.WriteTextAsync(ArchiveKeys.ReceiptOf(part), replaced ?? "", cancellationToken);
+        }
+
+        // The first store keeps the receipt of a part that it has lost.
+        foreach (string receipt in theirs.Except(parts).Select(ArchiveKeys.ReceiptOf))
+        {
+            if (await first.FindLengthAsync(receipt, cancellationToken) is null)
+                await ((IObjectStore)replica).DiscardAsync(receipt, cancellationToken);
+        }
+
+        if (!theirs.IsSupersetOf(parts))
+        {
+            ulong last = parts.Max(part => PartName.Of(part).Range.Last);
+            await CatalogueProof.WriteHeadAsync(replica, fsid, last, cancellationToken);
+        }
+
+        await replica.FlushAsync(cancellationToken);
+    }
 
     /// <summary>Reads every part in every available store, and replaces damaged ones from another store.</summary>
     /// <returns>A message for each damaged part, and whether it was repaired. Those that stay damaged in the first

@@ -6,12 +6,14 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Copies;
 
-/// <summary>Checks and copies catalogue parts and container indexes, by the checksum that gzip keeps in them.</summary>
+/// <summary>Checks and copies catalogue parts and container indexes, by the checksum in their name, or else by
+/// the one that gzip keeps in them.</summary>
 internal static class GzipObjects
 {
     private const int BufferBytes = 1 << 16;
@@ -26,7 +28,14 @@ internal static class GzipObjects
     {
         long length = await store.FindLengthAsync(key, cancellationToken)
             ?? throw new StoreException($"{key} is missing in {store.Name}.", isMissing: true);
-        if (length >= MinBytes)
+        if (PartName.TryParse(key) is { Hash: { } expected })
+        {
+            await using var part = await store.OpenAsync(key, 0, null, cancellationToken);
+            byte[] hash = await SHA256.HashDataAsync(part, cancellationToken);
+            if (PartName.HashOf(hash) == expected)
+                return hash;
+        }
+        else if (length >= MinBytes)
         {
             try
             {

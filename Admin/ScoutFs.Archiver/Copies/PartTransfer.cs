@@ -137,14 +137,14 @@ internal sealed class PartTransfer(
         HashSet<(ulong Ino, CopyRecord Copy)> lost,
         CancellationToken cancellationToken)
     {
-        return ArchiveKeys.LevelOf(part) == 0
+        return PartName.Of(part).Level == 0
             ? Task.FromResult<List<(ulong Ino, CopyRecord Copy)>>([])
-            : CatalogueReader.UsePartsAsync(source, fsid, CompareAsync, cancellationToken);
+            : CatalogueReader.UsePartsAsync(source, fsid, (parts, _) => CompareAsync(parts), cancellationToken);
 
         async Task<List<(ulong Ino, CopyRecord Copy)>> CompareAsync(IReadOnlyList<string> parts)
         {
             var expired = new List<(ulong Ino, CopyRecord Copy)>();
-            var cleanings = parts.Where(one => one != part && ArchiveKeys.LevelOf(one) == CatalogueCleaner.WholeLevel);
+            var cleanings = parts.Where(one => one != part && PartName.Of(one).Level == PartName.WholeLevel);
             foreach (string cleaning in cleanings)
             {
                 var inodes = CatalogueReplicas.CompareAsync(source, part, source, [cleaning], cancellationToken);

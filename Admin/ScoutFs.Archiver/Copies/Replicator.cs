@@ -177,7 +177,9 @@ internal sealed class Replicator : IDisposable
                     throw new StoreException(pullFailure.Message, inner: pullFailure);
                 if (!isPulled || !isPushed || !isStable)
                     return false;
-                await DeleteAsync(replica, fsid, deleted, [.. ours.Keys.Except(deleted)], theirs, cancellationToken);
+                string[] current = [.. ours.Keys.Except(deleted)];
+                await CatalogueReplicas.CopyProofAsync(replica, fsid, current, cancellationToken);
+                await DeleteAsync(replica, fsid, deleted, current, theirs, cancellationToken);
                 return true;
             }
         }

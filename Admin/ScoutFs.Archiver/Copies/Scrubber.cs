@@ -110,7 +110,7 @@ internal sealed class Scrubber(
         return true;
 
         // Each step reads the catalogue again.
-        void Skip(CatalogueError damage) => Count(isNew ? [(damage.Message, false)] : [], "");
+        void Skip(CatalogueGap damage) => Count(isNew ? [(damage.Message, false)] : [], "");
     }
 
     // The first failure is retried. A second one at the same inode must not stop the scrub permanently.

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 
@@ -124,6 +125,11 @@ internal sealed class StoreMaintenance(
         var replicator = _joined!.Replicator;
         IsIncomplete = !Report(await replicator.SyncAsync(cancellationToken)) || replicator.LostCount > 0;
     }
+
+    /// <inheritdoc cref="CatalogueRepair.RunAsync"/>
+    public Task<bool> RepairCatalogueAsync(bool readsParts, CancellationToken cancellationToken) =>
+        new CatalogueRepair(volume, contents.Store, _joined!.Fsid, _joined.Replicator, report.Say, time)
+            .RunAsync(readsParts, cancellationToken);
 
     /// <summary>Copies back what the first store has lost.</summary>
     /// <returns>False: an available store still has records that the first one lacks.</returns>

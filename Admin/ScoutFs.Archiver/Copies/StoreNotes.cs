@@ -39,17 +39,18 @@ internal static class StoreNotes
         if (mark.Format > (await StoreMark.ReadAsync(target, cancellationToken)).Format)
             await mark.WriteAsync(target, cancellationToken);
 
+        string[] changing = [ArchiveKeys.Quota(fsid), ArchiveKeys.Clock(fsid)];
         var keys = await source.ListAsync(ArchiveKeys.Heirs(fsid), cancellationToken)
             .Select(found => found.Key)
             .Append(string.Create(CultureInfo.InvariantCulture, $"{Index}{fsid:x16}{IndexEnding}"))
-            .Append(ArchiveKeys.Quota(fsid))
+            .Concat(changing.ToAsyncEnumerable())
             .ToListAsync(cancellationToken);
         foreach (string key in keys)
         {
             if (await source.ReadTextAsync(key, cancellationToken) is not { } text)
                 continue;
             string? old = await target.ReadTextAsync(key, cancellationToken);
-            if (old is null || (old != text && source.IsFirst && key == ArchiveKeys.Quota(fsid)))
+            if (old is null || (old != text && source.IsFirst && changing.Contains(key)))
                 await target.WriteTextAsync(key, text, cancellationToken);
         }
 

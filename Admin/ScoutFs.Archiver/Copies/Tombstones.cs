@@ -24,7 +24,8 @@ internal static class Tombstones
 
     /// <summary>Whether a key is that of a catalogue part.</summary>
     public static bool IsPart(string key) =>
-        ArchiveKeys.FsidOf(key) is { } fsid && key.StartsWith(ArchiveKeys.Catalogue(fsid), StringComparison.Ordinal);
+        ArchiveKeys.FsidOf(key) is { } fsid && key.StartsWith(ArchiveKeys.Catalogue(fsid), StringComparison.Ordinal)
+        && PartName.TryParse(key) is not null;
 
     /// <summary>Keys of the deleted objects of a volume.</summary>
     public static async Task<HashSet<string>> ListAsync(
@@ -36,7 +37,7 @@ internal static class Tombstones
         {
             string key = ArchiveKeys.OfVolume(fsid)
                 + found.Key[folder.Length..].Replace(Separator, "/", StringComparison.Ordinal);
-            if (ArchiveKeys.IsOfContents(key) || (IsPart(key) && !key.Contains("..", StringComparison.Ordinal)))
+            if (ArchiveKeys.IsOfContents(key) || IsPart(key))
                 _ = keys.Add(key);
         }
 

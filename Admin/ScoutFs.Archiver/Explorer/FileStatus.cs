@@ -49,7 +49,7 @@ internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, 
         string rows = string.Concat(history.Versions.Where(version => version.Record.Copy is not null).Select(
             version => string.Create(
                 CultureInfo.InvariantCulture,
-                $"\nVersion {version.Id} of {HistorySearch.TextOf(version.Time)}, {version.Record.Size} bytes")));
+                $"\nVersion {version.Id} of {ClockLog.TextOf(version.Time)}, {version.Record.Size} bytes")));
         return (rows.Length == 0 ? "\nThe archive has no versions of it." : rows)
             + (catalogue.Damage.Count == 0 ? "" : "\nThe catalogue is damaged, so versions may be missing.");
     }

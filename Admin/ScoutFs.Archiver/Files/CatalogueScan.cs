@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using ScoutFs.Archiver.Catalogue;
@@ -13,19 +14,36 @@ namespace ScoutFs.Archiver.Files;
 internal sealed class CatalogueScan(IObjectStore store, ulong number)
 {
     private readonly HashSet<string> _damage = new(StringComparer.Ordinal);
+    private IReadOnlyList<InodeRecord> _losses = [];
+    private TimeCorrection? _times;
 
     /// <summary>The volume's number in the archive.</summary>
     public ulong Number => number;
 
-    /// <summary>A message for each damaged record that was skipped.</summary>
+    /// <summary>The clock of this host.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>The clock log, once reading has begun.</summary>
+    public ClockLog Clock { get; private set; } = new([]);
+
+    /// <summary>A message for each missing or damaged part that was skipped.</summary>
     public IReadOnlyCollection<string> Damage => _damage;
 
-    /// <summary>The records of each inode, oldest first, by inode number.</summary>
+    /// <summary>The records of each inode, oldest first, by inode number. Their times are corrected.</summary>
     public async IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await using var catalogue = await CatalogueSnapshot.TakeAsync(store, number, cancellationToken);
+        Clock = await ClockLog.ReadAsync(store, number, cancellationToken);
+        _times ??= new TimeCorrection(Clock, Time.GetUtcNow().ToUnixTimeSeconds());
+        _losses = await catalogue.ListLossesAsync(cancellationToken);
         await foreach (var inode in catalogue.ReadInodesAsync(damage => _damage.Add(damage.Message), cancellationToken))
-            yield return inode;
+            yield return _times.Apply(inode);
     }
+
+    /// <summary>The reasons why a search of the history that was read may have a wrong result.</summary>
+    /// <param name="at">The time that it has selected by; null: none.</param>
+    public IEnumerable<string> ListDoubts(long? at) => _damage
+        .Concat(_losses.Select(loss => loss.DescribeLoss()))
+        .Concat(new[] { _times?.FindDoubt(at ?? long.MaxValue) }.OfType<string>());
 }

@@ -63,14 +63,14 @@ internal sealed class CatalogueTree
 
     private async IAsyncEnumerable<InodeRecord> ScanAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        ulong? cleanedSeq = null;
         await foreach (var records in _catalogue.ReadAsync(cancellationToken))
         {
-            if (records[0].Ino != _top
-                && records.LastOrDefault(Counts) is { IsGone: false } record && record.Links.Any(IsInside))
+            cleanedSeq ??= _catalogue.Clock.FindLastCleaning(Math.Min(_time, _ignoredDeletions));
+            if (records[0].Ino != _top && StateOf(records.Where(Counts), cleanedSeq.Value) is { } record)
             {
                 // An unfinished restore does not take the name from the directory that it came from.
-                ulong seq = RestoreMarker.Of(record.Xattrs) is null ? record.Seq : 0;
-                yield return record with { Seq = seq, Links = [.. record.Links.Where(IsInside)] };
+                yield return RestoreMarker.Of(record.Xattrs) is null ? record : record with { Seq = 0 };
             }
         }
 
@@ -92,6 +92,33 @@ internal sealed class CatalogueTree
                     yield return (PathOf(version.Record.Links.First(IsInside), rules), version);
             }
         }
+    }
+
+    // A removed hard link counts as a deleted file: it belongs to the tree unless a cleaning has run since. It comes
+    // back with the last state that it had.
+    private InodeRecord? StateOf(IEnumerable<InodeRecord> records, ulong cleanedSeq)
+    {
+        InodeRecord? state = null;
+        InodeRecord? before = null;
+        List<(LinkRecord Link, ulong Seq)> removed = [];
+        foreach (var record in records)
+        {
+            var inside = record.Links.Where(IsInside).ToList();
+            if (before is null || record.IsGone || record.Seq <= cleanedSeq)
+                removed.Clear();
+            else if ((before.Links.Count, record.Links.Count) != (1, 1) && !inside.Except(before.Links).Any())
+                removed.AddRange(before.Links.Where(IsInside).Except(inside).Select(link => (link, before.Seq)));
+            _ = removed.RemoveAll(name => inside.Contains(name.Link));
+            state = inside.Count > 0 ? record : state;
+            before = record;
+        }
+
+        LinkRecord[] links = [.. (before?.Links ?? []).Where(IsInside), .. removed.Select(name => name.Link)];
+
+        // The seq decides against a file that has taken a removed name since.
+        return links.Length == 0
+            ? null
+            : state! with { Links = links, Seq = removed is [var (_, seq), ..] ? seq : state.Seq };
     }
 
     private bool IsInside(LinkRecord link) => link.Directory == _top || _directories.ContainsKey(link.Directory);

@@ -185,9 +185,7 @@ internal sealed class ArchiveCheck
         });
         if (missing.IsEmpty)
             return;
-        await CatalogueWriter.WriteAsync(
-            _store, ArchiveKeys.NewSegment(_fsid, 0, _time.GetUtcNow()), missing, cancellationToken);
-        await _store.FlushAsync(cancellationToken);
+        await CatalogueWriter.AppendAsync(_store, _fsid, missing, _time.GetUtcNow(), cancellationToken);
     }
 
     // Returns the record that the catalogue lacks.

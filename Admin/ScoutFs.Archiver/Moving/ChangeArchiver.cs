@@ -462,23 +462,8 @@ internal sealed class ChangeArchiver
         _volume.DescribeEachAsync(
             inos, (ino, exception) => ReportAsync(ino, exception, cancellationToken), cancellationToken);
 
-    private async Task RecordAsync(ulong fsid, List<InodeRecord> records, CancellationToken cancellationToken)
-    {
-        // Another process may have merged a missing part already. Readers ignore duplicate records.
-        for (bool wasMissing = false; ; wasMissing = true)
-        {
-            string segment = ArchiveKeys.NewSegment(fsid, 0, _time.GetUtcNow());
-            await CatalogueWriter.WriteAsync(_store, segment, records, cancellationToken);
-            if (!_settings.ReadsBack || records.Count == 0
-                || await _store.FindLengthAsync(segment, cancellationToken) > 0)
-                break;
-            var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
-            if (wasMissing || parts.All(part => ArchiveKeys.LevelOf(part) == 0))
-                throw new StoreException($"{_store.Name} acknowledged the write of {segment}, but does not have it.");
-        }
-
-        await _store.FlushAsync(cancellationToken);
-    }
+    private Task RecordAsync(ulong fsid, List<InodeRecord> records, CancellationToken cancellationToken) =>
+        CatalogueWriter.AppendAsync(_store, fsid, records, _time.GetUtcNow(), cancellationToken);
 
     // A directory that changes constantly never passes its quiet time. Record it along with its files, or the catalogue
     // would have the files but not their paths.

@@ -1,3 +1,8 @@
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using ScoutFs.Archiver.Catalogue;
+
 namespace ScoutFs.Archiver.Moving;
 
 /// <summary>What cleaning found.</summary>
@@ -10,6 +15,23 @@ internal sealed record CleanResult
 
     /// <summary>Expired copies were kept because of a restore.</summary>
     public bool IsPostponed { get; set; }
+
+    /// <summary>Inodes with copies that have expired by the clock, but not by the <see cref="ClockLog"/>.</summary>
+    public long UnprovedCount { get; set; }
+
+    /// <summary>The clock has jumped; null: it has not.</summary>
+    public string? ClockWarning { get; set; }
+
+    /// <summary>What to report besides the counts.</summary>
+    public IEnumerable<string> Notices => new[]
+    {
+        IsPostponed ? PostponedMessage : null,
+        ClockWarning,
+        UnprovedCount == 0 ? null : string.Create(
+            CultureInfo.InvariantCulture,
+            $"Old copies of {UnprovedCount} files are kept until archivers have seen clean.keepDays pass. If all clocks "
+            + $"were right, \"scoutfs-archiver clean --trust-clock\" deletes them now."),
+    }.OfType<string>();
 
     /// <summary>Inodes in the catalogue.</summary>
     public long InodeCount { get; set; }

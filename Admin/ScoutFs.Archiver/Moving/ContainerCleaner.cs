@@ -20,7 +20,7 @@ namespace ScoutFs.Archiver.Moving;
 /// later one was read back and is durable, so neither a crash nor a second cleaner can remove the last one.</para>
 /// </remarks>
 internal sealed class ContainerCleaner(
-    IArchiveVolume volume, ulong fsid, long since, BorrowedCopies borrowed, TimeProvider time)
+    IArchiveVolume volume, ulong fsid, RetentionLimit limit, BorrowedCopies borrowed, TimeProvider time)
 {
     // A container that no record names may belong to a batch in progress.
     private static readonly TimeSpan InProgress = TimeSpan.FromDays(2);
@@ -41,10 +41,16 @@ internal sealed class ContainerCleaner(
     /// <summary>Notes all records of an inode, and those that stay.</summary>
     public void See(IEnumerable<InodeRecord> records, IEnumerable<InodeRecord> kept)
     {
-        foreach (var copy in MembersOf(records))
-            _ = _named.TryAdd(copy.Key, 0);
+        Examine(MembersOf(records));
         foreach (var copy in MembersOf(kept).Distinct())
             _named[copy.Key] += ContainerImage.SpaceOf("", copy.Bytes);
+    }
+
+    /// <summary>Notes members that the catalogue has forgotten, so that their containers are examined.</summary>
+    public void Examine(IEnumerable<CopyRecord> members)
+    {
+        foreach (var copy in members)
+            _ = _named.TryAdd(copy.Key, 0);
     }
 
     /// <summary>Cleans the containers of a store, after the catalogue has forgotten the dropped records.</summary>
@@ -148,7 +154,7 @@ internal sealed class ContainerCleaner(
         await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
         await foreach (var records in catalogue.ReadInodesAsync(_ => isComplete = false, cancellationToken))
         {
-            foreach (var record in InodeHistory.Of(records, borrowed.Holds(records) ? 0 : since).Kept)
+            foreach (var record in InodeHistory.Of(records, borrowed.Holds(records) ? RetentionLimit.None : limit).Kept)
             {
                 if (record.Copy is not { } copy)
                     continue;

@@ -8,7 +8,8 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>Converts an archive to the current format. Only its mark changes: all objects stay valid.</summary>
+/// <summary>Converts an archive to the current format. Its mark changes, and its catalogue parts get
+/// receipts. All objects stay valid.</summary>
 internal static class FormatUpgrade
 {
     /// <summary>Converts it, in the first store and in all others of its set.</summary>
@@ -33,6 +34,15 @@ internal static class FormatUpgrade
         // The first store decides what archivers write, so it comes last.
         foreach (var one in StoreSet.Of(store).All.Reverse())
             await (mark with { Format = StoreMark.CurrentFormat }).WriteAsync(one, cancellationToken);
+
+        // The archivers complete this if it is interrupted.
+        foreach (var one in StoreSet.Of(store).All)
+        {
+            foreach (var volume in volumes)
+                await CatalogueProof.UpdateReceiptsAsync(one, Convert.ToUInt64(volume.Fsid, 16), cancellationToken);
+            await one.FlushAsync(cancellationToken);
+        }
+
         return true;
     }
 }

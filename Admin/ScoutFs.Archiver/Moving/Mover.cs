@@ -72,6 +72,9 @@ internal sealed class Mover : IDisposable
     /// <summary>The numbers of queued and running recalls.</summary>
     public (int Waiting, int Running) Recalls => _recalls.Count;
 
+    /// <summary><see cref="RunOnceAsync"/> could not repair the catalogue.</summary>
+    public bool HasGaps { get; private set; }
+
     /// <summary>Files that could not be archived.</summary>
     public int FailedCount => _positions.ListCauses().Count;
 
@@ -104,6 +107,7 @@ internal sealed class Mover : IDisposable
         var began = _time.GetUtcNow();
         await JoinAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
+        HasGaps = !await Copies.RepairCatalogueAsync(readsParts: false, cancellationToken);
         _ = await BeginReviewAsync(cancellationToken);
         var archiver = MakeArchiver();
         ulong reached = await SettleAsync(archiver, cancellationToken);
@@ -249,6 +253,15 @@ internal sealed class Mover : IDisposable
         await WriteVolumeRecordAsync(cancellationToken);
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
+        await NoteClockAsync(cancellationToken);
+    }
+
+    private async Task NoteClockAsync(CancellationToken cancellationToken)
+    {
+        ulong seq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        var now = new ClockLog.Entry(_time.GetUtcNow().ToUnixTimeSeconds(), seq);
+        if (await ClockLog.NoteAsync(_store, _life!.Number, now, _settings.Clean.Keep, cancellationToken) is { } jump)
+            _report.Say(jump);
     }
 
     private async Task LeaveAsync()
@@ -424,11 +437,21 @@ internal sealed class Mover : IDisposable
     private async Task CleanAsync(CancellationToken cancellationToken)
     {
         var cleaner = new CatalogueCleaner(_volume, _store, _settings.Clean, _time);
+        long? repairFailed = null;
         while (true)
         {
             await Task.Delay(BetweenMerges, _time, cancellationToken);
             if (!IsLeader())
                 continue;
+            await NoteClockAsync(cancellationToken);
+            if (repairFailed is not { } failed || _time.GetElapsedTime(failed) > RetryFailed)
+            {
+                bool isComplete = await Copies.RepairCatalogueAsync(cleaner.HasDamagedParts, cancellationToken);
+                repairFailed = isComplete ? null : _time.GetTimestamp();
+                if (isComplete)
+                    cleaner.ForgetDamagedParts();
+            }
+
             _ = await cleaner.MergeAsync(_life!.Number, cancellationToken);
             foreach (string damage in cleaner.Damage)
                 _report.Say(damage);
@@ -439,8 +462,9 @@ internal sealed class Mover : IDisposable
             if (!await Copies.FillFirstAsync(cancellationToken))
                 continue;
             _cleaned = _time.GetTimestamp();
-            if ((await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken)).IsPostponed)
-                _report.Say(CleanResult.PostponedMessage);
+            var result = await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken);
+            foreach (string notice in result.Notices)
+                _report.Say(notice);
         }
     }
 

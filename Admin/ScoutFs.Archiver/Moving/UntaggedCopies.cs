@@ -45,7 +45,7 @@ internal sealed class UntaggedCopies(IArchiveVolume volume, IObjectStore store)
         {
             bool isCurrent = epoch == number;
             _ = await CatalogueReader.UsePartsAsync(
-                store, epoch, parts => SearchAllAsync(parts, isCurrent), cancellationToken);
+                store, epoch, (parts, _) => SearchAllAsync(parts, isCurrent), cancellationToken);
             if (isCurrent)
                 return found;
         }

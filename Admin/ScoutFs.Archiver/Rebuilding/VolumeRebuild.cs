@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -54,6 +55,9 @@ internal sealed class VolumeRebuild
         _report = report;
     }
 
+    /// <summary>The clock of this host.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>What has been done so far.</summary>
     public RebuildResult Result { get; } = new();
 
@@ -68,6 +72,9 @@ internal sealed class VolumeRebuild
     {
         await using var catalogue = await CatalogueSnapshot.TakeAsync(_store, fsid, cancellationToken);
         var damage = new HashSet<string>(StringComparer.Ordinal);
+        var clock = await ClockLog.ReadAsync(_store, fsid, cancellationToken);
+        var times = new TimeCorrection(clock, Time.GetUtcNow().ToUnixTimeSeconds());
+        await SalvageAsync(fsid, catalogue, Skip, cancellationToken);
         await RequireRecordsAsync();
         await VolumeRecord.AddHeirAsync(_store, fsid, number, cancellationToken);
 
@@ -121,6 +128,14 @@ internal sealed class VolumeRebuild
         await (_isRepeatable
             ? RebuildMark.SetIncompleteAsync(_volume, _store, number, cancellationToken)
             : RebuildMark.SetAsync(_volume, _store, number, cancellationToken));
+        var losses = times.Apply(await catalogue.ListLossesAsync(cancellationToken));
+        foreach (string doubt in losses.Where(loss => time < loss.Time).Select(loss => loss.DescribeLoss())
+            .Append(times.FindDoubt(time)).OfType<string>())
+        {
+            Result.Fail();
+            _report(doubt);
+        }
+
         var unarchived = await UnarchivedFiles.ReadAsync(_store, fsid, cancellationToken);
         foreach (var (message, _) in unarchived.Describe([]))
             _report(message);
@@ -129,7 +144,8 @@ internal sealed class VolumeRebuild
         if (time == long.MaxValue)
             Result.OutdatedCount = unarchived.Listed.Count + unarchived.UnlistedCount;
 
-        IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() => catalogue.ReadInodesAsync(Skip, cancellationToken);
+        IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() =>
+            catalogue.ReadInodesAsync(Skip, cancellationToken).Select(times.Apply);
 
         async Task RequireRecordsAsync()
         {
@@ -142,13 +158,35 @@ internal sealed class VolumeRebuild
         }
 
         // The catalogue is read several times.
-        void Skip(CatalogueError found)
+        void Skip(CatalogueGap found)
         {
             if (!damage.Add(found.Message))
                 return;
             Result.Fail();
             _report(found.Message);
         }
+    }
+
+    // Adds what the copies themselves say of the files in lost parts.
+    private async Task SalvageAsync(
+        ulong fsid, CatalogueSnapshot catalogue, Action<CatalogueGap> skip, CancellationToken cancellationToken)
+    {
+        var gaps = await catalogue.FindGapsAsync(cancellationToken);
+        if (!await StoreMark.HasProofAsync(_store, cancellationToken))
+            _report("An archive of format 1 or 2 cannot show whether a whole catalogue part is missing.");
+        if (gaps.Count == 0)
+            return;
+        foreach (var gap in gaps)
+            skip(gap);
+        var salvage = new CopySalvage(_store, fsid, catalogue, _report);
+        var members = await salvage.FindMembersAsync(gaps, cancellationToken);
+        catalogue.Add(members);
+        var objects = await salvage.FindObjectsAsync(gaps, cancellationToken);
+        catalogue.Add(objects);
+        _report(string.Create(
+            CultureInfo.InvariantCulture,
+            $"Without those records, files may be missing or outdated. {members.Count + objects.Count} records are "
+            + $"reconstructed from the copies, without xattrs. Files whose names are unknown go to {Lost}."));
     }
 
     // Last, since a rule could refuse the files.

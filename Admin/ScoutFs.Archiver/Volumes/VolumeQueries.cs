@@ -1,5 +1,7 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -21,6 +23,26 @@ internal static class VolumeQueries
         IReadOnlyCollection<ulong> inos,
         Func<ulong, Exception, Task> fail,
         CancellationToken cancellationToken) => QueryEachAsync(volume.PeekAsync, inos, fail, cancellationToken);
+
+    /// <summary>The numbers of all inodes, ascending, in batches.</summary>
+    /// <param name="volume">The volume.</param>
+    /// <param name="committedSeq">A recently committed seq.</param>
+    /// <param name="cancellationToken">Cancels the listing.</param>
+    public static async IAsyncEnumerable<ulong[]> ListAllInodesAsync(
+        this IArchiveVolume volume, ulong committedSeq, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        const int BatchInodes = 200;
+        var groups = new SortedSet<ulong>();
+        await foreach (var change in volume.ListChangesAsync(0, ulong.MaxValue, cancellationToken)
+            .Concat(volume.ListUncommittedAsync(committedSeq, cancellationToken)))
+            _ = groups.Add(change.Ino / InodeCensus.InodesOfGroup);
+        foreach (ulong group in groups)
+        {
+            var all = await volume.ListInodesAsync(group * InodeCensus.InodesOfGroup, cancellationToken);
+            foreach (ulong[] inos in all.Order().Chunk(BatchInodes))
+                yield return inos;
+        }
+    }
 
     private static async Task<IReadOnlyList<InodeDescription>> QueryEachAsync(
         Func<IReadOnlyCollection<ulong>, CancellationToken, Task<IReadOnlyList<InodeDescription>>> query,

@@ -40,11 +40,12 @@ internal sealed class CopyRecordTests
     {
         using var store = new SimulatedStore();
         var record = new InodeRecord { Ino = 10, Seq = 7, Time = 100, Copy = Plain };
-        await CatalogueWriter.WriteAsync(store, "a", [record], default);
-        await CatalogueWriter.WriteAsync(store, "b", [record with { Copy = Plain with { Key = "twin" } }], default);
-        var records = await CatalogueReader.ReadAsync(store, ["a", "b", "a"], default).ToListAsync();
+        foreach (var one in new[] { record, record with { Copy = Plain with { Key = "twin" } }, record })
+            await CatalogueWriter.AppendAsync(store, 1, [one], default, default);
+        var parts = await CatalogueReader.ListAsync(store, 1, default);
+        var records = await CatalogueReader.ReadAsync(store, parts, default).ToListAsync();
         Assert.That(
-            InodeHistory.Of(records, since: 200).Kept.Select(kept => kept.Copy!.Key),
+            InodeHistory.Of(records, new RetentionLimit(200, ulong.MaxValue)).Kept.Select(kept => kept.Copy!.Key),
             Is.EquivalentTo(new[] { Plain.Key, "twin" }));
     }
 }

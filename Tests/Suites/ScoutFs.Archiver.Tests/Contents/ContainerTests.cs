@@ -330,7 +330,9 @@ internal sealed class ContainerTests
 
     private static Task<CleanResult> CleanAsync(SimulatedArchive archive, bool isDry = false) =>
         new CatalogueCleaner(archive.Volume, archive.Store, new CleanSettings(TimeSpan.Zero, Keep), archive.Time)
-            .CleanAsync(SimulatedVolume.Fsid, isDry, null, None);
+        {
+            TrustsClock = true,
+        }.CleanAsync(SimulatedVolume.Fsid, isDry, null, None);
 
     private static async Task<IEnumerable<RecallOutcome>> RecallManyAsync(SimulatedArchive archive)
     {

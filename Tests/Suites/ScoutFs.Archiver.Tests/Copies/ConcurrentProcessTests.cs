@@ -109,10 +109,12 @@ internal sealed class ConcurrentProcessTests
         {
             var disk = _site.Disks['a'];
             var parts = await CatalogueReader.ListAsync(disk, Fsid, None);
-            string merged = ArchiveKeys.NewSegment(Fsid, 1, _site.Time.GetUtcNow());
-            await CatalogueWriter.WriteAsync(disk, merged, await ReadAsync(), None);
-            foreach (string part in parts)
-                await disk.DeleteAsync(part, None);
+            var range = PartRange.Around(parts.Select(part => PartName.Of(part).Range));
+            await using var writer = new CatalogueWriter(disk, Fsid, 1, range, _site.Time.GetUtcNow());
+            foreach (var record in await ReadAsync())
+                await writer.AddAsync(record, None);
+            await writer.CompleteAsync(None);
+            await writer.ReplaceAsync(parts, None);
         }
     }
 
@@ -122,10 +124,11 @@ internal sealed class ConcurrentProcessTests
         await BeginAsync("a");
         for (ulong ino = 100; ino < 100 + CatalogueCleaner.PartsOfLevel; ino++)
         {
-            await CatalogueWriter.WriteAsync(
+            await CatalogueWriter.AppendAsync(
                 _site.Disks['a'],
-                ArchiveKeys.NewSegment(Fsid, 0, _site.Time.GetUtcNow()),
+                Fsid,
                 [new InodeRecord { Ino = ino, Time = _site.Time.GetUtcNow().ToUnixTimeSeconds() }],
+                _site.Time.GetUtcNow(),
                 None);
         }
 
@@ -346,7 +349,9 @@ internal sealed class ConcurrentProcessTests
 
     private Task<CleanResult> CleanAsync(TimeSpan keep) =>
         new CatalogueCleaner(_site.Volume, _site.Contents.Store, new CleanSettings(default, keep), _site.Time)
-            .CleanAsync(Fsid, isDry: false, null, None);
+        {
+            TrustsClock = true,
+        }.CleanAsync(Fsid, isDry: false, null, None);
 
     private async Task<InodeRecord[]> ReadAsync() => await CatalogueReader
         .ReadAsync(_site.Disks['a'], await CatalogueReader.ListAsync(_site.Disks['a'], Fsid, None), None)

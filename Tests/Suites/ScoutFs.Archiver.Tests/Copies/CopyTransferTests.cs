@@ -60,10 +60,11 @@ internal sealed class CopyTransferTests
         _ = await site.RunOnceAsync();
         var parts = await CatalogueReader.ListAsync(site.Disks['a'], SimulatedVolume.Fsid, default);
         var last = await CatalogueReader.ReadAsync(site.Disks['a'], parts, default).LastAsync(one => one.Ino == 10);
-        await CatalogueWriter.WriteAsync(
+        await CatalogueWriter.AppendAsync(
             site.Disks['a'],
-            ArchiveKeys.NewSegment(SimulatedVolume.Fsid, 0, site.Time.GetUtcNow()),
+            SimulatedVolume.Fsid,
             [last with { Time = last.Time + 1, Copy = tag.Copy }],
+            site.Time.GetUtcNow(),
             default);
 
         _ = await site.VerifyAsync();

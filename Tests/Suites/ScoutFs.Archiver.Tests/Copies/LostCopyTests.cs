@@ -29,10 +29,11 @@ internal sealed class LostCopyTests
         _ = await site.ReleaseAsync();
         var last = (await ReadAsync(disk, 10))[^1];
         var twin = await site.Contents.DuplicateAsync(Fsid, 99, last.Copy!, None);
-        await CatalogueWriter.WriteAsync(
+        await CatalogueWriter.AppendAsync(
             disk,
-            ArchiveKeys.NewSegment(Fsid, 0, site.Time.GetUtcNow()),
+            Fsid,
             [last with { Time = last.Time + 1, Copy = twin }],
+            site.Time.GetUtcNow(),
             None);
         await disk.DeleteAsync(last.Copy!.Key, None);
         if (isScrub)
@@ -106,10 +107,11 @@ internal sealed class LostCopyTests
         _ = await site.ReleaseAsync();
         var last = (await ReadAsync(site.Disks['a'], 10))[^1];
         var twin = await site.Contents.DuplicateAsync(Fsid, 99, last.Copy!, None);
-        await CatalogueWriter.WriteAsync(
+        await CatalogueWriter.AppendAsync(
             site.Disks['a'],
-            ArchiveKeys.NewSegment(Fsid, 0, site.Time.GetUtcNow()),
+            Fsid,
             [last with { Time = last.Time + 1, Copy = twin }],
+            site.Time.GetUtcNow(),
             None);
         _ = site.Volume.Unlinked.Add(10);
         await site.CleanAsync();

@@ -101,6 +101,49 @@ internal sealed class PathHistoryTests
             Is.EqualTo(new[] { Path.Join("sub", "kept"), Path.Join("sub", "deleted earlier"), "moved" }));
     }
 
+    [TestCase(0UL, "both inside", "link", "rotated")]
+    [TestCase(20UL, "link", "rotated")]
+    public async Task Tree_OfADeletedDirectory_HasTheHardLinksRemovedSinceTheLastCleaning(
+        ulong cleanedSeq, params string[] expected)
+    {
+        var archive = new SimulatedArchive();
+        _ = await ClockLog.NoteAsync(
+            archive.Store, SimulatedVolume.Fsid, new(1, cleanedSeq, IsCleaning: true), default, CancellationToken.None);
+        var catalogue = await WriteAsync(
+            archive,
+            Directory(30, Root, "top", 10),
+            Linked(File(10, Root, "a", 10), 30, "link"),
+            File(10, Root, "a", 40),
+            Linked(File(11, Root, "b", 10), 30, "rotated"),
+            Linked(File(11, Root, "b", 40), Root, "next"),
+            Linked(File(12, 30, "both inside", 10), Root, "c"),
+            File(12, Root, "c", 15),
+            Gone(30, 50));
+        var tree = await CatalogueTree.FindAsync(catalogue, 30, 50, 50, CancellationToken.None);
+        Assert.That(
+            await tree.ReadAsync(CancellationToken.None).Select(record => record.Links.Single().Name).ToListAsync(),
+            Is.EquivalentTo(expected));
+    }
+
+    [Test]
+    public async Task Tree_WithAHardLinkThatWasReplaced_LeavesTheNameToTheNewFile()
+    {
+        var catalogue = await WriteAsync(
+            Linked(File(10, Root, "kept", 10), Root, "name"),
+            File(10, Root, "kept", 20),
+            File(11, Root, "name", 20),
+            File(10, Root, "kept", 30, version: 2));
+        var tree = await CatalogueTree.FindAsync(catalogue, Root, long.MaxValue, long.MaxValue, CancellationToken.None);
+        var records = await tree.ReadAsync(CancellationToken.None).ToListAsync();
+        var names = new NameConflictResolver();
+        records.ForEach(names.See);
+        records.ForEach(names.Claim);
+        Assert.That(
+            records.SelectMany(record => record.Links.Where(link => names.Holds(record, link))
+                .Select(link => $"{link.Name} {ArchivedVersion.IdOf(record)}")),
+            Is.EquivalentTo(["kept 10.2", "name 11.1"]));
+    }
+
     [Test]
     public async Task At_AfterAnInterruptedRestore_IgnoresThePartialTree([Values("dir", "dir/file")] string path)
     {
@@ -167,11 +210,17 @@ internal sealed class PathHistoryTests
         await PathHistory.FindAsync(
             await WriteAsync(records), path.Split('/'), NameRules.Exact, CancellationToken.None);
 
-    private static async Task<CatalogueScan> WriteAsync(params IReadOnlyCollection<InodeRecord> records)
+    private static InodeRecord Linked(InodeRecord file, ulong directory, string name) =>
+        file with { Links = [.. file.Links, new LinkRecord { Directory = directory, Name = name }] };
+
+    private static Task<CatalogueScan> WriteAsync(params IReadOnlyCollection<InodeRecord> records) =>
+        WriteAsync(new SimulatedArchive(), records);
+
+    private static async Task<CatalogueScan> WriteAsync(
+        SimulatedArchive archive, params IReadOnlyCollection<InodeRecord> records)
     {
-        var archive = new SimulatedArchive();
-        string part = ArchiveKeys.NewSegment(SimulatedVolume.Fsid, 0, archive.Time.GetUtcNow());
-        await CatalogueWriter.WriteAsync(archive.Store, part, records, CancellationToken.None);
+        await CatalogueWriter.AppendAsync(
+            archive.Store, SimulatedVolume.Fsid, records, archive.Time.GetUtcNow(), CancellationToken.None);
         return new CatalogueScan(archive.Store, SimulatedVolume.Fsid);
     }
 

@@ -115,10 +115,38 @@ internal sealed class CatalogueCleanerTests
         Assert.That(archive.Store.Objects.Keys, Has.Member(part).And.One.Contain("/contents/"));
     }
 
+    [Test]
+    public async Task Cleaning_ThatFailsAtAnyCall_LeavesItsCopiesToTheNext([Values] bool hasContainers)
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers);
+        var disk = site.Disks['a'];
+        for (ulong ino = 10; ino < 13; ino++)
+            site.Volume.Delete(ino);
+        await CleanOnceAsync();
+        var restore = disk.TakeBackup();
+        for (int calls = 0, left = -1; left < 0; calls++)
+        {
+            restore();
+            disk.CallsLeft = calls;
+            await CleanOnceAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            (left, disk.CallsLeft) = (disk.CallsLeft, int.MaxValue);
+            await CleanOnceAsync();
+            Assert.That(disk.Objects.Keys, Has.None.Match("/(contents|indexes|expired)/"), $"after {calls} calls");
+        }
+
+        Task CleanOnceAsync()
+        {
+            site.Time.Advance(TimeSpan.FromSeconds(1));
+            return new CatalogueCleaner(site.Volume, site.Contents.Store, new(default, default), site.Time)
+                .CleanAsync(SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
+        }
+    }
+
     private static Task<CleanResult> CleanAsync(SimulatedArchive archive, TimeSpan keep) =>
-        new CatalogueCleaner(
-            archive.Volume, archive.Store, new CleanSettings(TimeSpan.Zero, keep), archive.Time).CleanAsync(
-            SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
+        new CatalogueCleaner(archive.Volume, archive.Store, new CleanSettings(TimeSpan.Zero, keep), archive.Time)
+        {
+            TrustsClock = true,
+        }.CleanAsync(SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
 
     private static async Task<InodeRecord?> FindLastAsync(SimulatedArchive archive)
     {

@@ -281,7 +281,7 @@ internal sealed class ChangeArchiverTests
         archive.Volume.Write(11, "file11", Bytes(50, 100));
         archive.Volume.Delete(12);
         await archive.ArchiveAsync();
-        var cleaner = new CatalogueCleaner(archive.Volume, archive.Store, Keep, archive.Time);
+        var cleaner = new CatalogueCleaner(archive.Volume, archive.Store, Keep, archive.Time) { TrustsClock = true };
 
         var result = await cleaner.CleanAsync(SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
         Assert.That((result.DeletedCount, result.ForgottenCount), Is.EqualTo((1L, 0L)));

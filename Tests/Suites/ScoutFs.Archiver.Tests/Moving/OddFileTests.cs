@@ -18,12 +18,14 @@ namespace ScoutFs.Archiver.Tests.Moving;
 /// <summary>One odd file or record never harms another.</summary>
 internal sealed class OddFileTests
 {
+    private static readonly string Part = $"{ArchiveKeys.Catalogue(1)}0-{PartName.NewRun(default)}.jsonl.gz";
+
     [Test]
     public async Task Record_OfAHoleWithoutItsLength_IsReadAndWrittenWithIt()
     {
         using var store = await MakeCatalogueAsync(
             """{"ino":2,"seq":1,"time":1,"copy":{"key":"k","version":1,"size":9,"sha256":"","mapped":true}}""");
-        var record = await CatalogueReader.ReadAsync(store, ["part"], CancellationToken.None).SingleAsync();
+        var record = await CatalogueReader.ReadAsync(store, [Part], CancellationToken.None).SingleAsync();
         byte[] written = new FileTag { Copy = record.Copy }.ToBytes();
         Assert.That(Encoding.UTF8.GetString(written), Does.Contain("\"bytes\":0"));
     }
@@ -33,12 +35,12 @@ internal sealed class OddFileTests
     {
         using var store = await MakeCatalogueAsync(
             """{"ino":2,"seq":1,"time":1}""", line, """{"ino":4,"seq":1,"time":1}""");
-        var said = new List<CatalogueError>();
-        var records = await CatalogueReader.ReadAsync(store, ["part"], said.Add, CancellationToken.None).ToListAsync();
+        var said = new List<CatalogueGap>();
+        var records = await CatalogueReader.ReadAsync(store, [Part], said.Add, CancellationToken.None).ToListAsync();
         Assert.That(records.Select(record => record.Ino), Is.EqualTo([2UL, 4UL]));
-        Assert.That(said.Single().Message, Does.StartWith("Line 2 of part"));
+        Assert.That(said.Single().Message, Does.StartWith(Part).And.Contain("Line 2 "));
         _ = await Assert.ThrowsAsync<StoreException>(
-            async () => await CatalogueReader.ReadAsync(store, ["part"], CancellationToken.None).ToListAsync());
+            async () => await CatalogueReader.ReadAsync(store, [Part], CancellationToken.None).ToListAsync());
     }
 
     [Test]
@@ -113,7 +115,7 @@ internal sealed class OddFileTests
         await using (var gzip = new GZipStream(bytes, CompressionLevel.Fastest, leaveOpen: true))
             await gzip.WriteAsync(Encoding.UTF8.GetBytes(string.Join('\n', lines)));
         var store = new SimulatedStore();
-        await using var writer = store.Create("part", 0);
+        await using var writer = store.Create(Part, 0);
         await writer.WriteAsync(bytes.ToArray(), CancellationToken.None);
         await writer.CompleteAsync(CancellationToken.None);
         return store;

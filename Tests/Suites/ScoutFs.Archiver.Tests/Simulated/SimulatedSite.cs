@@ -37,7 +37,7 @@ internal sealed class SimulatedSite
     /// <summary>What "init" is given with --abandon.</summary>
     public string[] Abandoned { get; set; } = [];
 
-    public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+    public FakeTimeProvider Time { get; set; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public List<string> Said { get; } = [];
 

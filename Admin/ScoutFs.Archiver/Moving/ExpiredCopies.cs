@@ -1,0 +1,103 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Moving;
+
+/// <summary>The copies that one cleaning deletes, including those that earlier ones failed to delete.</summary>
+/// <remarks>The list is durable before the catalogue forgets the copies, because nothing else would lead to them. It
+/// only proposes copies: each cleaning checks them against the catalogue and the volume.</remarks>
+internal sealed class ExpiredCopies(IObjectStore store, ulong fsid)
+{
+    private const string Ending = ".jsonl";
+
+    private readonly Dictionary<string, (ulong Ino, CopyRecord Copy)> _copies = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _inherited = new(StringComparer.Ordinal);
+    private readonly List<string> _lists = [];
+
+    /// <summary>The copies with objects of their own.</summary>
+    public IEnumerable<(ulong Ino, CopyRecord Copy)> Objects => _copies.Values.Where(file => !file.Copy.IsMember);
+
+    /// <summary>One member of each container that has lost members.</summary>
+    public IEnumerable<CopyRecord> Members => _copies.Values.Select(file => file.Copy).Where(copy => copy.IsMember);
+
+    /// <summary>Reads the lists of earlier cleanings.</summary>
+    public async Task ReadAsync(CancellationToken cancellationToken)
+    {
+        string folder = ArchiveKeys.Expired(fsid);
+        await foreach (var (key, _) in store.ListAsync(folder, cancellationToken))
+        {
+            if (!key.EndsWith(Ending, StringComparison.Ordinal)
+                || !Guid.TryParseExact(key[folder.Length..^Ending.Length], "n", out _))
+                continue;
+            _lists.Add(key);
+            foreach (string line in (await store.ReadTextAsync(key, cancellationToken) ?? "").Split('\n'))
+            {
+                if (TryParse(line) is { Copy: { } copy } record && IsOwn(copy)
+                    && _copies.TryAdd(copy.Key, (record.Ino, copy)))
+                    _ = _inherited.Add(copy.Key);
+            }
+        }
+    }
+
+    /// <summary>Adds a copy that the catalogue is about to forget, unless it belongs to another volume.</summary>
+    public void Add(ulong ino, CopyRecord copy)
+    {
+        if (IsOwn(copy))
+            _copies[copy.Key] = (ino, copy);
+    }
+
+    /// <summary>Takes an object off an earlier list, because a record still names it.</summary>
+    public void Keep(CopyRecord copy)
+    {
+        if (!copy.IsMember && _inherited.Remove(copy.Key))
+            _ = _copies.Remove(copy.Key);
+    }
+
+    /// <summary>Replaces the earlier lists by one durable list.</summary>
+    public async Task SaveAsync(CancellationToken cancellationToken)
+    {
+        string[] earlier = [.. _lists];
+        _lists.Clear();
+        if (_copies.Count > 0)
+        {
+            _lists.Add($"{ArchiveKeys.Expired(fsid)}{Guid.NewGuid():n}{Ending}");
+            var lines = _copies.Values.Select(file => JsonSerializer.Serialize(
+                new InodeRecord { Ino = file.Ino, Time = 1, Copy = file.Copy }, CatalogueJson.Default.InodeRecord));
+            await store.WriteTextAsync(_lists[0], string.Join('\n', lines) + "\n", cancellationToken);
+            await store.FlushAsync(cancellationToken);
+        }
+
+        foreach (string key in earlier)
+            await store.DeleteAsync(key, cancellationToken);
+    }
+
+    /// <summary>Saves only the copies that could not be deleted yet.</summary>
+    public Task FinishAsync(IEnumerable<(ulong Ino, CopyRecord Copy)> remaining, CancellationToken cancellationToken)
+    {
+        _copies.Clear();
+        foreach (var (ino, copy) in remaining)
+            Add(ino, copy);
+        return SaveAsync(cancellationToken);
+    }
+
+    private static InodeRecord? TryParse(string line)
+    {
+        try
+        {
+            return line.Length == 0 ? null : JsonSerializer.Deserialize(line, CatalogueJson.Default.InodeRecord);
+        }
+        catch (JsonException)
+        {
+            // The copy stays in the store.
+            return null;
+        }
+    }
+
+    private bool IsOwn(CopyRecord copy) => ArchiveKeys.IsOfContents(copy.Key) && ArchiveKeys.FsidOf(copy.Key) == fsid;
+}

@@ -1,0 +1,162 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Health;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Repairing;
+
+/// <summary>Finds missing and damaged catalogue parts, and replaces them: from another store, or else from the volume
+/// and the indexes of the containers. Not thread-safe.</summary>
+/// <remarks>The evidence of a gap is removed last, so an interrupted repair is repeated. The volume has only current
+/// states, so a repair from it leaves an <see cref="InodeRecord.Loss"/> in the catalogue.</remarks>
+/// <param name="volume">The volume.</param>
+/// <param name="store">The first store.</param>
+/// <param name="fsid">The volume's number in the archive.</param>
+/// <param name="replicator">Copies parts back from the other stores.</param>
+/// <param name="report">Prints a message.</param>
+/// <param name="time">The clock.</param>
+internal sealed class CatalogueRepair(
+    IArchiveVolume volume,
+    IObjectStore store,
+    ulong fsid,
+    Replicator replicator,
+    Action<string> report,
+    TimeProvider time)
+{
+    private const string Problem = "catalogue";
+
+    /// <summary>The gaps that the last run found.</summary>
+    public int FoundCount { get; private set; }
+
+    /// <summary>Of these, the ones that remain.</summary>
+    public int RemainingCount { get; private set; }
+
+    /// <summary>Checks the catalogue, and repairs it if necessary.</summary>
+    /// <param name="readsParts">All parts are read. Otherwise that is done only if the listing shows a gap, or an
+    /// earlier run has failed.</param>
+    /// <param name="cancellationToken">Cancels the repair.</param>
+    /// <returns>Whether the catalogue is complete now.</returns>
+    public async Task<bool> RunAsync(bool readsParts, CancellationToken cancellationToken)
+    {
+        (FoundCount, RemainingCount) = (0, 0);
+        var gaps = await CatalogueProof.FindGapsAsync(store, fsid, cancellationToken);
+        if (readsParts || gaps.Count > 0
+            || (await StandingProblems.ListAsync(store, fsid, cancellationToken)).ContainsKey(Problem))
+            gaps = await ReadGapsAsync(cancellationToken);
+        if (gaps.Count > 0)
+        {
+            FoundCount = RemainingCount = gaps.Count;
+            foreach (var gap in gaps)
+                report(gap.Message);
+            if (await RepairAsync(gaps[0], cancellationToken) is { } obstacle)
+            {
+                report($"The catalogue stays incomplete. {obstacle}");
+                await StandingProblems.ReportAsync(
+                    store, fsid, Problem, $"{gaps[0].Message} {obstacle}", cancellationToken);
+                return false;
+            }
+        }
+
+        RemainingCount = 0;
+        await CatalogueProof.UpdateReceiptsAsync(store, fsid, cancellationToken);
+        await StandingProblems.ClearAsync(store, fsid, Problem, cancellationToken);
+        return true;
+    }
+
+    private async Task<IReadOnlyList<CatalogueGap>> ReadGapsAsync(CancellationToken cancellationToken)
+    {
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
+        return await catalogue.FindGapsAsync(cancellationToken);
+    }
+
+    // Returns why it is impossible.
+    private async Task<string?> RepairAsync(CatalogueGap first, CancellationToken cancellationToken)
+    {
+        // A listing does not show all damage, so the next run must know of it.
+        await StandingProblems.ReportAsync(
+            store, fsid, Problem, $"{first.Message} Its repair has not finished.", cancellationToken);
+        var faults = await replicator.FillFirstAsync(cancellationToken);
+        var check = await CopyCheck.BeginAsync(new ContentsArchive(volume, store, false), null, cancellationToken);
+        _ = await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken);
+        var gaps = await ReadGapsAsync(cancellationToken);
+        RemainingCount = gaps.Count;
+        if (gaps.Count == 0)
+        {
+            report("The catalogue was repaired from another store.");
+            return null;
+        }
+
+        // An unavailable store may have the part, with all its history.
+        if (faults.FirstOrDefault(fault => fault.Key.Fault is not null) is ({ } away, var why))
+            return $"It is repaired when the store \"{away.Label.Name}\" is available: {why}";
+        if (!await StoreMark.HasProofAsync(store, cancellationToken))
+            return "Run \"scoutfs-archiver upgrade\" to have it repaired, or run \"verify\" and then delete the part.";
+
+        await RefillAsync(gaps, cancellationToken);
+        report(
+            "The catalogue was repaired from the volume and the containers' indexes. Earlier versions and deleted "
+            + "files that only the lost part had may be missing.");
+        return null;
+    }
+
+    private async Task RefillAsync(IReadOnlyList<CatalogueGap> gaps, CancellationToken cancellationToken)
+    {
+        foreach (string part in gaps.Where(gap => !gap.IsMissing).Select(gap => gap.Part!))
+            await SetAsideAsync(part, cancellationToken);
+        await new VolumeRefill(volume, store, fsid, time).RunAsync(gaps, cancellationToken);
+
+        await volume.SyncAsync(cancellationToken);
+        ulong seq = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        long now = time.GetUtcNow().ToUnixTimeSeconds();
+        var records = new List<InodeRecord>();
+        await using (var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken))
+        {
+            var salvage = new CopySalvage(store, fsid, catalogue, report);
+            foreach (var inode in (await salvage.FindMembersAsync(gaps, cancellationToken)).GroupBy(one => one.Ino))
+            {
+                records.AddRange(inode);
+                if (salvage.IsUnrecorded(inode.Key) && await volume.FindInodeAsync(inode.Key, cancellationToken) is null)
+                    records.Add(new InodeRecord { Ino = inode.Key, Seq = seq, Time = now, IsGone = true });
+            }
+        }
+
+        records.Add(new InodeRecord { Ino = 0, Seq = seq, Time = now, Loss = gaps[0].Message });
+        await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
+
+        // An empty part takes the place of each lost one.
+        foreach (var gap in gaps)
+        {
+            await using var filler = new CatalogueWriter(store, fsid, PartName.WholeLevel, gap.Range, time.GetUtcNow());
+            await filler.CompleteAsync(cancellationToken);
+            await filler.ReplaceAsync(gap.Part is null ? [] : [gap.Part], cancellationToken);
+        }
+    }
+
+    // Turns a damaged part into a missing one. Its readable records stay in the catalogue, and its bytes in the store.
+    private async Task SetAsideAsync(string part, CancellationToken cancellationToken)
+    {
+        await foreach (var records in CatalogueReader.ReadAsync(store, [part], _ => { }, cancellationToken)
+            .Chunk(VolumeRefill.BatchRecords))
+            await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
+
+        await using (var damaged = await store.OpenAsync(part, 0, null, cancellationToken))
+        await using (var writer = store.Create(ArchiveKeys.DamagedOf(part), 0))
+        {
+            byte[] buffer = new byte[1 << 16];
+            for (int count; (count = await damaged.ReadAsync(buffer, cancellationToken)) > 0;)
+                await writer.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+            await writer.CompleteAsync(cancellationToken);
+        }
+
+        await CatalogueProof.WriteReceiptAsync(store, part, [], cancellationToken);
+        await store.FlushAsync(cancellationToken);
+        await store.DeleteAsync(part, cancellationToken);
+    }
+}
