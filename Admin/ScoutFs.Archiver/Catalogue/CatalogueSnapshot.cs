@@ -104,6 +104,6 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
     private IAsyncEnumerable<InodeRecord> ReadAsync(Action<CatalogueGap> skip, CancellationToken cancellationToken) =>
         CatalogueReader.MergeAsync(
             Parts.Select(part => (PartName.Of(part).Range.LowIno, _files[part].ReadAsync(skip, cancellationToken)))
-                .Append((0, _added.ToAsyncEnumerable())),
+                .Append((0UL, _added.ToAsyncEnumerable())),
             cancellationToken);
 }

@@ -56,10 +56,7 @@ internal sealed class ClockLog
         long step = log.Entries is [.., var last] ? entry.Time - last.Time : long.MaxValue;
         if (entry.IsCleaning || step < -ToleranceSeconds || step >= IntervalSeconds(keep))
             await log.With(entry, keep).WriteAsync(store, fsid, cancellationToken);
-        return log.Entries.Count == 0 || (step >= -ToleranceSeconds && step <= PlausibleSeconds(keep))
-            ? null
-            : $"The clock shows {TextOf(entry.Time)}, but the archiver that ran last saw {TextOf(entry.Time - step)}. "
-                + "Check the clocks of all nodes. This step does not count toward clean.keepDays.";
+        return log.FindJump(entry.Time, keep);
     }
 
     /// <summary>A time as the commands print and accept it.</summary>
@@ -67,6 +64,13 @@ internal sealed class ClockLog
         .FromUnixTimeSeconds(Math.Clamp(
             seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds()))
         .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>A warning if the step from the last entry to a time is not plausible.</summary>
+    public string? FindJump(long time, TimeSpan keep) =>
+        Entries is [.., var last] && (time < last.Time - ToleranceSeconds || time > last.Time + PlausibleSeconds(keep))
+            ? $"The clock shows {TextOf(time)}, but the archiver that ran last saw {TextOf(last.Time)}. Check the "
+                + "clocks of all nodes. This step does not count toward clean.keepDays."
+            : null;
 
     /// <summary>The log with one more entry. When it is full, its older half is thinned out.</summary>
     public ClockLog With(Entry entry, TimeSpan keep)

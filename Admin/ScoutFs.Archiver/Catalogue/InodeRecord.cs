@@ -10,6 +10,7 @@ internal sealed record InodeRecord
 {
     /// <summary>Inode number.</summary>
     [JsonPropertyName("ino")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required ulong Ino { get; init; }
 
     /// <summary>Its meta_seq when it was read.</summary>

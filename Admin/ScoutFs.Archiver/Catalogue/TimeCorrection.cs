@@ -55,8 +55,8 @@ internal sealed class TimeCorrection
             return null;
         string from = next > 0 ? $" after {ClockLog.TextOf(_times[next - 1])}" : "";
         string to = next < _times.Count ? $" before {ClockLog.TextOf(_times[next])}" : "";
-        return $"The clock of this host is wrong, or that of an archiver was{from}{to}. Changes from that period may be "
-            + "on the wrong side of --at. Choose another time, or select files with \"versions\" and --version.";
+        return $"The clock of this host is wrong, or that of an archiver was{from}{to}. Changes from that period "
+            + "may be on the wrong side of --at. Choose another time, or select files with \"versions\" and --version.";
     }
 
     private long TimeOf(InodeRecord record)

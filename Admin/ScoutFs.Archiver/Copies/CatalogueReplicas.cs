@@ -37,7 +37,8 @@ internal static class CatalogueReplicas
     {
         // Both are in the order of inode numbers.
         var name = PartName.Of(part);
-        string[] sources = [.. replaced.Where(old => name.Level > 0 && PartName.Of(old).Range.SharesInodes(name.Range))];
+        string[] sources = [.. replaced.Where(
+            old => name.Level > 0 && PartName.Of(old).Range.SharesInodes(name.Range))];
         await using var known = CatalogueReader.ReadInodesAsync(target, sources, _ => { }, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         bool hasKnown = await known.MoveNextAsync();

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Moving;

@@ -140,8 +140,9 @@ internal sealed class CatalogueCleaner
         _damaged.Clear();
         var now = new ClockLog.Entry(
             _time.GetUtcNow().ToUnixTimeSeconds(), (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, true);
-        var limit = (await ClockLog.ReadAsync(_store, fsid, cancellationToken)).With(now, _settings.Keep)
-            .FindLimit(_settings.Keep);
+        var clock = await ClockLog.ReadAsync(_store, fsid, cancellationToken);
+        result.ClockWarning = TrustsClock ? null : clock.FindJump(now.Time, _settings.Keep);
+        var limit = clock.With(now, _settings.Keep).FindLimit(_settings.Keep);
         var byClock = limit with { Seq = ulong.MaxValue };
         limit = TrustsClock ? byClock : limit;
         bool isShared = await VolumeRecord.HasHeirsAsync(_store, fsid, cancellationToken);
@@ -174,7 +175,7 @@ internal sealed class CatalogueCleaner
                 return null;
             await expired.SaveAsync(cancellationToken);
             await writer.ReplaceAsync([.. parts.Except(_damaged.Keys)], cancellationToken);
-            result.ClockWarning = await ClockLog.NoteAsync(_store, fsid, now, _settings.Keep, cancellationToken);
+            _ = await ClockLog.NoteAsync(_store, fsid, now, _settings.Keep, cancellationToken);
 
             // A rebuild or restore that registers after these checks reads the catalogue without the dropped records.
             result.IsPostponed |= await borrowed.IsOutdatedAsync(cancellationToken);

@@ -29,8 +29,8 @@ internal sealed record CleanResult
         ClockWarning,
         UnprovedCount == 0 ? null : string.Create(
             CultureInfo.InvariantCulture,
-            $"Old copies of {UnprovedCount} files are kept until archivers have seen clean.keepDays pass. If all clocks "
-            + $"were right, \"scoutfs-archiver clean --trust-clock\" deletes them now."),
+            $"Old copies of {UnprovedCount} files are kept until archivers have seen clean.keepDays pass. If all "
+            + $"clocks were right, \"scoutfs-archiver clean --trust-clock\" deletes them now."),
     }.OfType<string>();
 
     /// <summary>Inodes in the catalogue.</summary>

@@ -172,14 +172,20 @@ internal sealed class VolumeRebuild
         ulong fsid, CatalogueSnapshot catalogue, Action<CatalogueGap> skip, CancellationToken cancellationToken)
     {
         var gaps = await catalogue.FindGapsAsync(cancellationToken);
-        if (!await StoreMark.HasProofAsync(_store, cancellationToken))
-            _report("An archive of format 1 or 2 cannot show whether a whole catalogue part is missing.");
-        if (gaps.Count == 0)
+        if (gaps.Count == 0 && await StoreMark.HasProofAsync(_store, cancellationToken))
             return;
-        foreach (var gap in gaps)
-            skip(gap);
         var salvage = new CopySalvage(_store, fsid, catalogue, _report);
         var members = await salvage.FindMembersAsync(gaps, cancellationToken);
+        if (gaps.Count == 0 && members.Count == 0)
+        {
+            _report("An archive of format 1 or 2 cannot prove that no catalogue part is missing.");
+            return;
+        }
+
+        gaps = [.. gaps.DefaultIfEmpty(new CatalogueGap(
+            null, PartRange.Unnumbered, "No record names the files of some containers. A catalogue part is missing."))];
+        foreach (var gap in gaps)
+            skip(gap);
         catalogue.Add(members);
         var objects = await salvage.FindObjectsAsync(gaps, cancellationToken);
         catalogue.Add(objects);

@@ -122,7 +122,8 @@ internal sealed class CatalogueRepair(
             foreach (var inode in (await salvage.FindMembersAsync(gaps, cancellationToken)).GroupBy(one => one.Ino))
             {
                 records.AddRange(inode);
-                if (salvage.IsUnrecorded(inode.Key) && await volume.FindInodeAsync(inode.Key, cancellationToken) is null)
+                if (salvage.IsUnrecorded(inode.Key) && await volume.FindInodeAsync(
+                    inode.Key, cancellationToken) is null)
                     records.Add(new InodeRecord { Ino = inode.Key, Seq = seq, Time = now, IsGone = true });
             }
         }

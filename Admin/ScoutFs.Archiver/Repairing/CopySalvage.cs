@@ -33,6 +33,9 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
     public bool IsUnrecorded(ulong ino) => _unrecorded.Contains(ino);
 
     /// <summary>Finds the members of containers that the lost parts may have named, and that no record names.</summary>
+    /// <param name="gaps">The lost parts. Without any, it searches the containers since the last cleaning that no
+    /// record names at all.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Their records, and those of directories on their paths that the catalogue lacks.</returns>
     public async Task<IReadOnlyList<InodeRecord>> FindMembersAsync(
         IReadOnlyList<CatalogueGap> gaps, CancellationToken cancellationToken)
@@ -147,14 +150,17 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
         }
 
         // In older containers, the members that no record names have expired.
-        ulong firstLost = gaps.Min(gap => gap.Range.First);
-        var since = catalogue.Parts.Select(PartName.Of).Where(name => name.Range.Last < firstLost)
-            .MaxBy(name => name.Range.Last)?.Time;
+        var parts = catalogue.Parts.Select(PartName.Of);
+        var since = gaps.Count == 0
+            ? parts.LastOrDefault(name => name.Level == PartName.WholeLevel)?.Time
+            : parts.Where(name => gaps.All(gap => name.Range.Last < gap.Range.First))
+                .MaxBy(name => name.Range.Last)?.Time;
         var containers = new ContainerStore(store);
         var members = new List<(string, InodeRecord)>();
         await foreach (var (key, _) in store.ListAsync(ArchiveKeys.OfVolume(fsid) + "indexes/", cancellationToken))
         {
             if (ContainerKey.TryParse(key) is not var (first, generation, time)
+                || (gaps.Count == 0 && (named.ContainsKey(first) || time < since))
                 || (named.ContainsKey(first) && time + MaxLead < since))
                 continue;
             string container = ContainerKey.WithGeneration(first, generation);
@@ -164,7 +170,8 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
                 if (named.GetValueOrDefault(first) >= index.Count
                     || await store.FindLengthAsync(container, cancellationToken) is null)
                     continue;
-                members.AddRange(index.Where(member => gaps.Any(gap => gap.Range.Contains(member.Ino)))
+                members.AddRange(index
+                    .Where(member => gaps.Count == 0 || gaps.Any(gap => gap.Range.Contains(member.Ino)))
                     .Select(member => (member.Name, RecordOf(member, first, time))));
             }
             catch (Exception exception) when (StoreFallback.IsLoss(exception))

@@ -53,7 +53,8 @@ internal sealed class SalvagedPaths(IEnumerable<string> paths)
             if (!_directories.TryGetValue((directory, name), out var child))
             {
                 // The same number each time, so that a repeated repair adds no second directory.
-                byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{directory}/{name}")));
+                byte[] hash = SHA256.HashData(
+                    Encoding.UTF8.GetBytes(FormattableString.Invariant($"{directory}/{name}")));
                 child = (FirstMadeUpIno + (BinaryPrimitives.ReadUInt64LittleEndian(hash) % FirstMadeUpIno), true);
                 _directories[(directory, name)] = child;
                 _created.Add(file with

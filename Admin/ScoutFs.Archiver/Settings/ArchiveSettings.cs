@@ -12,7 +12,7 @@ namespace ScoutFs.Archiver.Settings;
 internal sealed record ArchiveSettings(
     TimeSpan Quiet, IReadOnlyList<string> Exclude, int ParallelCount, bool ReadsBack)
 {
-    /// <summary>Files up to this length are stored in containers, if the archive has format 2; 0: none.</summary>
+    /// <summary>Files up to this length are stored in containers, from archive format 2 on; 0: none.</summary>
     public ulong SmallFileSize { get; init; }
 
     /// <summary>As configured; zero: the default.</summary>

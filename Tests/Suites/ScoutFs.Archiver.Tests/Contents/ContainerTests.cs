@@ -52,7 +52,9 @@ internal sealed class ContainerTests
         var archive = await MakeAsync(2500);
         var reads = CountReads(archive);
         await archive.ArchiveAsync();
-        Assert.That(archive.Store.Objects, Has.Count.LessThanOrEqualTo(7));
+
+        // Two batches, each with a receipt, and the head.
+        Assert.That(archive.Store.Objects, Has.Count.LessThanOrEqualTo(7 + 3));
         Assert.That(reads, Is.EquivalentTo(archive.KeysIn("contents")));
     }
 
@@ -231,8 +233,9 @@ internal sealed class ContainerTests
     public async Task Container_ThatOnlyTagsName_Stays()
     {
         var archive = await MakeReleasedAsync();
-        foreach (string part in archive.KeysIn("catalogue"))
-            await archive.Store.DeleteAsync(part, None);
+        string[] evidence = [.. archive.KeysIn("receipts"), ArchiveKeys.Head(SimulatedVolume.Fsid)];
+        foreach (string key in archive.KeysIn("catalogue").Concat(evidence))
+            await archive.Store.DeleteAsync(key, None);
         archive.Volume.Write(99, "other", [1]);
         await archive.ArchiveAsync();
         archive.Time.Advance(Keep * 2);
@@ -270,7 +273,8 @@ internal sealed class ContainerTests
             "heir" => VolumeRecord.AddHeirAsync(archive.Store, SimulatedVolume.Fsid, 0xdef, None),
             "index" => archive.Store.WriteTextAsync(ContainerKey.IndexOf(container), "garbage", None),
             "short index" => archive.Store.WriteTextAsync(ContainerKey.IndexOf(container), "", None),
-            "catalogue" => archive.Store.WriteTextAsync(archive.KeysIn("catalogue")[0] + "2", "no gzip", None),
+            "catalogue" => archive.Store.WriteTextAsync(
+                $"{ArchiveKeys.Catalogue(SimulatedVolume.Fsid)}0-{PartName.NewRun(default)}.jsonl.gz", "no gzip", None),
             "member" => Task.FromResult(bytes[bytes.AsSpan().IndexOf(DataOf(All[9]))] ^= 1),
             _ => Task.FromResult(archive.Store.Opening = key =>
                 _ = IsContainer(key) ? throw new StoreException("Cold.") { IsCold = true } : 0),

@@ -45,8 +45,15 @@ internal sealed class CatalogueCleanerTests
         archive.Volume.Write(10, "file", [1, 2, 3]);
         await archive.ArchiveAsync();
         archive.Volume.Commit();
-        archive.Volume.Delete(10);
-        await CleanAsync(archive, Keep);
+
+        // After the cleaning's sync, so the deletion is not committed.
+        archive.Store.Opening = key =>
+        {
+            if (key == ArchiveKeys.Clock(SimulatedVolume.Fsid))
+                archive.Volume.Delete(10);
+        };
+        Assert.That((await CleanAsync(archive, Keep)).DeletedCount, Is.EqualTo(1));
+        archive.Store.Opening = _ => { };
         archive.Volume.Crash();
         archive.Time.Advance(TimeSpan.FromDays(31));
         await CleanAsync(archive, Keep);

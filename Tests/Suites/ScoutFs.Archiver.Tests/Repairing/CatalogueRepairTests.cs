@@ -39,7 +39,8 @@ internal sealed class CatalogueRepairTests
     private SimulatedStore Disk => _site.Disks['a'];
 
     [Test]
-    public async Task EachPart_WhenHarmed_FailsARebuildThatStillSalvagesAllData([Values] Harm harm, [Values] bool isCleaned)
+    public async Task EachPart_WhenHarmed_FailsARebuildThatStillSalvagesAllData(
+        [Values] Harm harm, [Values] bool isCleaned)
     {
         await BeginAsync("a", isCleaned);
         var restore = Disk.TakeBackup();
@@ -146,6 +147,26 @@ internal sealed class CatalogueRepairTests
     }
 
     [Test]
+    public async Task Format2_WithoutAPart_IsSalvagedByARebuild_AndProvedAfterAnUpgrade()
+    {
+        await BeginAsync("a", isCleaned: false, format: 2);
+        Assert.That(Disk.Objects.Keys, Has.None.Match("/(receipts/|head)"));
+        Assert.That((await RebuildAsync(Disk)).Result.FaultCount, Is.Zero);
+        var restore = Disk.TakeBackup();
+        await HarmAsync(await FindPartAsync(13), Harm.Deleted);
+        var (result, files) = await RebuildAsync(Disk);
+        Assert.That(result.FaultCount, Is.EqualTo(1));
+        Assert.That(files.Keys, Is.EquivalentTo(Names));
+
+        restore();
+        Assert.That(await FormatUpgrade.RunAsync(_site.Contents.Store, _site.Time, None));
+        await HarmAsync(await FindPartAsync(15), Harm.Deleted);
+        Assert.That(await CatalogueProof.FindGapsAsync(Disk, Fsid, None), Has.Count.EqualTo(1));
+        Assert.That(await RepairAsync(readsParts: false));
+        Assert.That(await _site.ListIntactAsync('a'), Has.Count.EqualTo(Names.Length));
+    }
+
+    [Test]
     public async Task Loss_AfterTheRetentionPeriod_IsNoLongerReported()
     {
         await BeginAsync("a", isCleaned: false);
@@ -199,7 +220,8 @@ internal sealed class CatalogueRepairTests
                     await CleanAsync(TimeSpan.Zero);
                     Disk.CallsLeft = left;
                 });
-                await CatalogueWriter.AppendAsync(_site.Contents.Store, Fsid, [new() { Ino = 9, Time = 1 }], default, None)
+                await CatalogueWriter.AppendAsync(
+                    _site.Contents.Store, Fsid, [new() { Ino = 9, Time = 1 }], default, None)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 _site.Interleave(0, null);
                 Disk.CallsLeft = int.MaxValue;
@@ -220,9 +242,9 @@ internal sealed class CatalogueRepairTests
     private static byte[] DataOf(int ino) => SimulatedSite.DataOf((ulong)ino);
 
     // Files 10 to 14 are in two containers, and 15 has an object of its own.
-    private async Task BeginAsync(string stores, bool isCleaned)
+    private async Task BeginAsync(string stores, bool isCleaned, int format = StoreMark.CurrentFormat)
     {
-        _site = await SimulatedSite.BeginAsync(stores, hasContainers: true);
+        _site = await SimulatedSite.BeginAsync(stores, hasContainers: true, format);
         foreach (ulong[] batch in new ulong[][] { [13, 14], [15] })
         {
             Array.ForEach(batch, _site.Write);

@@ -55,7 +55,8 @@ internal sealed class SimulatedSite
         [.. Names.Select(name => new StoreSettings($"/{name}", null, "", "") { Name = $"{name}" })];
 
     /// <summary>Makes a site that requires a copy in each store, with the files 10, 11 and 12 in all of them.</summary>
-    public static async Task<SimulatedSite> BeginAsync(string names, bool hasContainers)
+    public static async Task<SimulatedSite> BeginAsync(
+        string names, bool hasContainers, int format = StoreMark.CurrentFormat)
     {
         var site = new SimulatedSite { Names = names };
         foreach (char name in names)
@@ -63,6 +64,8 @@ internal sealed class SimulatedSite
         site.Archive = site.Archive with { SmallFileSize = hasContainers ? 1UL << 20 : 0 };
         site.Release = site.Release with { Copies = names.Length };
         _ = await site.InitAsync();
+        foreach (var disk in site.Disks.Values)
+            await new StoreMark { Format = format, Id = site._archiveId }.WriteAsync(disk, None);
         for (ulong ino = 10; ino < 13; ino++)
             site.Write(ino);
         _ = await site.RunOnceAsync();
