@@ -101,6 +101,7 @@ internal static class Program
         VersionsCommand.Create(),
         RestoreCommand.Create(),
         VerifyCommand.Create(),
+        CompareCommand.Create(),
         CleanCommand.Create(),
         RebuildCommand.Create(),
         UpgradeCommand.Create(),

@@ -93,6 +93,7 @@ internal static class Program
             UmountCommand.Create(),
             RecallsCommand.Create(),
             LinkCommand.Create(),
+            AcceptCommand.Create(),
             FenceCommand.Create(),
             LinuxNodesCommand.Create(),
             SingleWriterCommand.Create(),

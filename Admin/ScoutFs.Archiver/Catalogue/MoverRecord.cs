@@ -32,6 +32,10 @@ internal sealed record MoverRecord
     [JsonPropertyName("host")]
     public string? Host { get; init; }
 
+    /// <summary>The rid of the mount whose recalls it serves; 0: unknown.</summary>
+    [JsonPropertyName("mount")]
+    public ulong MountId { get; init; }
+
     /// <summary>Its PID.</summary>
     [JsonPropertyName("pid")]
     public int ProcessId { get; init; }

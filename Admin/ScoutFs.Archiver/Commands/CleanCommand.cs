@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -67,6 +68,8 @@ internal static class CleanCommand
 
         foreach (string damage in cleaner.Damage)
             await Console.Error.WriteLineAsync(NameText.Escape(damage));
+        if (!isDry)
+            await MaintenanceTimes.NoteCleanedAsync(session.Store, number, TimeProvider.System, cancellationToken);
         bool isComplete = isDry || await session.ReplicateAsync(number, cancellationToken);
         return cleaner.Damage.Any() || !isComplete ? ExitCodes.Failed : ExitCodes.Success;
     }

@@ -2,12 +2,16 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
+using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -69,11 +73,14 @@ internal static class ExplainCommand
                 Console.WriteLine($"  sha256   {copy.Sha256}");
             }
 
-            Console.WriteLine($"  archive  {Describe(plan.Step)}: {plan.Reason}");
             var described = await session.Volume.DescribeAsync([ino], cancellationToken);
+            string? loss = described is [var file] ? await FindLossAsync(contents, file, cancellationToken) : null;
+            Console.WriteLine(
+                loss is null ? $"  archive  {Describe(plan.Step)}: {plan.Reason}" : $"  archive  incomplete: {loss}");
             var kept = await KeptFiles.FindAsync(session.Volume, described, cancellationToken);
             string? held = kept.GetValueOrDefault(ino)
                 ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, DateTimeOffset.UtcNow)
+                ?? (loss is null ? null : "Its copy is missing.")
                 ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
             Console.WriteLine(held is null
                 ? string.Create(
@@ -83,6 +90,39 @@ internal static class ExplainCommand
         }
 
         return exitCode;
+    }
+
+    /// <summary>Says why the stores lack data that the file's xattrs promise; null: they do not, as far as is known.
+    /// </summary>
+    internal static async Task<string?> FindLossAsync(
+        ContentsArchive contents, InodeDescription file, CancellationToken cancellationToken)
+    {
+        bool isOffline = file.Inode.OfflineBlocks > 0;
+        if (file.IsDamaged)
+            return null;
+        if ((isOffline ? OfflineCopy.Of(file) : DataComparer.CurrentCopyOf(file)) is not { } copy)
+        {
+            return isOffline && file.Tag?.Copy is not null
+                ? "It is offline, and its copy is of an earlier version. Restore that, or use \"scoutfs stage\"."
+                : null;
+        }
+
+        foreach (var store in StoreSet.Of(contents.Store).All)
+        {
+            try
+            {
+                if (await contents.ForStore(store).IsThereAsync(copy, cancellationToken))
+                    return null;
+            }
+            catch (Exception exception) when (exception is StoreException or IOException)
+            {
+                // The line of that store says why.
+            }
+        }
+
+        return isOffline
+            ? "No available store has its copy, so its offline data cannot be recalled."
+            : "No available store has its copy. \"scoutfs-archiver archive\" copies it again.";
     }
 
     private static string Describe(FileStep step) => step switch

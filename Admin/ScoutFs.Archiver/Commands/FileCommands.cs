@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
@@ -79,7 +80,10 @@ internal static class FileCommands
     /// <summary>The operation of <c>recall</c>.</summary>
     public static FileRecall MakeRecall(ArchiverSession session, MoverReport report) => new(
         new ContentsRecall(session.Volume, ContentsOf(session)) { Staged = report.Recall },
-        session.Settings.Recall.ParallelCount);
+        session.Settings.Recall.ParallelCount)
+    {
+        OnCopiesLost = token => KnownLosses.TryNoteLostFileAsync(session.Volume, session.Store, token),
+    };
 
     /// <summary>The file data in a session's archive.</summary>
     public static ContentsArchive ContentsOf(ArchiverSession session) =>

@@ -88,7 +88,7 @@ internal sealed class FileOutput
                 json.WriteString("message", result.Message is null ? null : NameText.Readable(result.Message));
             });
         }
-        else if (result.Outcome == FileOutcome.Failed)
+        else if (result.Outcome is FileOutcome.Failed or FileOutcome.Restored)
         {
             _report(NameText.Escape($"{file.Path}: {result.Message}"));
         }
@@ -99,6 +99,7 @@ internal sealed class FileOutput
         FileOutcome.Done => _done,
         FileOutcome.Unchanged => "unchanged",
         FileOutcome.Skipped => "skipped",
+        FileOutcome.Restored => "restored",
         _ => "failed",
     };
 
@@ -118,5 +119,8 @@ internal sealed class FileOutput
         CultureInfo.InvariantCulture,
         $"{CountOf(FileOutcome.Done)} {_done} ({ByteText.Of(Volatile.Read(ref _bytes))}), "
         + $"{CountOf(FileOutcome.Unchanged)} unchanged, {CountOf(FileOutcome.Skipped)} skipped, "
-        + $"{CountOf(FileOutcome.Failed)} failed");
+        + $"{CountOf(FileOutcome.Failed)} failed")
+        + (CountOf(FileOutcome.Restored) is > 0 and long restored
+            ? string.Create(CultureInfo.InvariantCulture, $", {restored} restored")
+            : "");
 }

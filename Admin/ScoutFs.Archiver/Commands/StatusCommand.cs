@@ -77,9 +77,12 @@ internal static class StatusCommand
                 ? string.Create(plain, $"at inode {scrub.NextIno}")
                 : string.Create(plain, $"finished {DateTimeOffset.FromUnixTimeSeconds(scrub.Finished):u}");
             yield return string.Create(plain, $"Scrub    {state}: {scrub.Copies} copies ({ByteText.Of(scrub.Bytes)}), ")
-                + string.Create(plain, $"{scrub.Repaired} faults repaired, {scrub.Unrepaired} not");
+                + string.Create(plain, $"{scrub.Repaired} faults repaired, {scrub.Unrepaired} not; ")
+                + string.Create(plain, $"{scrub.OnlineFiles} online files, {scrub.CorruptFiles} corrupt");
         }
 
+        if (status.Times.Cleaned is { } cleaned)
+            yield return string.Create(plain, $"Cleaned  {cleaned:u}");
         yield return $"Movers   {(status.Alive.Count == 0 ? "none" : string.Join(", ", status.Alive))}";
         yield return string.Create(plain, $"To do    {status.OpenChanges}{more} changed files");
         if (status.OldestChange is { } age)
@@ -108,6 +111,8 @@ internal static class StatusCommand
             WriteTexts(writer, "movers", status.Alive);
             writer.WriteNumber("oldest_change_seconds", (long)(status.OldestChange?.TotalSeconds ?? 0));
             writer.WriteNumber("failed_count", status.FailedCount);
+            writer.WriteNumber("marked_count", status.MarkedCount);
+            writer.WriteNumber("cleaned", status.Times.Cleaned?.ToUnixTimeSeconds() ?? 0);
             writer.WriteStartArray("failed");
             foreach (var (ino, path, cause) in status.Failed)
             {

@@ -3,7 +3,6 @@ using System.CommandLine;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -20,8 +19,9 @@ internal static class VerifyCommand
         var quick = new Option<bool>("--quick") { Description = "Check only the existence and length of each copy." };
         var command = new Command(
             "verify",
-            "Compares the volume with the catalogue, and each file's newest copy in every store with its checksum. "
-            + "Repairs from another store or the volume where it can. Exits with status 1 when it found a fault.")
+            "Compares the volume with the catalogue, and online data and each file's newest copy in every store with "
+            + "their checksum. Repairs copies from another store or the volume where it can. Exits with status 1 when "
+            + "it found a fault.")
         {
             config, quick,
         };
@@ -56,14 +56,10 @@ internal static class VerifyCommand
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
         });
 
-        // What the scrub could not repair has been repaired since, or is of an earlier version.
-        var scrub = await ScrubState.ReadAsync(session.Store, number, cancellationToken);
-        if (!isQuick && check!.FaultCount == check.RepairedCount && scrub.Unrepaired > 0)
-            await (scrub with { Unrepaired = 0 }).WriteAsync(session.Store, number, cancellationToken);
-        if (!isQuick && scrub.HasLostFiles && !check!.HasLostFiles)
-            await ScrubState.SetLostFilesAsync(session.Store, number, hasLostFiles: false, cancellationToken);
+        if (check!.OnlineCount > 0)
+            await Console.Error.WriteLineAsync($"The data of {check.OnlineCount} online files was compared, too.");
         Console.WriteLine(Describe(check));
-        return check!.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        return check.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     private static string Describe(ArchiveCheck? check) => check is null

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Volumes;
 
@@ -65,9 +66,11 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
                 return (null, "");
             if (file.Inode.OfflineBlocks > 0)
                 return (null, " The file is offline: restore that object from a backup.");
-            return file.Tag is { } tag && tag.Copy == copy && file.Inode.DataVersion == copy.Version
-                ? (await contents.RepairAsync(fsid, file.Inode, tag, cancellationToken), "")
-                : (null, " It is of an earlier version of the file.");
+            if (file.Tag is not { } tag || tag.Copy != copy || file.Inode.DataVersion != copy.Version)
+                return (null, " It is of an earlier version of the file.");
+            return await new DataComparer(volume, contents).CheckAsync(file.Inode, copy, cancellationToken) is false
+                ? (null, " The file's data is corrupt too: restore that object from a backup.")
+                : (await contents.RepairAsync(fsid, file.Inode, tag, cancellationToken), "");
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {

@@ -40,19 +40,31 @@ internal sealed record ScrubState
     [JsonPropertyName("unrepaired")]
     public long Unrepaired { get; init; }
 
-    /// <summary>A recall, or the check after a rollback of the first store, found offline files without a copy. The
-    /// scrub may not see those, since the catalogue may lack them, so this is an object of its own.</summary>
+    /// <summary>Those of the scrub before, until this one has finished.</summary>
+    [JsonPropertyName("earlier_unrepaired")]
+    public long EarlierUnrepaired { get; init; }
+
+    /// <summary>Online files that were compared with their checksums.</summary>
+    [JsonPropertyName("online_files")]
+    public long OnlineFiles { get; init; }
+
+    /// <summary>Those of them that were corrupt, and have been marked.</summary>
+    [JsonPropertyName("corrupt_files")]
+    public long CorruptFiles { get; init; }
+
+    /// <summary>A recall or a check found offline files without a copy. The scrub may not see those, since the
+    /// catalogue may lack them, so this is an object of its own.</summary>
     [JsonIgnore]
     public bool HasLostFiles { get; init; }
 
     /// <summary>What an administrator must attend to; null: nothing.</summary>
     [JsonIgnore]
-    public string? Problem => (HasLostFiles, Unrepaired) switch
+    public string? Problem => (HasLostFiles, Unrepaired + EarlierUnrepaired) switch
     {
         (true, _) => "The archive lacks the data of offline files: copies are missing or damaged. "
             + "Keep all former stores and backups, and run \"scoutfs-archiver verify\", which names the files.",
         (_, > 0) =>
-            "The scrub found copies that it could not repair. The log names them; run \"scoutfs-archiver verify\".",
+            "The scrub found faults that it could not repair. The log names them; run \"scoutfs-archiver verify\".",
         _ => null,
     };
 

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
@@ -13,7 +14,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Copies;
 
 /// <summary>Reads every copy that the catalogue names, earlier versions included, in every store, and repairs what it
-/// can. Not thread-safe.</summary>
+/// can. It also compares online files with their checksums. Not thread-safe.</summary>
 /// <remarks>It goes by inode number and saves its position in the store, so any archiver can continue.</remarks>
 internal sealed class Scrubber(
     IArchiveVolume volume,
@@ -31,6 +32,9 @@ internal sealed class Scrubber(
     private readonly IObjectStore _store = contents.Store;
     private readonly CopyRepair _repair = new(volume, fsid, contents);
     private ScrubState _state = new();
+
+    // Set for each step.
+    private OnlineScrub? _online;
 
     // The inode whose fault was last attributed to an outdated list of parts.
     private ulong _doubted;
@@ -54,20 +58,31 @@ internal sealed class Scrubber(
         var check = await CopyCheck.BeginAsync(contents, limit, cancellationToken);
         if (isNew)
         {
-            _state = _state with { Started = now, NextIno = 1, Copies = 0, Bytes = 0, Repaired = 0, Unrepaired = 0 };
+            _state = new ScrubState
+            {
+                Started = now,
+                Finished = _state.Finished,
+                NextIno = 1,
+                EarlierUnrepaired = _state.Unrepaired,
+                HasLostFiles = _state.HasLostFiles,
+            };
             Count(await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken), "");
             await _state.WriteAsync(_store, fsid, cancellationToken);
         }
 
+        _online = new OnlineScrub(volume, contents, limit, report);
         bool isFinished = await WalkAsync(check, isNew, mayContinue, cancellationToken);
+        await CompareOnlineAsync(cancellationToken);
         if (isFinished)
         {
-            _state = _state with { NextIno = 0, Finished = time.GetUtcNow().ToUnixTimeSeconds() };
+            long finished = time.GetUtcNow().ToUnixTimeSeconds();
+            _state = _state with { NextIno = 0, EarlierUnrepaired = 0, Finished = finished };
             if (_state.Copies > 0)
             {
                 report.Inform(
                     $"The scrub has finished: {_state.Copies} copies read, {_state.Repaired} faults repaired, "
-                    + $"{_state.Unrepaired} not repaired.");
+                    + $"{_state.Unrepaired} not repaired; {_state.OnlineFiles} online files compared, "
+                    + $"{_state.CorruptFiles} corrupt.");
             }
         }
 
@@ -98,11 +113,16 @@ internal sealed class Scrubber(
             if (!mayContinue() || !await TryScrubAsync(check, inodes.Current, catalogue, cancellationToken))
                 return false;
             _state = _state with { NextIno = ino + 1 };
+            if (settings.ComparesOnline && inodes.Current[^1].Copy is not null)
+                _online!.Add(ino);
+            if (_online!.IsFull)
+                await CompareOnlineAsync(cancellationToken);
             Progress?.Invoke(_state);
             if (time.GetElapsedTime(start) > MaxStep)
                 return false;
             if (time.GetElapsedTime(saved) < SaveInterval)
                 continue;
+            await CompareOnlineAsync(cancellationToken);
             await _state.WriteAsync(_store, fsid, cancellationToken);
             saved = time.GetTimestamp();
         }
@@ -127,6 +147,7 @@ internal sealed class Scrubber(
             if (_failed != ino || await check.Stores.First.CheckAsync(end) is not null)
             {
                 _failed = ino;
+                await CompareOnlineAsync(end);
                 await _state.WriteAsync(_store, fsid, end);
                 throw;
             }
@@ -170,6 +191,18 @@ internal sealed class Scrubber(
         }
 
         return true;
+    }
+
+    // Comes before each write of the state, whose position includes the queued files.
+    private async Task CompareOnlineAsync(CancellationToken cancellationToken)
+    {
+        var (compared, corrupt, unreadable) = await _online!.FlushAsync(cancellationToken);
+        _state = _state with
+        {
+            OnlineFiles = _state.OnlineFiles + compared,
+            CorruptFiles = _state.CorruptFiles + corrupt,
+            Unrepaired = _state.Unrepaired + unreadable,
+        };
     }
 
     private void Count(IEnumerable<(string Message, bool IsRepaired)> faults, string subject)

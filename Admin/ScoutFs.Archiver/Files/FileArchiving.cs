@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
@@ -100,6 +101,8 @@ internal sealed class FileArchiving(
             foreach (var (message, isRepaired) in faults)
                 results[file.Inode.Ino] = isRepaired ? FileResult.Done : FileResult.Failed(message);
         });
+        if (results.Values.Any(result => result.Outcome == FileOutcome.Failed))
+            await KnownLosses.NoteBadCopyAsync(contents.Store, epoch.Number, cancellationToken);
         return results;
     }
 

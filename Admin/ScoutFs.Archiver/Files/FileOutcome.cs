@@ -14,4 +14,7 @@ internal enum FileOutcome
 
     /// <summary>It is not in the requested state.</summary>
     Failed,
+
+    /// <summary>Its corrupt data was replaced with that of its copy.</summary>
+    Restored,
 }

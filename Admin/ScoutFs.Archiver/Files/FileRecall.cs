@@ -12,16 +12,28 @@ namespace ScoutFs.Archiver.Files;
 /// <summary>Recalls whole files. It needs no running mover.</summary>
 internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFileOperation
 {
+    /// <summary>Called after a batch in which every copy of a file was lost.</summary>
+    public Func<CancellationToken, Task>? OnCopiesLost { get; init; }
+
     /// <inheritdoc/>
-    public Task RunAsync(
+    public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {
         var isOffline = inodes.Select(found => found.Inode).Where(inode => inode.IsFile)
             .ToLookup(inode => inode.OfflineBlocks > 0, inode => inode.Ino);
         foreach (ulong ino in isOffline[false])
             finish(ino, FileResult.Unchanged);
-        return recall.RecallManyAsync(
-            isOffline[true], parallelCount, outcome => finish(outcome.Ino, ResultOf(outcome)), cancellationToken);
+        bool hasLoss = false;
+        await recall.RecallManyAsync(isOffline[true], parallelCount, Finish, cancellationToken);
+        if (hasLoss && OnCopiesLost is not null)
+            await OnCopiesLost(cancellationToken);
+
+        void Finish(RecallOutcome outcome)
+        {
+            if (outcome.Failure is DamagedCopyException or StoreException { IsMissing: true })
+                hasLoss = true;
+            finish(outcome.Ino, ResultOf(outcome));
+        }
     }
 
     private static FileResult ResultOf(RecallOutcome outcome) => outcome switch

@@ -128,7 +128,7 @@ internal sealed class TreeWalk(
                 report(name, sizes.GetValueOrDefault(ino), isRefused ? FileResult.Failed(result.Message!) : result);
 
                 // Further hard links.
-                if (result.Outcome == FileOutcome.Done)
+                if (result.Outcome is FileOutcome.Done or FileOutcome.Restored)
                     result = FileResult.Unchanged;
             }
         }

@@ -4,14 +4,18 @@ using System.Globalization;
 using System.Linq;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Health;
 
-/// <summary>What <c>status</c> has found, and whether that is healthy.</summary>
+/// <summary>What <c>status</c> has found, and whether that is healthy. The metrics use the same verdict.</summary>
 internal sealed record ArchiveStatus
 {
     /// <summary>Changes are counted up to this number.</summary>
     public const int MaxCounted = 100_000;
+
+    /// <summary>Marked files are counted up to this number.</summary>
+    public const int MaxMarked = 1000;
 
     /// <summary>The volume's FSID.</summary>
     public ulong Fsid { get; init; }
@@ -37,8 +41,20 @@ internal sealed record ArchiveStatus
     /// <summary>The first of them.</summary>
     public IReadOnlyList<(ulong Ino, string Path, string Cause)> Failed { get; init; } = [];
 
-    /// <summary>Operations on this node that wait for a recall.</summary>
-    public int WaitingCount { get; init; }
+    /// <summary>When it was read.</summary>
+    public DateTimeOffset Time { get; init; }
+
+    /// <summary>The mounts on which operations wait for a recall, and whether an archiver serves each.</summary>
+    public IReadOnlyList<(WaitingMount Mount, bool IsServed)> Waiting { get; init; } = [];
+
+    /// <summary>Files that are marked as damaged, counted up to <see cref="MaxMarked"/>.</summary>
+    public int MarkedCount { get; init; }
+
+    /// <summary>When periodic work last finished.</summary>
+    public MaintenanceTimes Times { get; init; } = new();
+
+    /// <summary>The volume was rolled back at some time.</summary>
+    public bool HasLaterEpoch { get; init; }
 
     /// <summary>The store has lost what was written to it.</summary>
     public bool IsRolledBack { get; init; }
@@ -77,19 +93,71 @@ internal sealed record ArchiveStatus
             yield return hang;
         if (Scrub.Problem is not null)
             yield return Scrub.Problem;
+        if (MarkedCount > 0)
+        {
+            yield return string.Create(CultureInfo.InvariantCulture, $"{MarkedCount}")
+                + (MarkedCount == MaxMarked ? " or more" : "")
+                + " files are marked as damaged. \"scoutfs-archiver compare --marked\" names and checks them.";
+        }
+
         if (FailedCount > 0)
             yield return string.Create(CultureInfo.InvariantCulture, $"{FailedCount} files could not be archived.");
         if (OldestChange > settings.OverdueAfter)
             yield return "The oldest unarchived change is overdue (status.overdueSeconds). See the archiver's log.";
         foreach (string name in Dead)
             yield return $"The archiver {name} stopped unexpectedly or hangs. See its log, and restart it.";
-        if (Alive.Count == 0 && WaitingCount > 0)
-            yield return "Processes wait for recalls, and no archiver is running. Start \"scoutfs-archiver run\".";
+        foreach (string problem in ListWaits(settings).Concat(ListOverdue(settings)))
+            yield return problem;
         if (IsRebuilding)
             yield return "A rebuild has not finished. If it is not running, repeat \"scoutfs-archiver rebuild\".";
         if (IsRolledBack)
             yield return "The store was rolled back. \"scoutfs-archiver run\" repairs it from the volume.";
         if (settings.Release.EmergencyPercent > 0 && UsedPercent >= settings.Release.EmergencyPercent)
             yield return "The volume is above release.emergencyPercent. The archiver's log says what keeps it full.";
+    }
+
+    private IEnumerable<string> ListWaits(ArchiverSettings settings)
+    {
+        foreach (var (mount, isServed) in Waiting)
+        {
+            string node = mount.Address is null ? "this node" : $"the node {mount.Address} (mount {mount.MountId:x16})";
+            if (!isServed)
+            {
+                yield return $"Processes on {node} wait for recalls, and no archiver is running there. Start "
+                    + "\"scoutfs-archiver run\" on it.";
+            }
+            else if (Time - mount.Since > settings.RecallOverdue)
+            {
+                yield return $"A recall on {node} is overdue (status.recallSeconds). \"scoutfs recalls\" there says "
+                    + "why.";
+            }
+        }
+    }
+
+    // Work may take as long as its interval before it is overdue.
+    private IEnumerable<string> ListOverdue(ArchiverSettings settings)
+    {
+        if (HasLaterEpoch && Times.Checked is null)
+        {
+            yield return "The volume was rolled back, and the copies of its offline files have not been checked since. "
+                + "\"scoutfs-archiver run\" or \"verify\" does that.";
+        }
+
+        if (IsOverdue(Times.SinceCleaning(Time), settings.Clean.Every))
+        {
+            yield return "Cleaning is overdue (clean.everyHours). See the archiver's log, or run \"scoutfs-archiver "
+                + "clean\".";
+        }
+
+        var scrubbed = (Scrub.Finished > 0 ? Scrub.Finished : Scrub.Started) is > 0 and long seconds
+            ? DateTimeOffset.FromUnixTimeSeconds(Math.Min(seconds, Time.ToUnixTimeSeconds()))
+            : Times.Began ?? Time;
+        if (IsOverdue(Time - (Times.Verified > scrubbed ? Times.Verified.Value : scrubbed), settings.Scrub.Every))
+        {
+            yield return "The scrub is overdue (scrub.everyHours). Keep an archiver running, raise scrub.bandwidth, or "
+                + "run \"scoutfs-archiver verify\".";
+        }
+
+        bool IsOverdue(TimeSpan age, TimeSpan every) => every > TimeSpan.Zero && age > (2 * every) + settings.Overdue;
     }
 }

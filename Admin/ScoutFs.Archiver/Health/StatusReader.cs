@@ -20,6 +20,9 @@ namespace ScoutFs.Archiver.Health;
 /// <param name="time">Clock.</param>
 internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, TimeProvider time)
 {
+    /// <summary>Changes are counted up to this number.</summary>
+    public int MaxCounted { get; init; } = ArchiveStatus.MaxCounted;
+
     /// <summary>Reads the current status.</summary>
     public async Task<ArchiveStatus> ReadAsync(
         VolumeEpoch life, ReleaseSettings release, CancellationToken cancellationToken)
@@ -68,7 +71,14 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             OldestChange = times.Count == 0 ? null : TimeSpan.FromSeconds(now - Math.Clamp(times.Min(), 0, now)),
             Failed = failed,
             FailedCount = failed.Count + movers.Values.Sum(record => record.FailedCount - (record.Failed?.Count ?? 0)),
-            WaitingCount = await volume.CountWaitingAsync(cancellationToken),
+            Time = time.GetUtcNow(),
+            Waiting = [.. (await volume.ListWaitingMountsAsync(cancellationToken)).Select(mount =>
+                (mount, alive.Any(name => movers[name].MountId == 0 || movers[name].MountId == mount.MountId)))],
+            MarkedCount = await volume.ListMarkedAsync(cancellationToken)
+                .Take(ArchiveStatus.MaxMarked)
+                .CountAsync(cancellationToken),
+            Times = await MaintenanceTimes.ReadAsync(store, life.Number, cancellationToken),
+            HasLaterEpoch = life.Number != space.Fsid,
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
             IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken),
             Stores = await StoreHealth.ReadAsync(StoreSet.Of(store), life.Number, time, cancellationToken),
@@ -91,7 +101,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
         // Skip the root, which changes whenever an archiver updates its epoch marker.
         var open = await volume.ListChangesAsync(first, committedSeq, cancellationToken)
             .Where(change => change.Ino != InodeState.RootIno && !positions.IsDone(change.Ino, change.Seq))
-            .Take(ArchiveStatus.MaxCounted)
+            .Take(MaxCounted)
             .ToListAsync(cancellationToken);
         return (open.Count, open.FirstOrDefault().Ino);
     }

@@ -123,13 +123,6 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         return report.Figures;
     }
 
-    private string? FindProblem() => findMover() switch
-    {
-        null => "Waiting to start. The log says for what.",
-        { FailedCount: > 0 } => "Files could not be archived. \"scoutfs-archiver status\" lists them.",
-        _ when Lag > _settings.OverdueAfter => "Changes are overdue. \"scoutfs-archiver status\" says more.",
-        var mover when mover.Copies.Health.Any(store => store.FindProblem(_settings.OverdueAfter) is not null) =>
-            "A store is unavailable or behind. \"scoutfs-archiver status\" says more.",
-        var mover => mover.Copies.Scrub.Problem,
-    };
+    private string? FindProblem() =>
+        findMover() is { } mover ? mover.Health.Problem : "Waiting to start. The log says for what.";
 }

@@ -5,8 +5,10 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -45,6 +47,12 @@ internal sealed class ArchiveCheck
     private long _bytes;
     private long _faultCount;
     private long _countRepaired;
+    private long _onlineCount;
+
+    // Set from any thread, and never reset.
+    private bool _hasLostFiles;
+    private bool _hasBadCopies;
+    private bool _isIncomplete;
 
     /// <summary>Creates a check for a volume and its number in the archive.</summary>
     public ArchiveCheck(
@@ -62,7 +70,7 @@ internal sealed class ArchiveCheck
         _countParallel = settings.ParallelCount;
     }
 
-    /// <summary>Copies are checked by their length only.</summary>
+    /// <summary>Copies are checked by their length only, and online data is not read.</summary>
     public bool IsQuick { get; init; }
 
     /// <summary>Inodes other than files are expected in the catalogue up to this seq, whatever the positions say. They
@@ -85,10 +93,10 @@ internal sealed class ArchiveCheck
     /// <summary>Of these, repaired ones.</summary>
     public long RepairedCount => Volatile.Read(ref _countRepaired);
 
-    /// <summary>An offline file has no intact copy.</summary>
-    public bool HasLostFiles { get; private set; }
+    /// <summary>Online files that were compared with their checksums.</summary>
+    public long OnlineCount => Volatile.Read(ref _onlineCount);
 
-    /// <summary>Checks everything.</summary>
+    /// <summary>Checks everything, and records the outcome for <c>status</c>.</summary>
     /// <param name="positions">How far the movers were before this call.</param>
     /// <param name="cancellationToken">Cancels the check. Completed repairs are kept.</param>
     public async Task RunAsync(ChangePositions positions, CancellationToken cancellationToken)
@@ -127,8 +135,13 @@ internal sealed class ArchiveCheck
         // Repairs may have added records.
         if (RepairedCount > 0)
             _ = await SyncAsync(cancellationToken);
+        await RecordOutcomeAsync(cancellationToken);
 
-        Task FailAsync(ulong ino, Exception exception) => ReportAsync(ino, exception.Message, cancellationToken);
+        Task FailAsync(ulong ino, Exception exception)
+        {
+            _isIncomplete = true;
+            return ReportAsync(ino, exception.Message, cancellationToken);
+        }
 
         async Task<Dictionary<ulong, InodeRecord>> ReadUpToAsync(ulong ino, Dictionary<ulong, InodeDescription> files)
         {
@@ -144,6 +157,25 @@ internal sealed class ArchiveCheck
 
             return recorded;
         }
+    }
+
+    // Losses were recorded when they were found. A quick check does not see damage, so it clears none.
+    private async Task RecordOutcomeAsync(CancellationToken cancellationToken)
+    {
+        if (_isIncomplete)
+            return;
+        bool isFull = !IsQuick && _copies!.Unavailable.Count == 0;
+        if (!IsQuick && !_hasLostFiles && (await ScrubState.ReadAsync(_store, _fsid, cancellationToken)).HasLostFiles)
+            await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: false, cancellationToken);
+        if (isFull && FaultCount == RepairedCount)
+            await KnownLosses.ClearBadCopiesAsync(_store, _fsid, cancellationToken);
+        await MaintenanceTimes.NoteCheckedAsync(_store, _fsid, isFull, _time, cancellationToken);
+    }
+
+    private async Task NoteLostFileAsync(CancellationToken cancellationToken)
+    {
+        if (!Interlocked.Exchange(ref _hasLostFiles, true))
+            await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: true, cancellationToken);
     }
 
     private async Task<SortedSet<ulong>> ListGroupsAsync(CancellationToken cancellationToken)
@@ -179,8 +211,10 @@ internal sealed class ArchiveCheck
             }
             catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
             {
-                if (exception.Fault == VolumeFault.Refused)
-                    await ReportAsync(inode.Ino, exception.Message, cancellation);
+                if (exception.Fault != VolumeFault.Refused)
+                    return;
+                _isIncomplete = true;
+                await ReportAsync(inode.Ino, exception.Message, cancellation);
             }
         });
         if (missing.IsEmpty)
@@ -213,9 +247,13 @@ internal sealed class ArchiveCheck
             await ReportAsync(inode.Ino, "It is offline, and this archive does not have its data.", cancellationToken);
 
         // A new record would replace the one that names its last good copy.
-        if (file.IsDamaged)
+        if (file.IsDamaged || await IsCorruptAsync(file, cancellationToken))
         {
-            await ReportAsync(inode.Ino, plan.Reason, cancellationToken);
+            await ReportAsync(inode.Ino, file.IsDamaged ? plan.Reason : DataComparer.CorruptReason, cancellationToken);
+            bool isGone = copy is null
+                || (await CheckCopyAsync(inode.Ino, copy, last?.Copy == copy, cancellationToken)).IsLost;
+            if (inode.OfflineBlocks > 0 && isGone)
+                await NoteLostFileAsync(cancellationToken);
             return null;
         }
 
@@ -233,7 +271,7 @@ internal sealed class ArchiveCheck
         // An intact copy of an earlier version does not have the offline data.
         bool hasTwin = hasOther && (last!.Copy!.Version, last.Copy.Sha256) == (copy?.Version, copy?.Sha256);
         if (inode.OfflineBlocks > 0 && (copy is null || (isLost && !hasTwin)))
-            HasLostFiles = true;
+            await NoteLostFileAsync(cancellationToken);
         if (plan.Step == FileStep.Copy && isDone)
         {
             _ = await _volume.SetTagsAsync([InodeRecords.Requeue(file)], cancellationToken);
@@ -270,6 +308,23 @@ internal sealed class ArchiveCheck
             Seq = Math.Max(Math.Min(inode.MetaSeq, _committedSeq), last?.Seq ?? 0),
             Time = Math.Max(record.Time, (last?.Time ?? 0) + 1),
         };
+    }
+
+    private async Task<bool> IsCorruptAsync(InodeDescription file, CancellationToken cancellationToken)
+    {
+        if (IsQuick || file.Inode.OnlineBlocks == 0 || DataComparer.CurrentCopyOf(file) is not { } copy)
+            return false;
+        try
+        {
+            bool? matches = await new DataComparer(_volume, _contents).CheckAsync(file.Inode, copy, cancellationToken);
+            _ = Interlocked.Add(ref _onlineCount, matches is null ? 0 : 1);
+            return matches is false;
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed)
+        {
+            // It was written or released. Its copy is checked all the same.
+            return false;
+        }
     }
 
     // Returns the copy that the file has afterwards. One that the catalogue lacks has not been replicated.
@@ -319,7 +374,10 @@ internal sealed class ArchiveCheck
         var (faults, current) = await _repair.RepairAsync(_copies!, ino, copy, findings, cancellationToken);
         foreach (var (message, isRepaired) in faults)
             Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
-        return (current, faults.Any(fault => !fault.IsRepaired));
+        bool isLost = faults.Any(fault => !fault.IsRepaired);
+        if (isLost && !Interlocked.Exchange(ref _hasBadCopies, true))
+            await KnownLosses.NoteBadCopyAsync(_store, _fsid, cancellationToken);
+        return (current, isLost);
     }
 
     private async Task<IReadOnlyDictionary<ArchiveStore, string>> SyncAsync(CancellationToken cancellationToken) =>

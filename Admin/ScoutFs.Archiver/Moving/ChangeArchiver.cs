@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
@@ -345,6 +346,13 @@ internal sealed class ChangeArchiver
             if (copy is not null)
             {
                 var tag = new FileTag { Copy = copy, Used = file.Tag?.Used ?? file.Inode.Mtime.Seconds };
+                if (copy.Version != file.Inode.DataVersion)
+                {
+                    // The file has grown, so it is recalled before it is copied. A recall reads the tag.
+                    tag = tag with { DataSeq = file.Inode.DataSeq };
+                    _ = await _volume.SetTagsAsync([new TagChange(file.Inode.Ino, tag, null, null)], cancellation);
+                }
+
                 remaining.Add(file with { Tag = tag, Released = null });
             }
             else if (wasCopied && file.Tag?.Copy is null)
@@ -508,13 +516,18 @@ internal sealed class ChangeArchiver
     {
         // As a failure, it stays visible in the status until an administrator decides.
         if (file.IsDamaged)
-            throw new VolumeCallException(VolumeFault.Refused, FilePlan.ForDamaged.Reason) { IsDamaged = true };
+            throw Damaged(FilePlan.ForMarked(file).Reason);
         var inode = file.Inode;
         ulong ino = inode.Ino;
         var old = InodeRecords.TagOf(file);
         var plan = member is null
             ? await _excluded.PlanAsync(_volume, file, cancellationToken)
             : FilePlan.ForArchiving(inode, old, isExcluded: false);
+
+        // A restored file that has become corrupt must not get its own copy from the volume.
+        if (plan.Step == FileStep.Copy && DataComparer.CurrentCopyOf(file) is { } known
+            && await new DataComparer(_volume, _contents).CheckAsync(inode, known, cancellationToken) is false)
+            throw Damaged(DataComparer.CorruptReason);
 
         // A rebuild or "scoutfs release" can leave a pinned file offline.
         if (plan.Step == FileStep.Record && file.IsPinned && inode.OfflineBlocks > 0)
@@ -608,6 +621,8 @@ internal sealed class ChangeArchiver
         string? unindexed = old is null ? null : ReleaseIndex.AttributeOf(old) ?? ReleaseIndex.Excluded;
         return (record, new TagChange(ino, tag, indexed, unindexed));
     }
+
+    private static VolumeCallException Damaged(string reason) => new(VolumeFault.Refused, reason) { IsDamaged = true };
 
     // These files cannot be released, so one that does not fit would keep the volume full.
     private async Task<ulong?> RecallWholeAsync(InodeState inode, CancellationToken cancellationToken)

@@ -55,7 +55,7 @@ internal sealed class ExcludedPaths
         IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
     {
         if (file.IsDamaged)
-            return FilePlan.ForDamaged;
+            return FilePlan.ForMarked(file);
         var plan = FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false);
         return plan.Step == FileStep.Copy && await CoversAsync(volume, file, cancellationToken)
             ? FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: true)

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -30,6 +31,7 @@ internal sealed class Mover : IDisposable
     private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenMerges = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxReviewDelay = TimeSpan.FromDays(1);
+    private static readonly TimeSpan RetryMaintenance = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryFailed = TimeSpan.FromMinutes(10);
 
     private readonly IArchiveVolume _volume;
@@ -45,8 +47,8 @@ internal sealed class Mover : IDisposable
     private VolumeEpoch? _life;
     private MoverGroup? _group;
 
-    // When the last cleaning began. Used only by the cleaning task.
-    private long _cleaned;
+    // When this process last began a cleaning. Used only by the cleaning task.
+    private long? _cleaningBegan;
 
     // Replaced as a whole.
     private volatile IReadOnlySet<int> _shares = new HashSet<int>();
@@ -60,7 +62,7 @@ internal sealed class Mover : IDisposable
         _settings = settings;
         _report = report;
         _time = time;
-        _cleaned = time.GetTimestamp();
+        Health = new HealthMonitor(volume, store, settings, time);
         _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
         _recalls = new RecallServer(volume, settings.Recall, _contents, report, time) { OnCopiesLost = NoteLossAsync };
         Copies = new StoreMaintenance(volume, _contents, settings, report, time);
@@ -68,6 +70,9 @@ internal sealed class Mover : IDisposable
 
     /// <summary>Replication, scrub and the health of the stores.</summary>
     public StoreMaintenance Copies { get; }
+
+    /// <summary>The verdict of <c>status</c>. It is kept current only if there is a metrics address.</summary>
+    public HealthMonitor Health { get; }
 
     /// <summary>The numbers of queued and running recalls.</summary>
     public (int Waiting, int Running) Recalls => _recalls.Count;
@@ -91,6 +96,7 @@ internal sealed class Mover : IDisposable
             await Task.WhenAll(
                 KeepAsync(_recalls.RunAsync, mount),
                 KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
+                _settings.MetricsAddress is null ? Task.CompletedTask : KeepAsync(Health.RunAsync, mount),
                 ShareWorkAsync(mount));
         }
 
@@ -113,6 +119,8 @@ internal sealed class Mover : IDisposable
         // The release index shows the new copies only after a sync, or some seconds later.
         await _volume.SyncAsync(cancellationToken);
         await Copies.SyncAsync(cancellationToken);
+        if (await IsUncheckedAsync(cancellationToken))
+            await CheckEpochAsync(cancellationToken);
         if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
         {
             _ = await SettleAsync(archiver, cancellationToken);
@@ -211,6 +219,7 @@ internal sealed class Mover : IDisposable
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
             KeepAsync(ReleaseAsync, mount),
             KeepAsync(CleanAsync, mount),
+            KeepAsync(AwaitEpochCheckAsync, mount, endsWhenDone: true),
             KeepAsync(Copies.RepairAsync, mount, endsWhenDone: true),
             KeepAsync(token => Copies.ScrubAsync(LeadsReplication, token), mount, endsWhenDone: true),
             Task.WhenAll(StoreSet.Of(_store).All.Skip(1).Select(
@@ -247,6 +256,8 @@ internal sealed class Mover : IDisposable
         // Anything that the previous mount had not committed is lost, including tags.
         _positions.Lose();
         await WriteVolumeRecordAsync(cancellationToken);
+        await MaintenanceTimes.NoteBeganAsync(_store, life.Number, _time, cancellationToken);
+        _group.MountId = _volume.MountId;
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
     }
@@ -359,14 +370,30 @@ internal sealed class Mover : IDisposable
             RecordedSeq = markSeq,
         };
         await check.RunAsync(_positions, cancellationToken);
-
-        // A quick check does not see damage, so it never clears the mark.
-        if (check.HasLostFiles)
-            await NoteLossAsync(cancellationToken);
         await WriteVolumeRecordAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
         await _life.ConfirmAsync(markSeq, cancellationToken);
         _report.Say($"After the rollback {check.FaultCount} faults were found, and {check.RepairedCount} repaired.");
+    }
+
+    // After a rollback of the volume, its offline files may name copies that have expired.
+    private async Task<bool> IsUncheckedAsync(CancellationToken cancellationToken) =>
+        _life!.Number != (await _volume.GetSpaceAsync(cancellationToken)).Fsid
+        && (await MaintenanceTimes.ReadAsync(_store, _life.Number, cancellationToken)).Checked is null;
+
+    private Task CheckEpochAsync(CancellationToken cancellationToken) =>
+        new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Say, _time) { IsQuick = true }
+            .RunAsync(new ChangePositions(), cancellationToken);
+
+    private async Task AwaitEpochCheckAsync(CancellationToken cancellationToken)
+    {
+        while (await IsUncheckedAsync(cancellationToken))
+        {
+            bool isLeader = IsLeader();
+            if (isLeader)
+                await CheckEpochAsync(cancellationToken);
+            await Task.Delay(isLeader ? RetryMaintenance : PollInterval, _time, cancellationToken);
+        }
     }
 
     // For "status". Recalls may run before this mover has joined.
@@ -432,16 +459,28 @@ internal sealed class Mover : IDisposable
             _ = await cleaner.MergeAsync(_life!.Number, cancellationToken);
             foreach (string damage in cleaner.Damage)
                 _report.Say(damage);
-            if (_settings.Clean.Every == TimeSpan.Zero || _time.GetElapsedTime(_cleaned) < _settings.Clean.Every)
+            if (!await IsCleaningDueAsync(cancellationToken))
                 continue;
 
             // Data whose records are still being copied back would look unused.
             if (!await Copies.FillFirstAsync(cancellationToken))
                 continue;
-            _cleaned = _time.GetTimestamp();
+            _cleaningBegan = _time.GetTimestamp();
             if ((await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken)).IsPostponed)
                 _report.Say(CleanResult.PostponedMessage);
+            await MaintenanceTimes.NoteCleanedAsync(_store, _life.Number, _time, cancellationToken);
         }
+    }
+
+    // The time of the last cleaning is in the store, so neither a restart nor a new leader postpones the next.
+    private async Task<bool> IsCleaningDueAsync(CancellationToken cancellationToken)
+    {
+        var every = _settings.Clean.Every;
+        var pause = every < RetryMaintenance ? every : RetryMaintenance;
+        if (every == TimeSpan.Zero || (_cleaningBegan is { } began && _time.GetElapsedTime(began) < pause))
+            return false;
+        var times = await MaintenanceTimes.ReadAsync(_store, _life!.Number, cancellationToken);
+        return times.SinceCleaning(_time.GetUtcNow()) >= every;
     }
 
     // Retries a task while the mount lasts. A lost mount or an unexpected exception cancels all tasks of the mount.

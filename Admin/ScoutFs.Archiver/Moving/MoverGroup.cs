@@ -50,6 +50,9 @@ internal sealed class MoverGroup
     /// <summary>The shards assigned to this mover.</summary>
     public IReadOnlySet<int> Shares { get; private set; } = new HashSet<int>();
 
+    /// <summary>As in <see cref="MoverRecord"/>.</summary>
+    public ulong MountId { get; set; }
+
     /// <summary>Names of all movers that are alive.</summary>
     public IReadOnlyList<string> Alive { get; private set; } = [];
 
@@ -199,6 +202,7 @@ internal sealed class MoverGroup
             Replicates = true,
             Time = _time.GetUtcNow().ToUnixTimeSeconds(),
             Host = Environment.MachineName,
+            MountId = MountId,
             ProcessId = Environment.ProcessId,
             ArchivedUntil = ArchivedUntil,
             FailedCount = failed.Count,

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.CompilerServices;
@@ -17,13 +18,13 @@ namespace ScoutFs.Archiver.Moving;
 /// its current data. The release names the data_version, so it fails if the file changes at the last moment.</remarks>
 internal sealed class SpaceReleaser
 {
-    // Freed space becomes visible only with the next commit.
-    private const int FilesBetweenChecks = 200;
-
     // Files released in one call. In cluster mode, the latency of a call is mostly lock waits.
     private const int FilesOfCall = 64;
     private const int ParallelCount = 4;
     private const ulong BlockBytes = 4096;
+
+    // A call frees nothing before all of its copies are read, so it takes no further file after 1 GiB.
+    private const ulong BlocksOfCall = 1 << 18;
 
     private readonly IArchiveVolume _volume;
     private readonly ReplicationBacklog _backlog;
@@ -103,7 +104,7 @@ internal sealed class SpaceReleaser
         await Parallel.ForEachAsync(
             indexed.Chunk(FilesOfCall),
             options,
-            async (some, cancellation) => _ = await ReleaseAsync(some, settings: null, check, cancellation));
+            async (some, cancellation) => _ = await ReleaseAsync(some, null, ulong.MaxValue, check, cancellation));
     }
 
     /// <summary>Returns recalled files to the release index before the change feed lists them.</summary>
@@ -163,50 +164,83 @@ internal sealed class SpaceReleaser
     private async Task<(int Count, bool IsEnough)> ReleaseAsync(
         VolumeSpace space, ReleaseSettings settings, IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
-        int count = 0;
-        long freed = 0;
-        bool isEnough = false;
-        var options = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = ParallelCount,
-            CancellationToken = cancellationToken,
-        };
         var check = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
-        var some = ListUntilEnoughAsync().Chunk(FilesOfCall);
-        await Parallel.ForEachAsync(some, options, async (files, cancellation) =>
+        var own = ListIndexedAsync(settings, cancellationToken)
+            .Where(file => shards.Contains(ShardAssignment.ShardOf(file.Ino)));
+        await using var candidates = ReorderAsync(own, isDry: false, cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
+        var next = new List<IndexedFile>();
+        var (count, freeAtLeast) = (0, space.FreeBlocks);
+        while (ExcessOf(space.TotalBlocks, Math.Max(space.FreeBlocks, freeAtLeast)) is > 0 and ulong excess)
         {
-            var (releasedCount, blocks) = await ReleaseAsync(files, settings, check, cancellation);
-            _ = Interlocked.Add(ref freed, (long)blocks);
-            _ = Interlocked.Add(ref count, releasedCount);
-        });
-        return (count, isEnough);
+            while (next.Count < FilesOfCall * ParallelCount && await candidates.MoveNextAsync())
+                next.Add(candidates.Current);
+            if (next.Count == 0)
+                return (count, false);
 
-        async IAsyncEnumerable<IndexedFile> ListUntilEnoughAsync()
-        {
-            int examined = 0;
-            var own = ListIndexedAsync(settings, cancellationToken)
-                .Where(file => shards.Contains(ShardAssignment.ShardOf(file.Ino)));
-            await foreach (var file in ReorderAsync(own, isDry: false, cancellationToken))
-            {
-                if (++examined % FilesBetweenChecks == 0)
-                {
-                    space = await _volume.GetSpaceAsync(cancellationToken);
-                    _ = Interlocked.Exchange(ref freed, 0);
+            // The other movers release from their shards at the same time.
+            ulong wanted = (ulong)Math.Ceiling(Math.Min(excess, 1e18) * shards.Count / ShardAssignment.Count);
+            var (examined, released, blocks) =
+                await ReleaseRoundAsync(next, settings, wanted, check, cancellationToken);
+            next.RemoveRange(0, examined);
+            (count, freeAtLeast) = (count + released, freeAtLeast + blocks);
 
-                    // Ends the pass, and rules out an emergency pass.
-                    isEnough = await IsRefusedAsync(cancellationToken);
-                    if (isEnough)
-                        yield break;
-                }
+            // Ends the pass, and rules out an emergency pass.
+            if (await IsRefusedAsync(cancellationToken))
+                break;
+            if (released == 0 || _settings.StopPercent == 0)
+                continue;
 
-                ulong free = Math.Min(space.TotalBlocks, space.FreeBlocks + (ulong)Interlocked.Read(ref freed));
-                isEnough = _settings.StopPercent > 0
-                    && (space with { FreeBlocks = free }).UsedPercent <= _settings.StopPercent;
-                if (isEnough)
-                    yield break;
-                yield return file;
-            }
+            // Freed space becomes visible only with the next commit.
+            await _volume.SyncAsync(cancellationToken);
+            space = await _volume.GetSpaceAsync(cancellationToken);
         }
+
+        return (count, true);
+    }
+
+    // The blocks that are in use beyond stopPercent.
+    private ulong ExcessOf(ulong totalBlocks, ulong freeBlocks)
+    {
+        ulong used = totalBlocks - Math.Min(totalBlocks, freeBlocks);
+        ulong allowed = totalBlocks * (ulong)_settings.StopPercent / 100;
+        return _settings.StopPercent == 0 ? ulong.MaxValue : used - Math.Min(used, allowed);
+    }
+
+    // Releases from the start of a list. Calls are concurrent only as far as they cannot free more than is wanted.
+    private async Task<(int Examined, int Count, ulong Blocks)> ReleaseRoundAsync(
+        List<IndexedFile> files, ReleaseSettings settings, ulong wanted, CopyCheck check, CancellationToken end)
+    {
+        var calls = new List<List<IndexedFile>>();
+        var (inAll, inCall) = (0UL, BlocksOfCall);
+        foreach (var file in files)
+        {
+            ulong most = ReleaseIndex.MaxBlocksOf(file.SizeClass);
+            inAll += most;
+            if (inAll > wanted)
+                break;
+            if (inCall >= BlocksOfCall || calls[^1].Count == FilesOfCall)
+            {
+                calls.Add([]);
+                inCall = 0;
+            }
+
+            calls[^1].Add(file);
+            inCall += most;
+        }
+
+        if (calls.Count < 2)
+        {
+            return await ReleaseAsync(
+                [.. files.Take(FilesOfCall)], settings, Math.Min(wanted, BlocksOfCall), check, end);
+        }
+
+        var results = new ConcurrentQueue<(int Examined, int Count, ulong Blocks)>();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelCount, CancellationToken = end };
+        await Parallel.ForEachAsync(calls, options, async (some, token) =>
+            results.Enqueue(await ReleaseAsync(some, settings, ulong.MaxValue, check, token)));
+        return results.Aggregate(
+            (sum, one) => (sum.Examined + one.Examined, sum.Count + one.Count, sum.Blocks + one.Blocks));
     }
 
     // A read is not a change, so the index misses it. Such a file is reindexed by its atime when it comes up.
@@ -317,23 +351,31 @@ internal sealed class SpaceReleaser
         }
     }
 
-    /// <summary>Releases files where that is safe and wanted.</summary>
-    /// <returns>How many were released, and blocks that became free.</returns>
-    private async Task<(int Count, ulong Blocks)> ReleaseAsync(
+    /// <summary>Releases files in their order where that is safe, until the wanted blocks are reached.</summary>
+    /// <returns>How many were examined and released, and blocks that became free.</returns>
+    private async Task<(int Examined, int Count, ulong Blocks)> ReleaseAsync(
         IReadOnlyCollection<IndexedFile> files,
         ReleaseSettings? settings,
+        ulong wanted,
         CopyCheck check,
         CancellationToken cancellationToken)
     {
         var copies = new RequiredCopies(check.NewRound(), _repair, _contents, _backlog);
         var found = await DescribeAsync(files, cancellationToken);
         var releases = new Dictionary<ulong, FileRelease>();
-        foreach (var file in files)
+        var (examined, planned) = (0, 0UL);
+        foreach (var file in files.TakeWhile(_ => planned < wanted))
         {
+            examined++;
             if (!IsHeld(file.Ino) && found.TryGetValue(file.Ino, out var now)
                 && await PlanAsync(file, now, settings, copies, cancellationToken) is { } release)
+            {
                 releases[file.Ino] = release;
+                planned += release.Inode.OnlineBlocks;
+            }
         }
+
+        await NoteDataSeqsAsync([.. releases.Keys.Select(ino => found[ino])], cancellationToken);
 
         // Checked last: a file may have been pinned or moved while its copies were being verified.
         var latest = await _volume.DescribeAsync(releases.Keys, cancellationToken);
@@ -363,7 +405,22 @@ internal sealed class SpaceReleaser
             _report.Release(release.Inode.OnlineBlocks * BlockBytes);
         }
 
-        return (releases.Count, blocks);
+        return (examined, releases.Count, blocks);
+    }
+
+    // An offline file needs its data_seq in its tag: see OfflineCopy. It counts only if its transaction has ended.
+    private async Task NoteDataSeqsAsync(List<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        var stale = files.Where(file => file.Tag!.DataSeq != file.Inode.DataSeq)
+            .ToDictionary(file => file.Inode.Ino, file => file.Inode);
+        if (stale.Count == 0)
+            return;
+        await _volume.SyncAsync(cancellationToken);
+        var changes =
+            from file in await _volume.DescribeAsync(stale.Keys, cancellationToken)
+            where !file.HasNewVersion && file.Inode.DataSeq == stale[file.Inode.Ino].DataSeq
+            select new TagChange(file.Inode.Ino, file.Tag! with { DataSeq = file.Inode.DataSeq }, null, null);
+        _ = await _volume.SetTagsAsync([.. changes], cancellationToken);
     }
 
     /// <summary>Whether a policy forbids the release of a file. One whose paths are unknown stays too.</summary>

@@ -39,7 +39,7 @@ internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int Unl
                 continue;
             string name = file.Path ?? string.Create(CultureInfo.InvariantCulture, $"inode {file.Ino}");
             string message = file.IsDamaged
-                ? $"\"scoutfs repair\" marked {name} as damaged. What the archive has of it is from before the damage."
+                ? $"{name} was marked as damaged. What the archive has of it is from before the damage."
                 : $"The last change of {name} was not archived, so that file is missing or outdated. The cause was: "
                     + file.Cause;
             yield return (message, file.Path is not null);

@@ -79,6 +79,10 @@ internal sealed class UntaggedCopies(IArchiveVolume volume, IObjectStore store)
                 bool isSame = (copy.Version, copy.Size, record.Crtime) == (inode.DataVersion, inode.Size, inode.Crtime)
                     && (isCurrent || record.Mtime == inode.Mtime) && !ArchiveKeys.IsBusyContents(copy.Key);
 
+                // The tags of the first release have no data_seq, so the record has to show that a file has only grown.
+                isSame |= isCurrent && (record.Size, record.Crtime) == (copy.Size, inode.Crtime)
+                    && OfflineCopy.HasOnlyGrown(inode, copy, record.Seq) && !ArchiveKeys.IsBusyContents(copy.Key);
+
                 // A later copy of the same version replaces a bad one.
                 if (isSame && record.Time >= times.GetValueOrDefault(record.Ino))
                     (found[record.Ino], times[record.Ino]) = (copy, record.Time);

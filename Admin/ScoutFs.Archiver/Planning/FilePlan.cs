@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 
@@ -23,12 +24,15 @@ internal sealed record FilePlan(FileStep Step, string Reason)
         "Its data is offline, it has lost the archiver's xattr, and the catalogue has only other versions of it. "
         + "Restore one of them, or stage its data with \"scoutfs stage\".";
 
-    /// <summary>The plan for a file that a repair has marked. Its last record stays current, so its copy is
-    /// kept.</summary>
+    /// <summary>The plan for a marked file. Its last record stays current, so its copy is kept.</summary>
     public static FilePlan ForDamaged { get; } = new(
         FileStep.Leave,
-        "\"scoutfs repair\" found that its data may be wrong. Restore it, or accept it by removing the xattr "
-        + $"{InodeDescription.DamagedXattr}.");
+        "It is marked as damaged: its data may be wrong. Run \"scoutfs-archiver compare\", and if it stays marked, "
+        + "restore it or run \"scoutfs accept\".");
+
+    /// <summary>The same with the reason for this file.</summary>
+    public static FilePlan ForMarked(InodeDescription file) =>
+        file.IsCorrupt ? ForDamaged with { Reason = DataComparer.CorruptReason } : ForDamaged;
 
     /// <summary>Decides what archiving does with an inode.</summary>
     /// <param name="inode">Its state.</param>
@@ -71,7 +75,7 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     /// <remarks>A file that a repair has marked may have newer data than its copy of the same data_version.</remarks>
     public static string? WhyKept(InodeDescription file) => file switch
     {
-        { IsDamaged: true } => ForDamaged.Reason,
+        { IsDamaged: true } => ForMarked(file).Reason,
         { IsPinned: true } => PinnedReason,
         _ => null,
     };

@@ -7,14 +7,14 @@ namespace ScoutFs.Archiver.Planning;
 /// <remarks>
 /// <para>Only fallocate changes the data_version of a file that has offline blocks: it grows the file, and changes
 /// neither data nor data_seq. Every other change needs the file online. A copy of an earlier version is therefore used
-/// only for a file that has merely grown; otherwise a user rewrote the file and released it by hand.</para>
+/// only if the data_seq proves that. Sizes and block counts prove nothing, because a user can rewrite a file and
+/// release any part of it by hand.</para>
 /// <para>Stateless and thread-safe.</para>
 /// </remarks>
 internal static class OfflineCopy
 {
-    private const ulong BlockBytes = 4096;
-
-    /// <summary>The copy; null when this archive does not have the blocks.</summary>
+    /// <summary>The copy; null when this archive does not have the blocks, or the file's xattrs do not prove that it
+    /// has.</summary>
     public static CopyRecord? Of(InodeDescription file)
     {
         var (inode, tag, released) = (file.Inode, file.Tag, file.Released);
@@ -24,21 +24,17 @@ internal static class OfflineCopy
             && tagged.Version >= (released?.Version ?? 0);
         if ((isTagged ? tag!.Copy : released) is not { } copy)
             return null;
-        if (copy.Version == inode.DataVersion || (isTagged && tag!.DataSeq != 0 && tag.DataSeq == inode.DataSeq))
-            return copy;
-
-        // The file was empty or excluded after that release.
-        if (tag is { Copy: null })
-            return null;
-
-        // It was online when the archiver last saw it, and its data has changed since.
-        if (file.IsIndexed && tag is { DataSeq: not 0 })
-            return null;
-
-        // data_seq is unknown, or ftruncate to the same size has changed it. A new release would include the new end.
-        ulong blocks = BlocksOf(copy.Size);
-        return BlocksOf(inode.Size) > blocks && inode.OnlineBlocks + inode.OfflineBlocks <= blocks ? copy : null;
+        return copy.Version == inode.DataVersion
+            || (isTagged && tag!.DataSeq != 0 && HasOnlyGrown(inode, copy, tag.DataSeq))
+                ? copy
+                : null;
     }
 
-    private static ulong BlocksOf(ulong bytes) => (bytes + BlockBytes - 1) / BlockBytes;
+    /// <summary>Whether nothing but fallocate has changed a file since a copy was made.</summary>
+    /// <param name="inode">The file.</param>
+    /// <param name="copy">The copy.</param>
+    /// <param name="seq">A transaction at whose end the copy was current.</param>
+    public static bool HasOnlyGrown(InodeState inode, CopyRecord copy, ulong seq) =>
+        seq != FileTag.OpenDataSeq && inode.DataSeq <= seq
+        && copy.Version < inode.DataVersion && copy.Size < inode.Size;
 }

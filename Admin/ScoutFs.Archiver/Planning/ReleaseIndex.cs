@@ -32,6 +32,9 @@ internal static class ReleaseIndex
     public static int ClassOf(ulong size) =>
         Math.Min(LastClass, FirstClass + BitOperations.Log2((size / BlockBytes) + 1));
 
+    /// <summary>The most blocks that a file of a class has, apart from the largest in <c>LastClass</c>.</summary>
+    public static ulong MaxBlocksOf(int sizeClass) => (2UL << (sizeClass - FirstClass)) - 1;
+
     /// <summary>The attribute of a file.</summary>
     /// <returns>Null when there is nothing to release.</returns>
     public static string? AttributeOf(FileTag tag) =>

@@ -41,12 +41,15 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         if (record.Copy is not null)
         {
             if (IsBorrowing)
-                await TagAsync();
+                await TagAsync(0);
             await volume.SetReleasedAsync(ino, record.Copy, IsBorrowing, cancellationToken);
         }
 
         if (!hasSize)
             await volume.RestoreAsync(ino, record, cancellationToken);
+        ulong dataSeq = record.Copy is not null && await volume.PeekAsync([ino], cancellationToken) is [var sized]
+            ? sized.Inode.DataSeq
+            : 0;
         string? damage = record.Copy is { } copy ? await PunchHolesAsync(ino, copy, cancellationToken) : null;
         var type = new InodeState { Ino = ino, Mode = record.Mode };
         if (type.IsDirectory)
@@ -57,15 +60,16 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         // After the xattrs, because an ACL changes the mode.
         await volume.SetAttributesAsync(ino, record, cancellationToken);
         if (type.IsFile)
-            await TagAsync();
+            await TagAsync(dataSeq);
         if (record.IsRetained)
             await volume.RetainAsync(ino, cancellationToken);
         return damage;
 
-        async Task TagAsync()
+        async Task TagAsync(ulong seq)
         {
             var tag = new FileTag { Copy = record.Copy, Used = record.Mtime.Seconds, IsBorrowed = IsBorrowing };
-            var faults = await volume.SetTagsAsync([new TagChange(ino, tag, null, null)], cancellationToken);
+            var faults = await volume.SetTagsAsync(
+                [new TagChange(ino, tag with { DataSeq = seq }, null, null)], cancellationToken);
             if (faults.TryGetValue(ino, out var fault))
                 throw fault;
         }

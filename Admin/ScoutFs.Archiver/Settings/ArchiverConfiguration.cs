@@ -45,6 +45,7 @@ internal static class ArchiverConfiguration
         string name = ReadName(reader, volume);
         var metricsAddress = ReadMetricsAddress(reader);
         var overdue = TimeSpan.FromSeconds(reader.Number("status:overdueSeconds", 1, 31_536_000));
+        var recallOverdue = TimeSpan.FromSeconds(reader.Number("status:recallSeconds", 1, 31_536_000));
         var stores = StoreConfiguration.Read(reader);
         return new ArchiverSettings
         {
@@ -54,6 +55,7 @@ internal static class ArchiverConfiguration
             MoreStores = [.. stores.Skip(1)],
             MetricsAddress = metricsAddress,
             Overdue = overdue,
+            RecallOverdue = recallOverdue,
             Archive = ReadArchive(reader),
             Release = PolicyConfiguration.Read(reader, ReadRelease(reader), [.. stores.Select(store => store.Name)]),
             Recall = new RecallSettings(
@@ -65,7 +67,10 @@ internal static class ArchiverConfiguration
                 TimeSpan.FromHours(reader.Number("clean:everyHours", 0, 8760)),
                 TimeSpan.FromDays(reader.Number("clean:keepDays", 0, 36_500))),
             Scrub = new ScrubSettings(
-                TimeSpan.FromHours(reader.Number("scrub:everyHours", 0, 87_600)), reader.Bandwidth("scrub:bandwidth")),
+                TimeSpan.FromHours(reader.Number("scrub:everyHours", 0, 87_600)), reader.Bandwidth("scrub:bandwidth"))
+            {
+                ComparesOnline = reader.Choice("scrub:online", ("true", true), ("false", false)),
+            },
         };
     }
 

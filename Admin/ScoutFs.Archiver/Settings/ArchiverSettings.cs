@@ -22,6 +22,9 @@ internal sealed record ArchiverSettings
     /// <summary>The age at which an unarchived change is unhealthy.</summary>
     public TimeSpan OverdueAfter => Archive.Quiet + Overdue;
 
+    /// <summary>How long an operation may wait for a recall before that is unhealthy.</summary>
+    public TimeSpan RecallOverdue { get; init; } = TimeSpan.MaxValue;
+
     /// <summary>The first store, which the archiver writes to.</summary>
     public required StoreSettings Store { get; init; }
 

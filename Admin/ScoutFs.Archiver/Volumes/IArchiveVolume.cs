@@ -11,6 +11,9 @@ namespace ScoutFs.Archiver.Volumes;
 /// mount, and fail with <c>Lost</c> after it is unmounted.</remarks>
 internal interface IArchiveVolume : IDisposable
 {
+    /// <summary>The rid of the mount.</summary>
+    ulong MountId { get; }
+
     /// <summary>Binds to the current mount. No other call may be in progress.</summary>
     Task ReopenAsync(CancellationToken cancellationToken);
 
@@ -186,8 +189,12 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>The operations of this node that wait for a file now.</summary>
     Task<IReadOnlyList<WaitingProgram>> ListWaitingAsync(ulong ino, CancellationToken cancellationToken);
 
-    /// <summary>How many operations of this node wait for a recall.</summary>
-    Task<int> CountWaitingAsync(CancellationToken cancellationToken);
+    /// <summary>The mounts on which operations wait for a recall. Those of other nodes appear after 10 to 15 seconds.
+    /// </summary>
+    Task<IReadOnlyList<WaitingMount>> ListWaitingMountsAsync(CancellationToken cancellationToken);
+
+    /// <summary>Files with a committed <see cref="InodeDescription.DamagedXattr"/>, ascending.</summary>
+    IAsyncEnumerable<ulong> ListMarkedAsync(CancellationToken cancellationToken);
 
     /// <summary>An inode's ctime in seconds since 1970, without waiting for writers; null: unknown.</summary>
     Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken);

@@ -1,5 +1,7 @@
+using System;
 using System.Collections.Generic;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Volume.Offline.Repair;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -18,11 +20,15 @@ internal sealed record InodeDescription(
     CopyRecord? Released,
     bool IsIndexed)
 {
-    /// <summary>The xattr that <c>scoutfs repair</c> puts on a file whose data may be wrong.</summary>
+    /// <summary>The xattr that <c>scoutfs repair</c> or a comparison puts on a file whose data may be wrong.</summary>
     public const string DamagedXattr = "scoutfs.hide.srch.damaged";
 
     /// <summary>The archive may have better data than the file, so its state must not be archived.</summary>
     public bool IsDamaged => Inode.IsFile && Xattrs.ContainsKey(DamagedXattr);
+
+    /// <summary>A comparison has found that its current data differs from the archive's checksum.</summary>
+    public bool IsCorrupt =>
+        IsDamaged && Xattrs[DamagedXattr].AsSpan().SequenceEqual(DamageMark.ValueFor(Inode.DataVersion));
 
     /// <summary>It is a file whose data_version has no copy, so a relaxed read does not describe it reliably.</summary>
     public bool HasNewVersion => Inode.IsFile && Tag?.Copy?.Version != Inode.DataVersion;

@@ -9,12 +9,15 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Client;
+using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
+using Session = ScoutFs.Cluster.Grpc.Admin.Session;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -22,6 +25,9 @@ namespace ScoutFs.Archiver.Volumes;
 internal sealed class MountedVolume : IArchiveVolume
 {
     private const long BlockBytes = 4096;
+
+    // The end of the year 9999.
+    private const long MaxMs = 253_402_300_800_000;
 
     // Limits of the batch calls of archive.proto.
     private const int MaxPieceBytes = 1 << 20;
@@ -47,6 +53,9 @@ internal sealed class MountedVolume : IArchiveVolume
         (_anyMount, _archive, _isWindows) = (volume, archive, isWindows);
         Bind(state);
     }
+
+    /// <inheritdoc/>
+    public ulong MountId { get; private set; }
 
     /// <summary>Where it is mounted.</summary>
     public string MountPoint => _volume.MountPoint;
@@ -594,9 +603,48 @@ internal sealed class MountedVolume : IArchiveVolume
             .Where(waiting => waiting.Ino == ino).Select(ProgramOf).ToListAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<int> CountWaitingAsync(CancellationToken cancellationToken) =>
-        await ListAsync(_volume.ListWaitingAsync(follows: false, cancellationToken), cancellationToken)
-            .CountAsync(cancellationToken);
+    public async Task<IReadOnlyList<WaitingMount>> ListWaitingMountsAsync(CancellationToken cancellationToken)
+    {
+        var mounts = new List<WaitingMount>();
+        var own = ListAsync(_volume.ListWaitingAsync(follows: false, cancellationToken), cancellationToken);
+        if (await own.Select(waiting => (DateTimeOffset?)waiting.Since).MinAsync(null, cancellationToken) is { } since)
+            mounts.Add(new WaitingMount(MountId, null, since));
+        var names = await ListNamesAsync(InodeState.RootIno, cancellationToken);
+        if (names.All(name => (WaitNotice.RidOf(name) ?? MountId) == MountId))
+            return mounts;
+        foreach (var session in (await ListSessionsAsync(cancellationToken)).Where(session => !session.IsOwn))
+        {
+            string name = WaitNotice.NameOf(session.Rid);
+            byte[]? value = await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, name, cancellationToken));
+            if (long.TryParse(value, CultureInfo.InvariantCulture, out long ms) && ms is > 0 and < MaxMs)
+                mounts.Add(new WaitingMount(session.Rid, session.Address, DateTimeOffset.FromUnixTimeMilliseconds(ms)));
+        }
+
+        return mounts;
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<ulong> ListMarkedAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        const int BatchFiles = 64;
+        var found = _volume.SearchXattrsAsync(InodeDescription.DamagedXattr, cancellationToken);
+        await foreach (ulong[] inos in ListAsync(found, cancellationToken).Chunk(BatchFiles))
+        {
+            // The search has false positives. A file that cannot be described is not known to be one.
+            var refused = new List<ulong>();
+            var files = await this.PeekEachAsync(
+                inos,
+                (ino, _) =>
+                {
+                    refused.Add(ino);
+                    return Task.CompletedTask;
+                },
+                cancellationToken);
+            var marked = files.Where(file => file.IsDamaged).Select(file => file.Inode.Ino);
+            foreach (ulong ino in marked.Concat(refused).Order())
+                yield return ino;
+        }
+    }
 
     /// <inheritdoc/>
     public async Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken)
@@ -646,11 +694,28 @@ internal sealed class MountedVolume : IArchiveVolume
 
     private static bool IsOwn(string name) =>
         name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null
-        || EpochMarker.IsAttribute(name);
+        || EpochMarker.IsAttribute(name) || WaitNotice.RidOf(name) is not null;
+
+    private async Task<IReadOnlyList<Session>> ListSessionsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var node = await NodeAdminClient.FindAsync(MountPoint, cancellationToken)
+                ?? throw new VolumeCallException(VolumeFault.Lost, $"The node of {MountPoint} does not respond.");
+            return await node.ListSessionsAsync(cancellationToken);
+        }
+        catch (NodeAdminException exception)
+        {
+            throw new VolumeCallException(VolumeFault.Refused, exception.Message, exception);
+        }
+    }
 
     [MemberNotNull(nameof(_volume))]
-    private void Bind(VolumeState state) =>
+    private void Bind(VolumeState state)
+    {
         (_volume, _hasIndex, _names) = (_anyMount.ForMount(state.MountId), state.FormatVersion > 1, null);
+        MountId = state.MountId;
+    }
 
     private async Task<IEnumerable<EpochMarker>> ListMarksAsync(CancellationToken cancellationToken) =>
         (await ListNamesAsync(InodeState.RootIno, cancellationToken))

@@ -29,8 +29,11 @@ public abstract class ArchiverFileCmdlet(string command, string action) : Archiv
     [Alias("PSPath", "FullName")]
     public string[] LiteralPath { get; set; } = [];
 
+    /// <summary>Further options of the command.</summary>
+    internal virtual string[] Options => [];
+
     /// <inheritdoc/>
-    protected sealed override void Run()
+    protected override void Run()
     {
         if (ParameterSetName == ByLiteralPath)
         {
@@ -62,6 +65,6 @@ public abstract class ArchiverFileCmdlet(string command, string action) : Archiv
         _pending.Clear();
         _characters = 0;
         if (paths.Length > 0)
-            Try(null, () => RunForFiles(command, paths));
+            Try(null, () => RunForFiles(command, [.. Options, .. paths]));
     }
 }

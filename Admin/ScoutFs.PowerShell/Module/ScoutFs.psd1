@@ -14,8 +14,10 @@
     CmdletsToExport = @(
         'Add-ScoutFsPin'
         'Add-ScoutFsQuotaRule'
+        'Approve-ScoutFsFile'
         'Backup-ScoutFsFile'
         'Clear-ScoutFsOfflineRange'
+        'Compare-ScoutFsFile'
         'Confirm-ScoutFsFence'
         'Dismount-ScoutFsVolume'
         'Export-ScoutFsDiagnostic'

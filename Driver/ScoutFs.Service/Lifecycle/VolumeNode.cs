@@ -201,8 +201,12 @@ internal sealed class VolumeNode : IAsyncDisposable
             var store = new ScrubStore(ScrubDirectory, node.Fs.Fsid, _plan.Name, _log);
             Scrub = new ScrubJob(meta, data, store, _plan, _time, _log);
             node.Mount.AddLoop(Scrub.RunAsync);
-            if (node is ClusterNode)
+            if (node is ClusterNode member)
+            {
                 node.Mount.AddLoop(token => linuxSpace.RunAsync(_time, token));
+                node.Mount.AddLoop(token => WaitPublisher.RunAsync(member, _time, token));
+            }
+
             IFrontEnd frontEnd;
             try
             {

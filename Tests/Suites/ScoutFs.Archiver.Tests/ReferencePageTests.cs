@@ -30,6 +30,8 @@ internal sealed partial class ReferencePageTests
         ("metricsAddress", "Loopback address and port for [metrics](metrics.md) and health.", null),
         ("status.overdueSeconds", "The archiver is unhealthy if a change is still unarchived this long after its "
             + "quiet time.", null),
+        ("status.recallSeconds", "The archiver is unhealthy if an operation on any node has waited this long for a "
+            + "recall. Raise it for a cold store.", null),
         .. StoreKeys("store", null),
         .. StoreKeys("stores[]", "required"),
         ("archive.quietSeconds", "A file is copied when it has not changed for this long.", null),
@@ -63,7 +65,9 @@ internal sealed partial class ReferencePageTests
         ("recall.last", "Names of applications that are served after all others.", null),
         ("scrub.everyHours", "Interval between the starts of background scrubs, which verify all copies. 0: never.",
             null),
-        ("scrub.bandwidth", "Bytes per second that a scrub reads from all stores together. 0: unlimited.", null),
+        ("scrub.bandwidth", "Bytes per second that a scrub reads from all stores and the volume together. 0: "
+            + "unlimited.", null),
+        ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
         ("clean.everyHours", "Interval at which `run` deletes expired copies. 0: never.", null),
         ("clean.keepDays", "How long copies of deleted or overwritten data stay in the archive.", null),
     ];

@@ -36,6 +36,7 @@ internal sealed class CliEmptyOperandTests
             ["cluster", "sessions", "DIR"],
             ["cluster", "move-leader", "DIR"],
             ["link", "FILE", "NAME"],
+            ["accept", "PATH"],
             ["status", "DIR"],
             ["top", "DIR"],
             ["scrub", "start", "DIR"],

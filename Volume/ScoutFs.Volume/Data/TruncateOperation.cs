@@ -88,11 +88,14 @@ public struct TruncateOperation(
         // Only needed when growing. Otherwise the truncate itself removes everything past EOF.
         if (size > old && !data.DropOfflinePastEnd(context, inode))
             return false;
+
+        // Archive agents take an unchanged data_seq as proof that their copy has the offline blocks.
+        bool changesData = size != old || inode.Item.OfflineBlocks == 0UL;
         ulong tail = Math.Min(size, old);
         ulong endBlock = FileIoContext.BlocksOf(size);
         if ((size != old && !data.TouchTail(context, inode, tail))
             || !FileExtents.Next(context, inode, endBlock, out bool hasMore, out _)
-            || !InodeAccess.Prepare(context, inode, changesData: true))
+            || !InodeAccess.Prepare(context, inode, changesData))
         {
             return false;
         }
@@ -125,7 +128,7 @@ public struct TruncateOperation(
         MustFinish = size <= old && hasMore;
         if (MustFinish)
             inode.Item.Flags = inode.Item.Flags | InodeItem.FlagTruncate;
-        InodeAccess.Store(context, ref inode, changesData: true);
+        InodeAccess.Store(context, ref inode, changesData);
         if (size != old)
             data.Versions.Raised(ino, before, inode.Item.DataSeq);
         Item = inode.Item;

@@ -35,6 +35,28 @@ internal sealed class ManualReleaseTests
         Assert.That(archive.Said, Has.Some.Contain("released manually"));
     }
 
+    [Test]
+    public async Task OfflineFile_GrownByFallocate_IsRecalledAlsoWithATagOfTheFirstRelease(
+        [Values("current", "before release", "after release")] string tagKind)
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "file", [1, 2, 3]);
+        await archive.ArchiveAsync();
+        var old = (await archive.Volume.FindTagAsync(10, default))! with { DataSeq = 0 };
+        if (tagKind == "before release")
+            archive.Volume.SetTag(10, old);
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+        if (tagKind == "after release")
+            archive.Volume.SetTag(10, old);
+        archive.Volume.Allocate(10, 2);
+
+        // Only the catalogue proves that such a tag is current.
+        if (tagKind == "after release")
+            await archive.ArchiveAsync();
+        _ = await archive.RecallAsync(10);
+        Assert.That(archive.Volume.Read(10), Is.EqualTo(new byte[] { 1, 2, 3, 0, 0 }));
+    }
+
     private static async Task<SimulatedArchive> MakeRewrittenAsync(bool wasReleased, byte[] contents)
     {
         var archive = new SimulatedArchive();

@@ -52,6 +52,29 @@ internal sealed class SpaceReleaserTests
         return await archive.ReleaseAsync();
     }
 
+    [TestCase(50, 10, 1)]
+    [TestCase(50, 10, 3)]
+    [TestCase(700, 1, 1)]
+    public async Task Releasing_AtStopPercent_Stops(int count, int blocks, int movers)
+    {
+        var archive = new SimulatedArchive { Volume = { TotalBlocks = (ulong)(count * blocks) } };
+        archive.Release = archive.Release with { StartPercent = 41, StopPercent = 40 };
+        for (int file = 0; file < count; file++)
+            archive.Volume.Write(10 + (ulong)file, $"file{file}", new byte[blocks * 4096], mtime: file);
+        await archive.ArchiveAsync();
+        var (volume, released) = (archive.Volume, 0);
+        for (int mover = 0; mover < movers; mover++)
+        {
+            var releaser = new SpaceReleaser(
+                volume, SimulatedVolume.Fsid, archive.Release, [], archive.Contents, archive.Report, archive.Time);
+            var shards = SimulatedArchive.AllShares.Where(shard => shard % movers == mover).ToHashSet();
+            released += await releaser.ReleaseAsync(shards, CancellationToken.None);
+        }
+
+        Assert.That(released, Is.EqualTo(count * 6 / 10));
+        Assert.That(archive.Volume.Read(10), Is.Null);
+    }
+
     private static async Task<SimulatedArchive> MakeAsync()
     {
         var archive = new SimulatedArchive();

@@ -10,8 +10,9 @@ namespace ScoutFs.Archiver.Tests.Planning;
 internal sealed class OfflineCopyTests
 {
     [TestCase(7, 7, 5001, 2, ExpectedResult = true, Description = "fallocate")]
-    [TestCase(7, 8, 90000, 2, ExpectedResult = true, Description = "fallocate, then ftruncate")]
-    [TestCase(0, 7, 90000, 2, ExpectedResult = true, Description = "fallocate, tag without data_seq")]
+    [TestCase(7, 7, 5000, 2, ExpectedResult = false, Description = "overwritten in the same transaction")]
+    [TestCase(7, 8, 90000, 2, ExpectedResult = false, Description = "overwritten, extended and released")]
+    [TestCase(0, 7, 90000, 2, ExpectedResult = false, Description = "a tag without data_seq proves nothing")]
     [TestCase(7, 8, 90000, 22, ExpectedResult = false, Description = "appended to and released")]
     [TestCase(0, 8, 5000, 2, ExpectedResult = false, Description = "overwritten and released")]
     public bool Copy_OfAnEarlierVersion_IsUsed(int taggedSeq, int dataSeq, int size, int offlineBlocks) =>

@@ -19,6 +19,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public const ulong Fsid = 0xabc;
     public const ulong RootIno = 1;
     private const int Block = 4096;
+    private const string Mark = InodeDescription.DamagedXattr;
 
     private readonly Lock _mutex = new();
     private SortedDictionary<ulong, Inode> _inodes = [];
@@ -34,6 +35,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public bool CommitsByItself { get; set; }
 
     public bool AllowsLinuxNodes { get; set; }
+
+    public ulong MountId => _rid;
+
+    public List<WaitingMount> WaitingMounts { get; } = [];
+
+    /// <summary>Blocks of zeros do not count as online, so such files are copied with a map.</summary>
+    public bool CountsHoles { get; set; }
 
     /// <summary>The mark of another archive.</summary>
     public (string Archive, ulong Seq)? OtherMark { get; set; }
@@ -74,7 +82,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Called before the attributes of a restored inode are set. It may throw.</summary>
     public Action<ulong> SettingAttributes { get; set; } = _ => { };
 
-    /// <summary>What <see cref="SetXattrAsync"/> has set. Descriptions do not include it.</summary>
+    /// <summary>What <see cref="SetXattrAsync"/> has set. Descriptions include only the damage mark.</summary>
     public ConcurrentDictionary<(ulong Ino, string Name), byte[]> Xattrs { get; } = [];
 
     public List<string> QuotaRules { get; } = [];
@@ -117,6 +125,38 @@ internal sealed class SimulatedVolume : IArchiveVolume
                 Offline = [.. Enumerable.Range(0, inode.CountBlocks)],
                 Contents = new byte[inode.Contents.Length],
             });
+        }
+    }
+
+    /// <summary>Flips a bit as a faulty device does: the inode stays the same.</summary>
+    public void Corrupt(ulong ino, int offset)
+    {
+        lock (_mutex)
+        {
+            byte[] contents = [.. _inodes[ino].Contents];
+            contents[offset] ^= 1;
+            _inodes[ino] = _inodes[ino] with { Contents = contents };
+        }
+    }
+
+    /// <summary>Marks an online file as a repair does.</summary>
+    public void MarkAsRepaired(ulong ino)
+    {
+        lock (_mutex)
+        {
+            _ = Damaged.Add(ino);
+            _inodes[ino] = Touch(_inodes[ino] with { Version = _inodes[ino].Version + (1UL << 32), DataSeq = _seq });
+        }
+    }
+
+    /// <summary>Extends a file as fallocate does.</summary>
+    public void Allocate(ulong ino, int moreBytes)
+    {
+        lock (_mutex)
+        {
+            var old = _inodes[ino];
+            byte[] contents = [.. old.Contents, .. new byte[moreBytes]];
+            _inodes[ino] = Touch(old with { Contents = contents, Version = ++_version });
         }
     }
 
@@ -313,7 +353,11 @@ internal sealed class SimulatedVolume : IArchiveVolume
         {
             RequireMount();
             CountFound++;
-            return Task.FromResult(Unlinked.Contains(ino) ? null : _inodes.GetValueOrDefault(ino)?.ToState());
+            var state = Unlinked.Contains(ino) ? null : _inodes.GetValueOrDefault(ino)?.ToState();
+            if (state is null || !CountsHoles)
+                return Task.FromResult(state);
+            int written = _inodes[ino].Contents.Chunk(Block).Count(block => block.Any(value => value != 0));
+            return Task.FromResult<InodeState?>(state with { OnlineBlocks = (ulong)written });
         }
     }
 
@@ -361,11 +405,12 @@ internal sealed class SimulatedVolume : IArchiveVolume
             Inode stored;
             lock (_mutex)
                 stored = Get(ino);
+            byte[] mark = Xattrs.GetValueOrDefault((ino, Mark), []);
             found.Add(new InodeDescription(
                 inode,
                 await ListLinksAsync(ino, cancellationToken),
                 stored.IsPinned ? new Dictionary<string, byte[]> { [Pin.Xattr] = [Pin.Pinned] }
-                    : Damaged.Contains(ino) ? new Dictionary<string, byte[]> { [InodeDescription.DamagedXattr] = [] }
+                    : Damaged.Contains(ino) ? new Dictionary<string, byte[]> { [Mark] = mark }
                     : new Dictionary<string, byte[]>(),
                 await FindTagAsync(ino, cancellationToken),
                 await FindReleasedAsync(ino, inode.DataVersion, cancellationToken),
@@ -406,6 +451,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
         {
             var inode = Get(ino);
             _ = Xattrs.TryRemove((ino, attribute), out _);
+            if (attribute == Mark)
+                _ = Damaged.Remove(ino);
             _inodes[ino] = Touch(inode with { Index = [.. inode.Index.Where(name => name != attribute)] });
         }
 
@@ -447,6 +494,12 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task SetXattrAsync(ulong ino, string name, byte[] value, CancellationToken cancellationToken)
     {
         Xattrs[(ino, name)] = value;
+        lock (_mutex)
+        {
+            if (name == Mark && Damaged.Add(ino))
+                _inodes[ino] = Touch(Get(ino));
+        }
+
         return Task.CompletedTask;
     }
 
@@ -666,7 +719,14 @@ internal sealed class SimulatedVolume : IArchiveVolume
         }
     }
 
-    public Task<int> CountWaitingAsync(CancellationToken cancellationToken) => Task.FromResult(Waiting.Count);
+    public Task<IReadOnlyList<WaitingMount>> ListWaitingMountsAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<WaitingMount>>(WaitingMounts);
+
+    public IAsyncEnumerable<ulong> ListMarkedAsync(CancellationToken cancellationToken)
+    {
+        lock (_mutex)
+            return Damaged.Order().ToList().ToAsyncEnumerable();
+    }
 
     // The mtime stands in for it.
     public Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken)

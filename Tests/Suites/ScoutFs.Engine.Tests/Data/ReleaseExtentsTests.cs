@@ -142,6 +142,19 @@ internal sealed class ReleaseExtentsTests : MountedFixture
     }
 
     [Test]
+    public async Task Truncate_OfAnOfflineFileToItsSize_KeepsDataSeq()
+    {
+        ulong ino = await MakeFileAsync("f", new byte[4096]);
+        Assert.That(await Fs.ReleaseAsync(ino, 0, Block, await VersionAsync(ino), None), Is.EqualTo(FsError.None));
+        Assert.That(await Fs.SyncAsync(None), Is.EqualTo(FsError.None));
+        var before = await InodeAsync(ino);
+        await TruncateAsync(ino, Block);
+        var after = await InodeAsync(ino);
+        Assert.That(after.MetaSeq.Value, Is.GreaterThan(before.MetaSeq.Value));
+        Assert.That(after.DataSeq, Is.EqualTo(before.DataSeq));
+    }
+
+    [Test]
     public async Task Punch_UpToAMappedExtent_KeepsWhatItHasDone()
     {
         ulong ino = await MakeFileAsync("f", new byte[6 * 4096]);

@@ -2,7 +2,10 @@ using System;
 using System.Diagnostics;
 using System.IO;
 using System.Threading.Tasks;
+using Google.Protobuf;
 using NUnit.Framework;
+using ScoutFs.AdminApi;
+using ScoutFs.Volume.Offline.Repair;
 
 namespace ScoutFs.Integration.Tests.Archive;
 
@@ -192,6 +195,35 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         _ = await PrintAsync("link", first, second);
         Assert.That(File.Exists(second));
         Assert.That(Directory.GetFiles(folder), Is.EqualTo([first, second]));
+    }
+
+    [Test]
+    public async Task Accept_OfATree_RemovesItsMarksExceptOfCorruptFiles()
+    {
+        const string Mark = "scoutfs.hide.srch.damaged";
+        string tree = Directory.CreateDirectory(At("marked")).FullName;
+        var (doubted, corrupt, outside) = (Path.Join(tree, "doubted"), Path.Join(tree, "corrupt"), At("marked2"));
+        foreach (string file in new[] { doubted, corrupt, outside })
+        {
+            await File.WriteAllTextAsync(file, "text");
+            var (node, inside) = (await NodeAdminClient.FindOfFileAsync(file, default))!.Value;
+            using (node)
+            {
+                var state = await node.Archive.GetFileAsync(await node.Archive.FindFileAsync(inside, default), default);
+                byte[] value = file == corrupt ? DamageMark.ValueFor(state.DataVersion) : [];
+                await node.Archive.SetXattrAsync(state.Ino, Mark, ByteString.CopyFrom(value), default);
+            }
+        }
+
+        Assert.That((await CliRun.RunAsync("accept", "--dry-run", tree)).Output, Is.EqualTo(doubted + "\n"));
+        var run = await CliRun.RunAsync("accept", tree);
+        Assert.That((run.ExitCode, run.Output), Is.EqualTo((1, doubted + "\n")));
+        Assert.That(run.Error, Does.Contain($"{corrupt}: Its data differs"));
+        Assert.That(await PrintAsync("list-hidden-xattrs", doubted), Is.Empty);
+        Assert.That(await PrintAsync("list-hidden-xattrs", outside), Does.Contain(Mark));
+
+        await File.AppendAllTextAsync(corrupt, "more");
+        Assert.That((await CliRun.RunAsync("accept", corrupt)).Output, Is.EqualTo(corrupt + "\n"));
     }
 
     [Test]

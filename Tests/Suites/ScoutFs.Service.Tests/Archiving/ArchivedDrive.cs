@@ -93,6 +93,10 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     public async Task<FileResult> ReleaseAsync(string path) =>
         await ApplyAsync(await FileCommands.MakeReleasingAsync(_session, _report, None), path);
 
+    /// <summary><c>compare --marked --restore</c>; returns the exit code.</summary>
+    public Task<int> RestoreMarkedAsync() =>
+        CompareCommand.RunAsync(_session, [], restores: true, new FileOutput("matched", isJson: false), None);
+
     /// <summary><c>pin</c> or <c>unpin</c>; returns the result of the last file.</summary>
     public Task<FileResult> PinAsync(string path, bool isPinned) =>
         ApplyAsync(new FilePinning(Volume, isPinned ? FileCommands.MakeRecall(_session, _report) : null), path);

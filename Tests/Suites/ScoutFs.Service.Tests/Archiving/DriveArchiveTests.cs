@@ -61,6 +61,21 @@ internal sealed class DriveArchiveTests
     }
 
     [Test]
+    public async Task MarkedFiles_OnADrive_LoseTheirMarksOnlyIfTheArchiveHasTheirData()
+    {
+        await using var drive = await ArchivedDrive.CreateAsync(kept: ["/"]);
+        Expect(drive.Files.Write("/same", "archived"), drive.Files.Write("/newer", "archived"));
+        await drive.RunOnceAsync();
+        Expect(drive.Files.Write("/newer", "not archived"));
+        var (same, newer) = (await drive.FindAsync("/SAME"), await drive.FindAsync("/newer"));
+        await drive.Volume.SetXattrAsync(same, InodeDescription.DamagedXattr, [], None);
+        await drive.Volume.SetXattrAsync(newer, InodeDescription.DamagedXattr, [], None);
+        Assert.That(await drive.RestoreMarkedAsync(), Is.EqualTo(1));
+        Assert.That(await drive.Volume.ListMarkedAsync(None).ToListAsync(), Is.EqualTo([newer]));
+        Assert.That(drive.Files.Read("/newer"), Is.EqualTo("not archived"));
+    }
+
+    [Test]
     public async Task Names_ThatLinuxMadeSideBySide_AreRebuiltInTheirOrder()
     {
         await using var drive = await ArchivedDrive.CreateAsync();

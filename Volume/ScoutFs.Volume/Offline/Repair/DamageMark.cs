@@ -1,10 +1,12 @@
 using System;
+using System.Globalization;
+using System.Text;
 
 namespace ScoutFs.Volume.Offline.Repair;
 
-/// <summary>The xattr that a repair puts on regular files whose data may be wrong.</summary>
+/// <summary>The xattr that a repair or the archiver puts on regular files whose data may be wrong.</summary>
 /// <remarks>Administrators can search for it, and the archiver does not copy a file that has it.</remarks>
-internal static class DamageMark
+public static class DamageMark
 {
     /// <summary>The kinds of damage that get the mark.</summary>
     public const FileDamage Kinds =
@@ -14,6 +16,14 @@ internal static class DamageMark
     /// hold this version and later ones with other data.</summary>
     public const ulong VersionStep = 1UL << 32;
 
-    /// <summary>The name. The value is empty.</summary>
+    /// <summary>The name. A repair leaves the value empty.</summary>
     public static ReadOnlySpan<byte> Name => "scoutfs.hide.srch.damaged"u8;
+
+    /// <summary>The value which says that the data of a data_version differs from the archive's checksum.</summary>
+    public static byte[] ValueFor(ulong corruptVersion) =>
+        Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"corrupt {corruptVersion}"));
+
+    /// <summary>Whether only repairs have raised a data_version since it was that of a copy.</summary>
+    public static bool IsSameVersion(ulong version, ulong copied) =>
+        version >= copied && (version - copied) % VersionStep == 0;
 }

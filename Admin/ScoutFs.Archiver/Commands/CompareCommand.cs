@@ -1,0 +1,108 @@
+using System;
+using System.CommandLine;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Comparing;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary><c>compare</c>: checks online file data against the archive's checksums.</summary>
+internal static class CompareCommand
+{
+    /// <summary>The command.</summary>
+    public static Command Create()
+    {
+        var paths = new Argument<string[]>("PATH")
+        {
+            Description = "Files of the volume. A directory stands for all files below it.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        PathOperands.Validate(paths);
+        var marked = new Option<bool>("--marked")
+        {
+            Description = "Compare all files that are marked as damaged, in place of PATH.",
+        };
+        var restore = new Option<bool>("--restore")
+        {
+            Description = "Replace corrupt data with the archived data of the same version.",
+        };
+        var config = ArchiverSession.ConfigOption();
+        var json = FileOutput.JsonOption();
+        var command = new Command(
+            "compare",
+            "Compares the online data of files with the archive's SHA-256. Marks corrupt files as damaged, and removes "
+            + "the mark from files that match. Exits with status 1 if a file is corrupt or stays marked.")
+        {
+            paths, marked, restore, config, json,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(marked) == result.GetResult(paths)?.Tokens.Count > 0)
+                result.AddError("Give either PATH or --marked.");
+        });
+        command.SetAction(async (parse, cancellationToken) =>
+        {
+            using var session = await ArchiverSession.OpenAsync(parse.GetValue(config), cancellationToken);
+            var output = new FileOutput("matched", parse.GetValue(json));
+            return await RunAsync(
+                session, parse.GetValue(paths) ?? [], parse.GetValue(restore), output, cancellationToken);
+        });
+        return command;
+    }
+
+    /// <summary>Compares trees, or without paths the marked files.</summary>
+    /// <returns>The exit code.</returns>
+    internal static async Task<int> RunAsync(
+        ArchiverSession session, string[] paths, bool restores, FileOutput output, CancellationToken cancellationToken)
+    {
+        var volume = session.Volume;
+        await session.RequireAccessAsync(cancellationToken);
+        ulong fsid = (await volume.GetSpaceAsync(cancellationToken)).Fsid;
+        await using var records = LatestRecords.Of(
+            session.Store, fsid, await session.FindNumberAsync(cancellationToken));
+        var contents = FileCommands.ContentsOf(session);
+        var comparer = new DataComparer(volume, contents)
+        {
+            Reading = (bytes, _) =>
+            {
+                output.Report.Copy(bytes);
+                return Task.CompletedTask;
+            },
+        };
+        var comparing = new FileComparing(volume, contents, comparer, records, session.Settings.Archive.ParallelCount)
+        {
+            Restores = restores,
+        };
+        var walk = new TreeWalk(volume, comparing, output.Add);
+        return await output.RunAsync(async () =>
+        {
+            await (paths.Length > 0 ? walk.RunAsync(paths, cancellationToken) : WalkMarkedAsync());
+            await comparing.FinishAsync(cancellationToken);
+        });
+
+        async Task WalkMarkedAsync()
+        {
+            // The search finds a mark once it is committed.
+            await volume.SyncAsync(cancellationToken);
+            var rules = (await volume.GetNamesAsync(cancellationToken)).Local;
+            string root = volume.MountPoint.TrimEnd(Path.DirectorySeparatorChar) + Path.DirectorySeparatorChar;
+            await foreach (ulong[] inos in volume.ListMarkedAsync(cancellationToken).Chunk(ChangeArchiver.BatchInodes))
+            {
+                var files = await inos.ToAsyncEnumerable().Select(NameAsync).ToListAsync(cancellationToken);
+                await walk.RunAsync(files, cancellationToken);
+            }
+
+            async ValueTask<NamedFile> NameAsync(ulong ino, CancellationToken cancellation) => new(
+                await volume.TryFindPathAsync(ino, cancellation) is { } path
+                    ? root + rules.ToShown(path).Replace('/', Path.DirectorySeparatorChar)
+                    : FormattableString.Invariant($"inode {ino}"),
+                ino,
+                IsOperand: false);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using System;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Health;
+
+/// <summary>Records losses for <c>status</c>. Only a complete, full <c>verify</c> that finds none clears them.
+/// </summary>
+internal static class KnownLosses
+{
+    private const string BadCopies = "bad-copies";
+
+    /// <summary>Records that an offline file has no intact copy, if the store accepts the write. The caller reports
+    /// the loss in any case.</summary>
+    public static async Task TryNoteLostFileAsync(
+        IArchiveVolume volume, IObjectStore store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var epoch = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
+            await ScrubState.SetLostFilesAsync(store, epoch.Number, hasLostFiles: true, cancellationToken);
+        }
+        catch (Exception exception) when (exception is StoreException or IOException)
+        {
+            // The store is read-only, or the copy was read from another one.
+        }
+    }
+
+    /// <summary>Records that a copy is missing or damaged and was not repaired.</summary>
+    public static Task NoteBadCopyAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        StandingProblems.ReportAsync(
+            store,
+            fsid,
+            BadCopies,
+            "Copies are missing or damaged, and could not be repaired. \"scoutfs-archiver verify\" names them.",
+            cancellationToken);
+
+    /// <summary>Clears what <see cref="NoteBadCopyAsync"/> and the scrub have recorded.</summary>
+    public static async Task ClearBadCopiesAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    {
+        await StandingProblems.ClearAsync(store, fsid, BadCopies, cancellationToken);
+
+        // What the scrub could not repair has been repaired since, or is of an earlier version.
+        var scrub = await ScrubState.ReadAsync(store, fsid, cancellationToken);
+        if (scrub.Unrepaired + scrub.EarlierUnrepaired > 0)
+            await (scrub with { Unrepaired = 0, EarlierUnrepaired = 0 }).WriteAsync(store, fsid, cancellationToken);
+    }
+}

@@ -1,0 +1,189 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Commands;
+using ScoutFs.Archiver.Health;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Testing.Time;
+
+namespace ScoutFs.Archiver.Tests.Health;
+
+/// <summary>What one process has learned makes the status and the metrics of every other one unhealthy.</summary>
+internal sealed class HealthTests
+{
+    private const ulong Fsid = SimulatedVolume.Fsid;
+
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    private SimulatedSite _site = null!;
+    private ArchiverSettings _settings = null!;
+
+    private SimulatedStore Disk => _site.Disks['a'];
+
+    [SetUp]
+    public async Task BeginAsync()
+    {
+        _site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        _settings = new ArchiverSettings
+        {
+            Volume = "/mnt",
+            Name = "one",
+            Overdue = TimeSpan.FromHours(1),
+            RecallOverdue = TimeSpan.FromMinutes(15),
+            Store = new StoreSettings("", null, "", ""),
+            Archive = _site.Archive,
+            Release = _site.Release with { StartPercent = 100 },
+            Recall = new RecallSettings(1, 1, [], []),
+            Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
+        };
+        Assert.That(await ListProblemsAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Problem_Reported_StandsUntilItIsCleared()
+    {
+        Disk.DeniesDeleting = true;
+        await Disk.WriteTextAsync($"volumes/{Fsid:x16}/problems/Thumbs.db", "stray", None);
+        await StandingProblems.ReportAsync(Disk, Fsid, "test", "It is wrong.", None);
+        Assert.That(await ListProblemsAsync(), Is.EqualTo(["It is wrong."]));
+        await StandingProblems.ClearAsync(Disk, Fsid, "test", None);
+        Assert.That(await ListProblemsAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Monitor_WithoutARecentCheck_IsUnhealthy()
+    {
+        var monitor = new HealthMonitor(_site.Volume, Disk, _settings, _site.Time);
+        Assert.That(monitor.Problem, Is.Not.Null);
+        await monitor.CheckAsync(None);
+        Assert.That(monitor.Problem, Is.Null);
+        _site.Time.Advance(TimeSpan.FromMinutes(3));
+        Assert.That(monitor.Problem, Does.Contain("does not finish"));
+    }
+
+    [Test]
+    public async Task Loss_FoundByVerify_StandsUntilACompleteVerifyFindsNone()
+    {
+        _ = await _site.ReleaseAsync();
+        await _site.DamageAsync('a', 10);
+        _ = await _site.VerifyAsync();
+        Assert.That(await ListProblemsAsync(), Has.Some.Contain("lacks the data of offline files"));
+
+        _site.Volume.Oversized = 10;
+        _ = await _site.VerifyAsync();
+        Assert.That(await ListProblemsAsync(), Has.Some.Contain("lacks the data of offline files"));
+
+        _site.Volume.Oversized = null;
+        byte[] stored = Disk.Objects[(await _site.CopyOfAsync(10)).Key];
+        SimulatedSite.DataOf(10).CopyTo(stored, 0);
+        _ = await _site.VerifyAsync();
+        Assert.That(await ListProblemsAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Loss_FoundByAScrub_StandsDuringTheNext()
+    {
+        _ = await _site.ReleaseAsync();
+        _ = await _site.RunOnceAsync();
+        await _site.DamageAsync('a', 12);
+        _ = await _site.ScrubAsync();
+        _site.Time.Advance(TimeSpan.FromDays(2));
+        Assert.That((await _site.ScrubAsync(inodes: 1)).Unrepaired, Is.Zero);
+        Assert.That(await ListProblemsAsync(), Has.One.Contain("The scrub found"));
+    }
+
+    [Test]
+    public async Task Rollback_ToFilesWhoseCopiesHaveExpired_IsNeverHealthy([Values] bool hasExpired)
+    {
+        _ = await _site.ReleaseAsync();
+        var goBack = _site.Volume.TakeSnapshot();
+        _site.Volume.Write(10, "file10", [1]);
+        _ = await _site.RunOnceAsync();
+        if (hasExpired)
+            await _site.CleanAsync();
+        goBack();
+        Assert.That(await ListProblemsAsync(), Has.One.Contain("rolled back"));
+        _ = await _site.RunOnceAsync();
+        Assert.That(await ListProblemsAsync(), hasExpired ? Has.One.Contain("lacks the data") : Is.Empty);
+        var file = (await _site.Volume.DescribeAsync([10], None))[0];
+        Assert.That(
+            await ExplainCommand.FindLossAsync(_site.Contents, file, None),
+            hasExpired ? Does.Contain("cannot be recalled") : Is.Null);
+    }
+
+    [Test]
+    public async Task File_Marked_IsUnhealthyBeforeAnArchiverReachesIt()
+    {
+        _ = _site.Volume.Damaged.Add(10);
+        Assert.That(await ListProblemsAsync(), Has.One.Contain("1 files are marked as damaged"));
+    }
+
+    [TestCase(7UL, 60, null)]
+    [TestCase(7UL, 1000, "A recall on the node 10.0.0.2 (mount 0000000000000007) is overdue")]
+    [TestCase(8UL, 60, "no archiver is running there")]
+    public async Task Reader_OnAnotherNode_IsUnhealthyIfUnservedOrOverdue(ulong served, int seconds, string? problem)
+    {
+        var group = new MoverGroup(Disk, Fsid, "other", _site.Time) { MountId = served };
+        await group.BeatAsync(new ChangePositions(), None);
+        _site.Volume.WaitingMounts.Add(new WaitingMount(7, "10.0.0.2", _site.Time.GetUtcNow().AddSeconds(-seconds)));
+        Assert.That(await ListProblemsAsync(), problem is null ? Is.Empty : Has.One.Contain(problem));
+    }
+
+    [Test]
+    public async Task ScrubAndCleaning_NotDoneForTwoIntervals_AreOverdue()
+    {
+        var day = TimeSpan.FromDays(1);
+        _settings = _settings with { Clean = new(day, day), Scrub = new(day, 0) };
+        _site.Time.Advance(2 * day);
+        Assert.That(await ListProblemsAsync(), Is.Empty);
+        _site.Time.Advance(day);
+        _ = await _site.ScrubAsync(inodes: 1);
+        await MaintenanceTimes.NoteCleanedAsync(Disk, Fsid, _site.Time, None);
+        _site.Time.Advance(3 * day);
+        Assert.That(
+            await ListProblemsAsync(), Has.One.Contain("Cleaning is overdue").And.One.Contain("scrub is overdue"));
+        _ = await _site.ScrubAsync();
+        Assert.That(await ListProblemsAsync(), Has.One.Contain("Cleaning is overdue").And.Count.EqualTo(1));
+    }
+
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Cleaning_DueSinceBeforeARestart_IsNotPostponed(CancellationToken cancellationToken)
+    {
+        var year = TimeSpan.FromDays(365);
+        _site.Time.Advance(year);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var mover = new Mover(
+            _site.Volume,
+            Disk,
+            _settings with { Clean = new(year, year) },
+            _site.Report,
+            new ScaledTime(0.001) { Calendar = _site.Time });
+        var running = mover.RunAsync(ending.Token);
+        while ((await MaintenanceTimes.ReadAsync(Disk, Fsid, cancellationToken)).Cleaned is null)
+            await Task.Delay(10, cancellationToken);
+        await ending.CancelAsync();
+        await running;
+        Assert.That((await MaintenanceTimes.ReadAsync(Disk, Fsid, None)).Cleaned, Is.EqualTo(_site.Time.GetUtcNow()));
+    }
+
+    // The metrics must agree.
+    private async Task<List<string>> ListProblemsAsync()
+    {
+        var epoch = await VolumeEpoch.FindAsync(_site.Volume, Disk, None);
+        var status = await new StatusReader(_site.Volume, Disk, _site.Time).ReadAsync(epoch, _settings.Release, None);
+        var problems = status.ListProblems(_settings).ToList();
+        var monitor = new HealthMonitor(_site.Volume, Disk, _settings, _site.Time);
+        await monitor.CheckAsync(None);
+        Assert.That(monitor.Problem, Is.EqualTo(problems.FirstOrDefault()));
+        return problems;
+    }
+}
