@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -213,6 +214,8 @@ internal sealed class PartTransfer(
             report(isRepaired ? $"{fault} It is copied again." : fault + advice);
             if (!isRepaired)
                 _ = Interlocked.Increment(ref _lostCount);
+            if (!isRepaired && isOwn)
+                await KnownLosses.NoteBadCopyAsync(contents.Store, ownFsid, cancellationToken);
         }
     }
 }

@@ -44,7 +44,7 @@ internal sealed class FileComparingTests
     }
 
     [Test]
-    public async Task Marks_OfARepair_AreClearedOrRestoredByTheData([Values] bool hasContainers, [Values] bool losesRoot)
+    public async Task Marks_OfARepair_AreJudgedByTheData([Values] bool hasContainers, [Values] bool losesRoot)
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers);
         site.Volume.Corrupt(11, 0);
