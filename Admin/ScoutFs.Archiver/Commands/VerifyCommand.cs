@@ -52,6 +52,7 @@ internal static class VerifyCommand
                 Replicator = replicator,
             };
             await check.RunAsync(positions, cancellationToken);
+            await check.NoteTimeAsync(cancellationToken);
             if (replicator.ObjectCount > 0)
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
         });

@@ -96,6 +96,8 @@ internal sealed class ArchiveCheck
     /// <summary>Online files that were compared with their checksums.</summary>
     public long OnlineCount => Volatile.Read(ref _onlineCount);
 
+    private bool IsFull => !IsQuick && _copies!.Unavailable.Count == 0;
+
     /// <summary>Checks everything, and records the outcome for <c>status</c>.</summary>
     /// <param name="positions">How far the movers were before this call.</param>
     /// <param name="cancellationToken">Cancels the check. Completed repairs are kept.</param>
@@ -159,17 +161,20 @@ internal sealed class ArchiveCheck
         }
     }
 
+    /// <summary>Records the time of a run that has examined every inode.</summary>
+    public Task NoteTimeAsync(CancellationToken cancellationToken) => _isIncomplete
+        ? Task.CompletedTask
+        : MaintenanceTimes.NoteCheckedAsync(_store, _fsid, IsFull, _time, cancellationToken);
+
     // Losses were recorded when they were found. A quick check does not see damage, so it clears none.
     private async Task RecordOutcomeAsync(CancellationToken cancellationToken)
     {
         if (_isIncomplete)
             return;
-        bool isFull = !IsQuick && _copies!.Unavailable.Count == 0;
         if (!IsQuick && !_hasLostFiles && (await ScrubState.ReadAsync(_store, _fsid, cancellationToken)).HasLostFiles)
             await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: false, cancellationToken);
-        if (isFull && FaultCount == RepairedCount)
+        if (IsFull && FaultCount == RepairedCount)
             await KnownLosses.ClearBadCopiesAsync(_store, _fsid, cancellationToken);
-        await MaintenanceTimes.NoteCheckedAsync(_store, _fsid, isFull, _time, cancellationToken);
     }
 
     private async Task NoteLostFileAsync(CancellationToken cancellationToken)

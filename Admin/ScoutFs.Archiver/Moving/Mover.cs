@@ -381,9 +381,15 @@ internal sealed class Mover : IDisposable
         _life!.Number != (await _volume.GetSpaceAsync(cancellationToken)).Fsid
         && (await MaintenanceTimes.ReadAsync(_store, _life.Number, cancellationToken)).Checked is null;
 
-    private Task CheckEpochAsync(CancellationToken cancellationToken) =>
-        new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Say, _time) { IsQuick = true }
-            .RunAsync(new ChangePositions(), cancellationToken);
+    private async Task CheckEpochAsync(CancellationToken cancellationToken)
+    {
+        var check = new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Say, _time)
+        {
+            IsQuick = true,
+        };
+        await check.RunAsync(new ChangePositions(), cancellationToken);
+        await check.NoteTimeAsync(cancellationToken);
+    }
 
     private async Task AwaitEpochCheckAsync(CancellationToken cancellationToken)
     {

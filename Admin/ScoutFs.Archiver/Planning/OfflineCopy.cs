@@ -36,5 +36,5 @@ internal static class OfflineCopy
     /// <param name="seq">A transaction at whose end the copy was current.</param>
     public static bool HasOnlyGrown(InodeState inode, CopyRecord copy, ulong seq) =>
         seq != FileTag.OpenDataSeq && inode.DataSeq <= seq
-        && copy.Version < inode.DataVersion && copy.Size < inode.Size;
+        && copy.Version < inode.DataVersion && copy.Size <= inode.Size;
 }

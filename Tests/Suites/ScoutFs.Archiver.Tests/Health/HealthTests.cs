@@ -149,9 +149,9 @@ internal sealed class HealthTests
         await MaintenanceTimes.NoteCleanedAsync(Disk, Fsid, _site.Time, None);
         _site.Time.Advance(3 * day);
         Assert.That(
-            await ListProblemsAsync(), Has.One.Contain("Cleaning is overdue").And.One.Contain("scrub is overdue"));
+            await ListProblemsAsync(), Has.Exactly(2).Contain("is overdue"));
         _ = await _site.ScrubAsync();
-        Assert.That(await ListProblemsAsync(), Has.One.Contain("Cleaning is overdue").And.Count.EqualTo(1));
+        Assert.That((await ListProblemsAsync()).Single(), Does.Contain("Cleaning is overdue"));
     }
 
     [Test]

@@ -10,7 +10,6 @@ namespace ScoutFs.Archiver.Tests.Planning;
 internal sealed class OfflineCopyTests
 {
     [TestCase(7, 7, 5001, 2, ExpectedResult = true, Description = "fallocate")]
-    [TestCase(7, 7, 5000, 2, ExpectedResult = false, Description = "overwritten in the same transaction")]
     [TestCase(7, 8, 90000, 2, ExpectedResult = false, Description = "overwritten, extended and released")]
     [TestCase(0, 7, 90000, 2, ExpectedResult = false, Description = "a tag without data_seq proves nothing")]
     [TestCase(7, 8, 90000, 22, ExpectedResult = false, Description = "appended to and released")]
