@@ -17,7 +17,7 @@ namespace ScoutFs.Archiver.Catalogue;
 /// volumes/FSID/reached/SEQ                               a seq that the volume has committed
 /// </code>
 /// File data is keyed by FSID, inode number and data_version, which never identify other data. A copy that two movers
-/// make, or that is repeated after a crash, is therefore the same object. A volume that was rolled back to a snapshot
+/// make, or that is repeated after a crash, is therefore the same object. A volume that was rolled back or cloned
 /// gets a different FSID here (<see cref="Moving.VolumeEpoch"/>).
 /// </remarks>
 internal static class ArchiveKeys
@@ -35,6 +35,9 @@ internal static class ArchiveKeys
     public static string OfContents(ulong fsid, ulong ino, ulong version) => string.Create(
         CultureInfo.InvariantCulture,
         $"{OfVolume(fsid)}{Contents}/{ino >> FolderShift:x}/{ino:x}.{version:x}");
+
+    /// <summary>A key for data whose usual key is taken by other bytes. No other copy has it.</summary>
+    public static string NewAlternative(string key) => $"{key}.alt{Guid.NewGuid():n}";
 
     /// <summary>A copy of a file that changed while it was read. No other copy has that key.</summary>
     public static string NewBusyContents(ulong fsid, ulong ino, ulong version) =>
@@ -75,6 +78,14 @@ internal static class ArchiveKeys
 
     /// <summary>A dummy object that tests whether the store accepts writes or deletions.</summary>
     public static string Probe(ulong fsid) => OfVolume(fsid) + "probe";
+
+    /// <summary>The name of an object that is directly in a folder and consists of so many hexadecimal digits and an
+    /// ending; null for any other, such as a file that a file manager has left.</summary>
+    public static string? HexNameOf(string key, string folder, int digits, string ending = "") =>
+        key.Length == folder.Length + digits + ending.Length && key.EndsWith(ending, StringComparison.Ordinal)
+        && key.Substring(folder.Length, digits) is var name && name.All(char.IsAsciiHexDigitLower)
+            ? name
+            : null;
 
     /// <summary>Folder of movers.</summary>
     public static string Movers(ulong fsid) => OfVolume(fsid) + "movers/";

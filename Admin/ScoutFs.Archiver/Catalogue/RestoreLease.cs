@@ -13,6 +13,8 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <param name="Until">The restore may create files until then, in seconds since 1970; 0: it has ended.</param>
 internal sealed record RestoreLease(string Key, ulong? Volume, ulong Seq, long Until)
 {
+    private const int IdDigits = 32;
+
     /// <summary>The leases on the copies of a volume.</summary>
     public static async Task<IReadOnlyList<RestoreLease>> ListAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken)
@@ -20,7 +22,8 @@ internal sealed record RestoreLease(string Key, ulong? Volume, ulong Seq, long U
         var leases = new List<RestoreLease>();
         await foreach (var found in store.ListAsync(ArchiveKeys.Restores(fsid), cancellationToken))
         {
-            if (await store.ReadTextAsync(found.Key, cancellationToken) is { } text)
+            if (ArchiveKeys.HexNameOf(found.Key, ArchiveKeys.Restores(fsid), IdDigits) is not null
+                && await store.ReadTextAsync(found.Key, cancellationToken) is { } text)
                 leases.Add(Parse(found.Key, text));
         }
 

@@ -13,6 +13,11 @@ namespace ScoutFs.Archiver.Catalogue;
 internal sealed record VolumeRecord
 {
     private const string Folder = "index/";
+    private const string Ending = ".json";
+    private const int NumberDigits = 16;
+
+    // FSIDs are random, so those of unrelated volumes are much further apart.
+    private const ulong MaxLives = 1 << 16;
 
     /// <summary>The FSID, in hexadecimal.</summary>
     [JsonPropertyName("fsid")]
@@ -26,24 +31,40 @@ internal sealed record VolumeRecord
     [JsonPropertyName("time")]
     public required long Time { get; init; }
 
-    /// <summary>All volumes of an archive.</summary>
+    /// <summary>The volume's number in the archive.</summary>
+    [JsonIgnore]
+    public ulong Number => ParseNumber(Fsid);
+
+    /// <summary>Whether a number is one that a volume gets by rollbacks, or one that its clones get.</summary>
+    public static bool AreKin(ulong fsid, ulong number) => unchecked(number - fsid) < MaxLives;
+
+    /// <summary>The key of the record of a volume.</summary>
+    public static string KeyOf(ulong fsid) => $"{Folder}{fsid:x16}{Ending}";
+
+    /// <summary>The numbers of all volumes of an archive.</summary>
+    public static Task<IReadOnlyList<ulong>> ListNumbersAsync(IObjectStore store, CancellationToken cancellation) =>
+        ListNumbersAsync(store, Folder, Ending, cancellation);
+
+    /// <summary>All volumes of an archive. One whose record is damaged has no mount point and no time.</summary>
     public static async Task<IReadOnlyList<VolumeRecord>> ListAsync(
         IObjectStore store, CancellationToken cancellationToken)
     {
         var volumes = new List<VolumeRecord>();
-        await foreach (var found in store.ListAsync(Folder, cancellationToken))
+        foreach (ulong number in await ListNumbersAsync(store, cancellationToken))
         {
-            await using var stream = await store.OpenAsync(found.Key, 0, null, cancellationToken);
+            var volume = new VolumeRecord { Fsid = $"{number:x16}", MountPoint = "", Time = 0 };
             try
             {
-                if (await JsonSerializer.DeserializeAsync(
-                    stream, CatalogueJson.Default.VolumeRecord, cancellationToken) is { } volume)
-                    volumes.Add(volume);
+                string text = await store.ReadTextAsync(KeyOf(number), cancellationToken) ?? "";
+                if (JsonSerializer.Deserialize(text, CatalogueJson.Default.VolumeRecord) is { } found)
+                    volume = found with { Fsid = volume.Fsid };
             }
-            catch (JsonException exception)
+            catch (JsonException)
             {
-                throw new StoreException($"{found.Key} in {store.Name} is damaged: {exception.Message}");
+                // Its catalogue does not depend on the record.
             }
+
+            volumes.Add(volume);
         }
 
         return volumes;
@@ -68,10 +89,15 @@ internal sealed record VolumeRecord
         IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken) =>
         await store.FindLengthAsync(KeyOfHeir(fsid, heir), cancellationToken) is not null;
 
+    /// <summary>The volumes that use the copies of this one.</summary>
+    public static Task<IReadOnlyList<ulong>> ListHeirsAsync(
+        IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        ListNumbersAsync(store, ArchiveKeys.Heirs(fsid), "", cancellationToken);
+
     /// <summary>Whether another volume was rebuilt from the copies of this one.</summary>
     public static async Task<bool> HasHeirsAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
-        await store.ListAsync(ArchiveKeys.Heirs(fsid), cancellationToken).AnyAsync(cancellationToken);
+        (await ListHeirsAsync(store, fsid, cancellationToken)).Count > 0;
 
     /// <summary>Writes the record of a volume.</summary>
     public static async Task WriteAsync(
@@ -79,11 +105,23 @@ internal sealed record VolumeRecord
     {
         string name = fsid.ToString("x16", CultureInfo.InvariantCulture);
         var volume = new VolumeRecord { Fsid = name, MountPoint = mountPoint, Time = time };
-        await using var writer = store.Create($"{Folder}{name}.json", 0);
+        await using var writer = store.Create(KeyOf(fsid), 0);
         byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(volume, CatalogueJson.Default.VolumeRecord);
         await writer.WriteAsync(bytes, cancellationToken);
         await writer.CompleteAsync(cancellationToken);
     }
 
-    private static string KeyOfHeir(ulong fsid, ulong heir) => $"{ArchiveKeys.Heirs(fsid)}{heir:x16}";
+    /// <summary>The object that <see cref="AddHeirAsync"/> writes.</summary>
+    public static string KeyOfHeir(ulong fsid, ulong heir) => $"{ArchiveKeys.Heirs(fsid)}{heir:x16}";
+
+    private static ulong ParseNumber(string digits) =>
+        ulong.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+
+    private static async Task<IReadOnlyList<ulong>> ListNumbersAsync(
+        IObjectStore store, string folder, string ending, CancellationToken cancellationToken) =>
+        await store.ListAsync(folder, cancellationToken)
+            .Select(found => ArchiveKeys.HexNameOf(found.Key, folder, NumberDigits, ending))
+            .OfType<string>()
+            .Select(ParseNumber)
+            .ToListAsync(cancellationToken);
 }

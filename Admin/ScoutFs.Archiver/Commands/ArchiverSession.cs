@@ -1,5 +1,6 @@
 using System;
 using System.CommandLine;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
@@ -62,17 +63,22 @@ internal sealed class ArchiverSession : IDisposable
     }
 
     /// <summary>The volume's number in the archive. A rollback of volume or store is reported.</summary>
-    public async Task<ulong> FindNumberAsync(CancellationToken cancellationToken)
-    {
-        var epoch = await VolumeEpoch.FindAsync(Volume, Store, cancellationToken);
-        if (epoch.Notice is { } notice)
-            await Console.Error.WriteLineAsync(notice);
-        if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
-        {
-            await Console.Error.WriteLineAsync(
-                $"The archive {Store.Name} was rolled back. \"scoutfs-archiver run\" repairs it from the volume.");
-        }
+    public async Task<ulong> FindNumberAsync(CancellationToken cancellationToken) =>
+        (await FindEpochAsync(cancellationToken)).Number;
 
+    /// <summary>The same for a command that writes to the archive or releases files.</summary>
+    public async Task<VolumeEpoch> BeginEpochAsync(CancellationToken cancellationToken)
+    {
+        var epoch = await FindEpochAsync(cancellationToken);
+        await epoch.BeginAsync(cancellationToken);
+        return epoch;
+    }
+
+    /// <summary>The same for a command that records deletions.</summary>
+    public async Task<ulong> ClaimNumberAsync(CancellationToken cancellationToken)
+    {
+        var epoch = await BeginEpochAsync(cancellationToken);
+        await epoch.ClaimAsync(cancellationToken);
         return epoch.Number;
     }
 
@@ -120,6 +126,8 @@ internal sealed class ArchiverSession : IDisposable
         var faults = await replicator.SyncAsync(cancellationToken);
         foreach (var (store, fault) in faults)
             Warn(Replicator.Describe(store, fault));
+        foreach (string notice in Stores.All.Select(store => store.VersionNotice).OfType<string>())
+            Warn(notice);
         return faults.Count == 0 && replicator.LostCount == 0;
     }
 
@@ -131,4 +139,18 @@ internal sealed class ArchiverSession : IDisposable
     }
 
     private static void Warn(string message) => Console.Error.WriteLine(NameText.Escape(message));
+
+    private async Task<VolumeEpoch> FindEpochAsync(CancellationToken cancellationToken)
+    {
+        var epoch = await VolumeEpoch.FindAsync(Volume, Store, cancellationToken);
+        if (epoch.Notice is { } notice)
+            await Console.Error.WriteLineAsync(notice);
+        if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
+        {
+            await Console.Error.WriteLineAsync(
+                $"The archive {Store.Name} was rolled back. \"scoutfs-archiver run\" repairs it from the volume.");
+        }
+
+        return epoch;
+    }
 }

@@ -35,7 +35,9 @@ internal static class CleanCommand
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
-        ulong number = await session.FindNumberAsync(cancellationToken);
+        ulong number = await (isDry
+            ? session.FindNumberAsync(cancellationToken)
+            : session.ClaimNumberAsync(cancellationToken));
         if (!isDry)
             await session.FillFirstAsync(number, cancellationToken);
         var cleaner = new CatalogueCleaner(
@@ -61,7 +63,7 @@ internal static class CleanCommand
         if (await VolumeRecord.HasHeirsAsync(session.Store, number, cancellationToken))
         {
             await Console.Error.WriteLineAsync(
-                "No copies are deleted, because another volume was rebuilt from them. If that was a rehearsal, see "
+                "No copies are deleted, because a clone or a rebuilt volume uses them. If that no longer exists, see "
                 + "docs/how-to/rebuild-from-the-archive.md.");
         }
 

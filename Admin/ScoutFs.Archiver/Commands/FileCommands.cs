@@ -56,6 +56,9 @@ internal static class FileCommands
         var epoch = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
         if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
             throw new StoreException($"{store.Name} was rolled back. Let \"scoutfs-archiver run\" repair it first.");
+        if (epoch.Notice is { } notice)
+            report.Say(notice);
+        await epoch.BeginAsync(cancellationToken);
 
         // No mover may have run yet, and a rebuild finds volumes by this record.
         await VolumeRecord.WriteAsync(
@@ -83,7 +86,7 @@ internal static class FileCommands
 
     /// <summary>The file data in a session's archive.</summary>
     public static ContentsArchive ContentsOf(ArchiverSession session) =>
-        new(session.Volume, session.Store, session.Settings.Archive.ReadsBack);
+        new(session.Volume, session.Stores.First, session.Settings.Archive.ReadsBack);
 
     /// <summary>The operation of <c>release</c>.</summary>
     public static async Task<IFileOperation> MakeReleasingAsync(
@@ -93,7 +96,7 @@ internal static class FileCommands
         await session.RequireAccessAsync(cancellationToken);
         if (await LinuxReaders.WhyNotReleaseAsync(volume, settings.Release, cancellationToken) is { } refusal)
             throw new NodeException(refusal);
-        ulong number = await session.FindNumberAsync(cancellationToken);
+        ulong number = (await session.BeginEpochAsync(cancellationToken)).Number;
         var (exclude, time) = (settings.Archive.Exclude, TimeProvider.System);
         var releaser = new SpaceReleaser(volume, number, settings.Release, exclude, ContentsOf(session), report, time);
         return new FileReleasing(volume, releaser, new ExcludedPaths(exclude), time);

@@ -1,11 +1,11 @@
 using System;
-using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -48,12 +48,13 @@ internal static class RebuildCommand
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken, volume: into);
         await session.CombineStoresAsync(cancellationToken);
-        ulong number = await session.FindNumberAsync(cancellationToken);
-        var volumes = await VolumeRecord.ListAsync(session.Store, cancellationToken);
-        ulong fsid = Choose(volumes, number, lost);
+        var store = new DeferredObjects(
+            session.Volume, session.Store, [.. session.Stores.All.Where(one => one.IsReadable)]);
+        ulong number = (await VolumeEpoch.FindAsync(session.Volume, store, cancellationToken)).Number;
+        ulong fsid = await VolumeChoice.ChooseAsync(store, number, lost, cancellationToken);
         await LocationChecks.RequireRebuildTargetAsync(
-            session.Volume.MountPoint, session.Store, fsid, number, cancellationToken);
-        if (await RebuildMark.IsUsedSinceAsync(session.Volume, session.Store, number, cancellationToken))
+            session.Volume.MountPoint, store, fsid, number, cancellationToken);
+        if (await RebuildMark.IsUsedSinceAsync(session.Volume, store, number, cancellationToken))
         {
             throw new NodeException(
                 $"The volume at {session.Volume.MountPoint} was rebuilt and has been in use since. Nothing was "
@@ -70,29 +71,29 @@ internal static class RebuildCommand
         VolumeRebuild? rebuild = null;
         await ProgressLine.RunAsync(() => Describe(rebuild?.Result), async report =>
         {
-            rebuild = new VolumeRebuild(session.Volume, session.Store, message => report(NameText.Escape(message)));
+            rebuild = new VolumeRebuild(session.Volume, store, message => report(NameText.Escape(message)));
             long time = at?.ToUnixTimeSeconds() ?? long.MaxValue;
             await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.ParallelCount, cancellationToken);
         });
         Console.WriteLine(Describe(rebuild!.Result));
+        await AdviseAsync(session, store, cancellationToken);
         return rebuild.Result is { FaultCount: 0, OutdatedCount: 0 } ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    private static ulong Choose(IReadOnlyCollection<VolumeRecord> volumes, ulong own, string? wanted)
+    private static async Task AdviseAsync(ArchiverSession session, DeferredObjects store, CancellationToken end)
     {
-        string name = own.ToString("x16", CultureInfo.InvariantCulture);
-        var others = volumes.Where(volume => volume.Fsid != name).ToList();
-        var chosen = wanted is null ? others : others.FindAll(volume => volume.Fsid == wanted);
-        if (chosen is [var only])
-            return ulong.Parse(only.Fsid, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
-        string list = string.Join("\n", others.OrderBy(volume => volume.Time).Select(volume =>
-            $"  {volume.Fsid}  {volume.MountPoint}, archived until "
-            + DateTimeOffset.FromUnixTimeSeconds(volume.Time).ToString("u", CultureInfo.InvariantCulture)));
-        throw new NodeException(
-            others.Count == 0
-                ? "The archive contains no other volume to rebuild from."
-                : $"Select the lost volume with --from:\n{list}",
-            ExitCodes.Usage);
+        if (store.Fault is { } fault)
+        {
+            await Console.Error.WriteLineAsync(NameText.Escape(
+                $"{fault} The rebuild did not need that. Until the archiver of the new volume can write to the "
+                + "archive, do not let the old volume clean it."));
+        }
+
+        if (await session.Stores.First.CheckAsync(end) is { } refusal)
+        {
+            await Console.Error.WriteLineAsync(NameText.Escape(
+                $"With this configuration the archiver recalls files, but archives no changes: {refusal}"));
+        }
     }
 
     private static string Describe(RebuildResult? result) => result is null

@@ -7,16 +7,19 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Commands;
 
 /// <summary><c>restore</c>: makes a new file or tree from a deleted or earlier one.</summary>
 internal sealed class RestoreCommand(
-    ArchiverSession session, HistorySearch search, RestoreGuard guard, FileOutput output)
+    ArchiverSession session, HistorySearch search, RestoreGuard guard, DeferredObjects leases, FileOutput output)
 {
     private bool _hasArchived;
 
@@ -85,14 +88,29 @@ internal sealed class RestoreCommand(
     public static async Task<int> RunAsync(
         ArchiverSession session, Wanted wanted, FileOutput output, CancellationToken cancellationToken)
     {
+        string? fault = await session.Stores.First.CheckAsync(cancellationToken);
+        if (fault is not null)
+            await session.CombineStoresAsync(cancellationToken);
         var search = await HistorySearch.OpenAsync(session, wanted.From, cancellationToken);
+        var leases = new DeferredObjects(session.Volume, session.Store, fault is null ? [session.Store] : []);
         var guard = new RestoreGuard(
-            session.Volume, session.Store, search.OwnNumber, search.Catalogue.Number, TimeProvider.System);
-        var restore = new RestoreCommand(session, search, guard, output) { At = wanted.At, Version = wanted.Version };
+            session.Volume, leases, search.OwnNumber, search.Catalogue.Number, TimeProvider.System);
+        var restore = new RestoreCommand(session, search, guard, leases, output)
+        {
+            At = wanted.At,
+            Version = wanted.Version,
+        };
         return await output.RunAsync(async () =>
         {
-            await session.RequireAccessAsync(cancellationToken);
+            if (await ArchiveAccess.FindOwnerAsync(session.Volume, cancellationToken) is { } owner)
+                throw new StoreException(ArchiveAccess.DescribeOwner(owner, session.Store.Name));
             await guard.RunAsync(RestoreAllAsync, cancellationToken);
+            if (leases.HasDeferred && guard.HasBorrowed)
+            {
+                output.Report.Say(
+                    $"{fault ?? leases.Fault} The restored files get copies of their own when the archiver can write "
+                    + "to the first store.");
+            }
 
             // A skipped record may have been a newer version, or a file of the tree.
             foreach (string damage in search.Catalogue.Damage)
@@ -178,11 +196,14 @@ internal sealed class RestoreCommand(
     private async Task RestoreAsync(
         InodeRecord record, long end, TreeRestore.Place place, bool isResuming, CancellationToken cancellationToken)
     {
-        // First, so that nothing is created if the store cannot take the new copies.
-        var archiving = await FileCommands.MakeArchivingAsync(session, output.Report, cancellationToken);
+        // First, so that nothing is created if the store must be repaired.
+        var archiving = leases.HasDeferred
+            ? null
+            : await FileCommands.MakeArchivingAsync(session, output.Report, cancellationToken);
         var restoring = new FileRestoring(session.Volume, FileCommands.MakeRecall(session, output.Report), archiving);
         var walk = new TreeWalk(session.Volume, restoring, output.Add);
-        var restorer = new InodeRestorer(session.Volume, FileCommands.ContentsOf(session)) { IsBorrowing = true };
+        var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
+        var restorer = new InodeRestorer(session.Volume, contents) { IsBorrowing = true };
         var restore = new TreeRestore(session.Volume, restorer, DateTimeOffset.UtcNow.ToUnixTimeSeconds(), Fail)
         {
             IsResuming = isResuming,
@@ -201,7 +222,7 @@ internal sealed class RestoreCommand(
             var found = await session.Volume.DescribeAsync([top], cancellationToken);
             if (found.Any(directory => RestoreMarker.Of(directory.Xattrs) is not null))
                 output.Report.Say($"{place.Path} is unfinished. Correct the cause, and repeat the command to resume.");
-            else
+            else if (archiving is not null)
                 await archiving.RunAsync(found, (_, result) => Fail(place.Path, result.Message!), cancellationToken);
         }
         else
@@ -221,7 +242,7 @@ internal sealed class RestoreCommand(
 
         async Task<bool> ArchiveAsync(ulong ino)
         {
-            (output.Phase, _hasArchived) = (null, true);
+            (output.Phase, _hasArchived) = (null, archiving is not null);
             long failed = output.FailedCount;
             await walk.RunAsync(new NamedFile(place.Path, ino, IsOperand: true), type.IsDirectory, cancellationToken);
             return output.FailedCount == failed;

@@ -34,7 +34,7 @@ internal static class VerifyCommand
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
-        ulong number = await session.FindNumberAsync(cancellationToken);
+        ulong number = (await session.BeginEpochAsync(cancellationToken)).Number;
         var (positions, _) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
         ArchiveCheck? check = null;
         await ProgressLine.RunAsync(() => Describe(check), async report =>

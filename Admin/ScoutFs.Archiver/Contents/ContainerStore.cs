@@ -3,10 +3,12 @@ using System.Buffers;
 using System.Collections.Generic;
 using System.IO;
 using System.IO.Compression;
+using System.Linq;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Contents;
@@ -15,41 +17,74 @@ namespace ScoutFs.Archiver.Contents;
 internal sealed class ContainerStore(IObjectStore store)
 {
     /// <summary>Writes a container and its index. They are durable after the next flush.</summary>
-    /// <param name="key">A key that the store does not have.</param>
+    /// <param name="key">Its key.</param>
     /// <param name="image">The container.</param>
     /// <param name="index">Its members.</param>
     /// <param name="readsBack">The container is read once and compared.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <param name="repaired">The keys whose objects may be replaced, because the image has all their intact data.
+    /// </param>
+    /// <exception cref="StoreException"><c>IsConflict</c>: another container has the key.</exception>
     public async Task WriteAsync(
         string key,
         ContainerImage image,
         IReadOnlyList<MemberRecord> index,
         bool readsBack,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        IReadOnlyCollection<string>? repaired = null)
     {
         // The index first: cleaning cannot judge a container without one.
         byte[] lines = Compress(index);
-        await StoreRetry.OnceAsync(() => PutAsync(ContainerKey.IndexOf(key), lines, cancellationToken));
-        await StoreRetry.OnceAsync(() => PutAsync(key, image.Bytes, cancellationToken));
-        if (readsBack)
-            await StoreRetry.OnceAsync(CompareAsync);
+        await StoreRetry.OnceAsync(() => PutAsync(ContainerKey.IndexOf(key), lines));
+        await StoreRetry.OnceAsync(() => PutAsync(key, image.Bytes));
+        try
+        {
+            if (readsBack)
+            {
+                await StoreRetry.OnceAsync(CompareAsync);
+                return;
+            }
+        }
+        catch (StoreException exception) when (exception.IsCold)
+        {
+            // The store makes its objects cold immediately.
+            if (await store.FindLengthAsync(key, cancellationToken) != image.Bytes.Length)
+                throw Differs();
+        }
+
+        await UnverifiedCopies.AddAsync(store, key, cancellationToken);
+
+        async Task PutAsync(string name, ReadOnlyMemory<byte> bytes)
+        {
+            await using var writer = store.Create(name, bytes.Length);
+            await writer.WriteAsync(bytes, cancellationToken);
+            if (repaired?.Contains(name) == true)
+                await writer.CompleteAsync(cancellationToken);
+            else if (!await writer.TryCompleteNewAsync(cancellationToken) && !await HasAsync(name, bytes))
+                throw new StoreException($"{name} in {store.Name} exists, with other data.") { IsConflict = true };
+        }
 
         async Task CompareAsync()
+        {
+            if (!await HasAsync(key, image.Bytes))
+                throw Differs();
+        }
+
+        async Task<bool> HasAsync(string name, ReadOnlyMemory<byte> bytes)
         {
             byte[] buffer = ArrayPool<byte>.Shared.Rent(ContainerImage.MaxBytes);
             try
             {
-                int length = await FillAsync(key, 0, null, buffer, cancellationToken);
-                if (buffer.AsSpan(0, length).SequenceEqual(image.Bytes.Span))
-                    return;
+                int length = await FillAsync(name, 0, null, buffer, cancellationToken);
+                return buffer.AsSpan(0, length).SequenceEqual(bytes.Span);
             }
             finally
             {
                 ArrayPool<byte>.Shared.Return(buffer);
             }
-
-            throw new StoreException($"{key} in {store.Name} differs from what was just written. Check the store.");
         }
+
+        StoreException Differs() => new($"{key} in {store.Name} differs from what was just written. Check the store.");
     }
 
     /// <summary>Reads one generation of a container.</summary>
@@ -168,13 +203,6 @@ internal sealed class ContainerStore(IObjectStore store)
 
     private DamagedCopyException Damaged(CopyRecord copy) =>
         new($"The member at offset {copy.Offset} of {copy.Key} in {store.Name} does not match its checksum.");
-
-    private async Task PutAsync(string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
-    {
-        await using var writer = store.Create(key, bytes.Length);
-        await writer.WriteAsync(bytes, cancellationToken);
-        await writer.CompleteAsync(cancellationToken);
-    }
 
     private async Task<int> FillAsync(
         string key, long offset, long? length, Memory<byte> buffer, CancellationToken cancellationToken)

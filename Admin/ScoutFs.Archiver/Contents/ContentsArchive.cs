@@ -52,11 +52,15 @@ internal sealed class ContentsArchive
     // A check may use a container that this object has read before.
     private bool CachesChecks { get; init; }
 
+    /// <summary>New copies are read back and verified.</summary>
+    public bool ReadsBack => _readsBack;
+
     /// <summary>The store that it works on.</summary>
     public IObjectStore Store => _store;
 
     /// <summary>The same archive in another of its stores.</summary>
-    public ContentsArchive ForStore(IObjectStore store) => new(_volume, store, _readsBack) { Time = Time };
+    public ContentsArchive ForStore(IObjectStore store, bool? readsBack = null) =>
+        new(_volume, store, readsBack ?? _readsBack) { Time = Time };
 
     /// <summary>The same archive for one round of checks, in which each container is read once. It must not be kept:
     /// it does not see later damage.</summary>
@@ -70,26 +74,43 @@ internal sealed class ContentsArchive
     /// <returns>Null if the file was changed or deleted during the copy. A changed file is in the change feed
     /// again.</returns>
     public Task<CopyRecord?> CopyAsync(
-        ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) => WriteAsync(
-        ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion),
-        inode,
-        inode.DataVersion,
-        copied,
-        cancellationToken);
+        ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) =>
+        CopyAsync(fsid, inode, bad: null, copied, cancellationToken);
 
     /// <summary>Copies a file while it is being written. The copy may be a mix of versions, so it is for the catalogue
     /// only: no tag may name it.</summary>
     /// <returns>Null when the file was truncated or deleted meanwhile.</returns>
     public Task<CopyRecord?> CopyBusyAsync(
         ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) => WriteAsync(
-        ArchiveKeys.NewBusyContents(fsid, inode.Ino, inode.DataVersion), inode, null, copied, cancellationToken);
+        ArchiveKeys.NewBusyContents(fsid, inode.Ino, inode.DataVersion),
+        key => WriteOnceAsync(key, inode, version: null, bad: null, copied, cancellationToken));
 
-    private Task<CopyRecord?> WriteAsync(
-        string key, InodeState inode, ulong? version, Action<int>? copied, CancellationToken cancellationToken) =>
-        StoreRetry.UntilItFitsAsync(() => WriteOnceAsync(key, inode, version, copied, cancellationToken));
+    private Task<CopyRecord?> CopyAsync(
+        ulong fsid, InodeState inode, CopyRecord? bad, Action<int>? copied, CancellationToken cancellationToken) =>
+        WriteAsync(
+            ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion),
+            key => WriteOnceAsync(key, inode, inode.DataVersion, bad, copied, cancellationToken));
+
+    // Other bytes under the key may be a good copy that a record names, so they stay.
+    private static async Task<T> WriteAsync<T>(string key, Func<string, Task<T>> write)
+    {
+        try
+        {
+            return await StoreRetry.UntilItFitsAsync(() => write(key));
+        }
+        catch (StoreException exception) when (exception.IsConflict)
+        {
+            return await StoreRetry.UntilItFitsAsync(() => write(ArchiveKeys.NewAlternative(key)));
+        }
+    }
 
     private async Task<CopyRecord?> WriteOnceAsync(
-        string key, InodeState inode, ulong? version, Action<int>? copied, CancellationToken cancellationToken)
+        string key,
+        InodeState inode,
+        ulong? version,
+        CopyRecord? bad,
+        Action<int>? copied,
+        CancellationToken cancellationToken)
     {
         var places = await PlanAsync(inode, cancellationToken);
 
@@ -121,7 +142,19 @@ internal sealed class ContentsArchive
                     return Task.WhenAll(writing, hashing);
                 },
                 cancellationToken);
-            await writer.CompleteAsync(cancellationToken);
+            var copy = new CopyRecord
+            {
+                Key = key,
+                Version = inode.DataVersion,
+                Size = inode.Size,
+                Bytes = bytes,
+                Sha256 = pieces is [var only] ? only.Sha256 : Convert.ToHexStringLower(whole.GetHashAndReset()),
+                IsMapped = pieces is not [{ Offset: 0 } single] || single.Length != inode.Size,
+            };
+            if (copy.IsMapped)
+                copy = copy with { MapSha256 = ContentsPiece.HashOfMap(pieces) };
+            await PublishAsync(writer, copy, pieces, isRepair: copy == bad, cancellationToken);
+            return copy;
 
             async Task WritePieceAsync(Task previous, FileExtent place, Memory<byte> piece)
             {
@@ -142,25 +175,68 @@ internal sealed class ContentsArchive
         {
             return null;
         }
+    }
 
-        var copy = new CopyRecord
+    // Only a repair replaces an object, and only with exactly the bytes that its record describes.
+    private async Task PublishAsync(
+        IObjectWriter writer,
+        CopyRecord copy,
+        IReadOnlyList<ContentsPiece> pieces,
+        bool isRepair,
+        CancellationToken cancellationToken)
+    {
+        if (isRepair)
         {
-            Key = key,
-            Version = inode.DataVersion,
-            Size = inode.Size,
-            Bytes = bytes,
-            Sha256 = pieces is [var only] ? only.Sha256 : Convert.ToHexStringLower(whole.GetHashAndReset()),
-            IsMapped = pieces is not [{ Offset: 0 } single] || single.Length != inode.Size,
-        };
-        if (copy.IsMapped)
+            await writer.CompleteAsync(cancellationToken);
+            if (copy.IsMapped)
+                await _store.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
+        }
+        else if (!await TryPublishNewAsync())
         {
-            copy = copy with { MapSha256 = ContentsPiece.HashOfMap(pieces) };
-            await _store.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
+            throw new StoreException($"{copy.Key} in {_store.Name} exists, with other data.") { IsConflict = true };
         }
 
-        if (_readsBack && await FindFaultAsync(copy, pieces, cancellationToken) is { } fault)
+        if (await ReadBackAsync(copy, pieces, cancellationToken) is { } fault)
             throw new StoreException($"{fault} It was written just now. Check the store.");
-        return copy;
+
+        // Another mover, or an attempt that was interrupted, may have written the same bytes.
+        async Task<bool> TryPublishNewAsync()
+        {
+            try
+            {
+                if (!await writer.TryCompleteNewAsync(cancellationToken))
+                    await CompareAsync(copy, pieces, checksWhole: false, cancellationToken);
+                return !copy.IsMapped
+                    || await _store.TryWriteNewTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
+            }
+            catch (Exception exception)
+                when (StoreFallback.IsLoss(exception) || exception is StoreException { IsCold: true } or IOException)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>Verifies a copy that was just written to an object of its own, or notes that this was not done.
+    /// </summary>
+    /// <returns>Null, or a sentence that says what is wrong.</returns>
+    public async Task<string?> ReadBackAsync(
+        CopyRecord copy, IReadOnlyList<ContentsPiece>? written, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_readsBack)
+                return await FindFaultAsync(copy, written, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsCold)
+        {
+            // The store makes its objects cold immediately.
+            if (!await IsThereAsync(copy, cancellationToken))
+                return $"{copy.Key} in {_store.Name} has the wrong length.";
+        }
+
+        await UnverifiedCopies.AddAsync(_store, copy.Key, cancellationToken);
+        return null;
     }
 
     private static async Task AppendAsync(Task previous, IncrementalHash hash, Memory<byte> bytes)
@@ -174,14 +250,14 @@ internal sealed class ContentsArchive
     public async Task<CopyRecord> DuplicateAsync(
         ulong fsid, ulong ino, CopyRecord source, CancellationToken cancellationToken)
     {
-        var copy = source with { Key = ArchiveKeys.OfContents(fsid, ino, source.Version), Offset = 0 };
         IReadOnlyList<ContentsPiece> pieces = [];
         var sources = LazyInitializer.EnsureInitialized(ref _sources, () => new RecallSources(this));
         await sources.ReadAsync(
             ino, source, async from => pieces = await from.ReadMapAsync(source, cancellationToken), cancellationToken);
-        _ = await StoreRetry.UntilItFitsAsync(async () =>
+        return await WriteAsync(ArchiveKeys.OfContents(fsid, ino, source.Version), async key =>
         {
-            await using var writer = _store.Create(copy.Key, (long)copy.Bytes);
+            var copy = source with { Key = key, Offset = 0 };
+            await using var writer = _store.Create(key, (long)copy.Bytes);
             await ReadAhead.RunAsync(
                 pieces,
                 (int)Math.Min(ContentsPiece.MaxBytes, copy.Bytes),
@@ -189,14 +265,9 @@ internal sealed class ContentsArchive
                     sources.ReadAsync(ino, source, from => from.ReadPieceAsync(source, piece, buffer, end), end),
                 (piece, buffer) => writer.WriteAsync(buffer[..(int)piece.Length], cancellationToken).AsTask(),
                 cancellationToken);
-            await writer.CompleteAsync(cancellationToken);
-            return true;
+            await PublishAsync(writer, copy, pieces, isRepair: false, cancellationToken);
+            return copy;
         });
-        if (copy.IsMapped)
-            await _store.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
-        return _readsBack && await FindFaultAsync(copy, cancellationToken) is { } fault
-            ? throw new StoreException($"{fault} It was written just now. Check the store.")
-            : copy;
     }
 
     /// <summary>Replaces the bad copy of a file that is online.</summary>
@@ -204,7 +275,7 @@ internal sealed class ContentsArchive
     public async Task<CopyRecord?> RepairAsync(
         ulong fsid, InodeState inode, FileTag tag, CancellationToken cancellationToken)
     {
-        if (await CopyAsync(fsid, inode, null, cancellationToken) is not { } copy)
+        if (await CopyAsync(fsid, inode, tag.Copy, null, cancellationToken) is not { } copy)
             return null;
         await _store.FlushAsync(cancellationToken);
 
@@ -226,7 +297,7 @@ internal sealed class ContentsArchive
 
     // The pieces that were just written vouch for the whole, so a read-back hashes the data only once.
     private async Task<string?> FindFaultAsync(
-        CopyRecord copy, List<ContentsPiece>? written, CancellationToken cancellationToken)
+        CopyRecord copy, IReadOnlyList<ContentsPiece>? written, CancellationToken cancellationToken)
     {
         try
         {

@@ -19,6 +19,7 @@ internal sealed class ArchiveStore : ForwardingStore
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
     private volatile string? _fault;
+    private volatile string? _labelFault;
     private volatile bool _hasFailed;
 
     // Guarded by _lock. One at a time: a hung file server blocks a thread for each.
@@ -28,6 +29,7 @@ internal sealed class ArchiveStore : ForwardingStore
     public ArchiveStore(StoreSet set, StoreLabel label, IObjectStore store, ulong bytesPerSecond, TimeProvider time)
     {
         (Set, Label, _store, _time) = (set, label, store, time);
+        Restores = new PendingRestores(time);
         var limit = bytesPerSecond == 0 ? null : new BandwidthLimit(bytesPerSecond, time);
         _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), time)
         {
@@ -49,6 +51,21 @@ internal sealed class ArchiveStore : ForwardingStore
 
     /// <summary>The same store for recalls, which take precedence within the bandwidth limit.</summary>
     public IObjectStore ForRecall { get; }
+
+    /// <inheritdoc cref="Settings.StoreSettings.IsCold"/>
+    public bool IsCold { get; init; }
+
+    /// <summary>Its copies are cold, or a lifecycle rule may make them so.</summary>
+    public bool MayBeCold { get; init; }
+
+    /// <summary>The restores that releases wait for.</summary>
+    public PendingRestores Restores { get; }
+
+    /// <inheritdoc cref="S3Versions.Notice"/>
+    public string? VersionNotice => (_store as StoreConnection)?.VersionNotice;
+
+    /// <summary>At its last check it held the archive and could be read, whatever its label.</summary>
+    public bool IsReadable => _fault is null || _fault == _labelFault;
 
     /// <summary>Why it could not be used at its last check; null: it could.</summary>
     public string? Fault => _fault;
@@ -121,7 +138,13 @@ internal sealed class ArchiveStore : ForwardingStore
         await _unthrottled.DeleteAsync(key, cancellationToken);
         if (isNoted && ArchiveKeys.IsOfContents(key))
             await Tombstones.WriteAsync(_unthrottled, key, cancellationToken);
+        if (MayBeCold && ArchiveKeys.IsOfContents(key))
+            await UnverifiedCopies.ForgetAsync(_unthrottled, key, cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public override async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
+        IsCold || (MayBeCold && await base.IsColdAsync(key, cancellationToken));
 
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(_background);
@@ -149,7 +172,7 @@ internal sealed class ArchiveStore : ForwardingStore
         {
             if (_store is StoreConnection connection)
                 _ = await connection.ReadMarkAsync(CancellationToken.None);
-            return await FindLabelFaultAsync(_store, CancellationToken.None);
+            return _labelFault = await FindLabelFaultAsync(_store, CancellationToken.None);
         }
         catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
         {

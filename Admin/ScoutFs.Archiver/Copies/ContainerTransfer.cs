@@ -127,9 +127,10 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         bool isNew = await target.FindLengthAsync(key, cancellationToken) is null;
         try
         {
-            await new ContainerStore(target).WriteAsync(key, image, placed, readsBack, cancellationToken);
+            string[] repaired = isNew ? [ContainerKey.IndexOf(key)] : [ContainerKey.IndexOf(key), key];
+            await new ContainerStore(target).WriteAsync(key, image, placed, readsBack, cancellationToken, repaired);
         }
-        catch (StoreException) when (isNew)
+        catch (StoreException exception) when (isNew && exception is { IsConflict: false, IsCold: false })
         {
             // The next pass would accept it by its length, although its read-back failed. An intact one stays: another
             // replicator may have written it, and counts on it.
@@ -172,7 +173,8 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
             {
                 await using var writer = target.Create(current.Key, image.Bytes.Length);
                 await writer.WriteAsync(image.Bytes, cancellationToken);
-                await writer.CompleteAsync(cancellationToken);
+                if (await writer.TryCompleteNewAsync(cancellationToken))
+                    await UnverifiedCopies.AddAsync(target, current.Key, cancellationToken);
             }
 
             return lost;

@@ -22,6 +22,9 @@ internal sealed class CopyCheck
     private readonly ConcurrentDictionary<ArchiveStore, ContentsArchive> _rounds = new();
     private readonly ConcurrentDictionary<(ArchiveStore, string), bool> _indexes = new();
 
+    // The last container that was asked about in each store, and whether it is cold.
+    private readonly ConcurrentDictionary<ArchiveStore, (string Key, bool IsCold)> _cold = new();
+
     // Parallel repairs of one container would each write all of it.
     private readonly ConcurrentDictionary<(ArchiveStore, string), Task> _repairs = new();
 
@@ -31,6 +34,9 @@ internal sealed class CopyCheck
         BandwidthLimit? limit,
         ConcurrentDictionary<ArchiveStore, string> unavailable) =>
         (_contents, Stores, _limit, _unavailable) = (contents, stores, limit, unavailable);
+
+    /// <summary>Copies that a read would warm are checked only by their length, too.</summary>
+    public bool SparesCold { get; init; }
 
     /// <summary>All stores.</summary>
     public StoreSet Stores { get; }
@@ -58,7 +64,10 @@ internal sealed class CopyCheck
     }
 
     /// <summary>The same check without what it has read: within a round each container is read only once.</summary>
-    public CopyCheck NewRound() => new(_contents, Stores, _limit, _unavailable);
+    public CopyCheck NewRound() => new(_contents, Stores, _limit, _unavailable) { SparesCold = SparesCold };
+
+    /// <summary>A new round that <see cref="SparesCold"/>.</summary>
+    public CopyCheck SparingCold() => new(_contents, Stores, _limit, _unavailable) { SparesCold = true };
 
     /// <summary>Stops using a store.</summary>
     public void Omit(ArchiveStore store, string reason) => _unavailable[store] = reason;
@@ -103,6 +112,40 @@ internal sealed class CopyCheck
         return findings;
     }
 
+    /// <summary>Checks a copy for a release. A cold one is good without being read if it was verified before. Otherwise
+    /// it is read, or its restore is requested.</summary>
+    public async Task<CopyFinding> VouchAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        var found = await InspectAsync(store, copy, isQuick: false, cancellationToken);
+        if (found.State != CopyState.Cold)
+        {
+            store.Restores.Remove(copy.Key);
+            return found;
+        }
+
+        try
+        {
+            if (await WasVerifiedAsync(store, copy, cancellationToken))
+                return new CopyFinding(store, CopyState.Good);
+            found = await new CopyCheck(_contents, Stores, _limit, _unavailable)
+                .InspectAsync(store, copy, isQuick: false, cancellationToken);
+            if (found.State != CopyState.Cold)
+                store.Restores.Remove(copy.Key);
+            else if (store.Restores.TryAdd(copy.Key))
+                await _contents.ForStore(store).RequestRestoreAsync(copy, cancellationToken);
+        }
+        catch (Exception exception) when (exception is StoreException or IOException)
+        {
+            store.Restores.Remove(copy.Key);
+            return new CopyFinding(store, CopyState.Unavailable, exception.Message);
+        }
+
+        return found.State != CopyState.Cold ? found : found with
+        {
+            Message = $"Its copy in {store.Name} is cold, and was not verified before. It is restored to be checked.",
+        };
+    }
+
     /// <summary>Replaces a bad copy from the other stores, durably.</summary>
     /// <returns><see cref="CopyState.Bad"/> when no store has a good one.</returns>
     public async Task<CopyFinding> RepairAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
@@ -140,6 +183,53 @@ internal sealed class CopyCheck
         || await ContainerTransfer.FindIndexAsync(store, current.Key, cancellationToken) is not null
         || await store.FindLengthAsync(current.Key, cancellationToken) is null;
 
+    // Earlier releases wrote no notes, so the setting counts too.
+    private async Task<bool> WasVerifiedAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        string key = await FindKeyAsync(store, copy, cancellationToken);
+        if (!_contents.ReadsBack || await UnverifiedCopies.ContainsAsync(store, key, cancellationToken))
+            return false;
+
+        // Only its index tells whether a repacked container has the member.
+        return key == copy.Key
+            || ((await ContainerTransfer.FindIndexAsync(store, key, cancellationToken))
+                    ?.FirstOrDefault(member => member.Sha256 == copy.Sha256) is { } member
+                && await store.FindLengthAsync(key, cancellationToken) >= (long)(member.Offset + member.Bytes));
+    }
+
+    // If its repair fails, a damaged object must not count for a release after it has gone cold.
+    private async Task DistrustAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (store.MayBeCold && await _contents.ForStore(store).IsThereAsync(copy, cancellationToken))
+            {
+                string key = await FindKeyAsync(store, copy, cancellationToken);
+                await UnverifiedCopies.AddAsync(store, key, cancellationToken);
+            }
+        }
+        catch (StoreException)
+        {
+            // The damage is the fault to report.
+        }
+    }
+
+    private async Task<string> FindKeyAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken) =>
+        (await _contents.ForStore(store).FindKeysAsync(copy, cancellationToken))[0];
+
+    private async Task<bool> IsColdAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        if (!store.MayBeCold)
+            return false;
+        if (!_cold.TryGetValue(store, out var known) || known.Key != copy.Key)
+        {
+            string key = await FindKeyAsync(store, copy, cancellationToken);
+            _cold[store] = known = (copy.Key, await store.IsColdAsync(key, cancellationToken));
+        }
+
+        return known.IsCold;
+    }
+
     private async Task<CopyFinding> ReadAsync(
         ArchiveStore store, CopyRecord copy, bool isQuick, CancellationToken cancellationToken)
     {
@@ -147,13 +237,16 @@ internal sealed class CopyCheck
             store,
             one => _contents.ForStore(_limit is null ? one : new ThrottledStore(one, _limit, false)).ForOneRound());
         var there = new CopyFinding(store, CopyState.Good);
+        if (!isQuick && SparesCold && await IsColdAsync(store, copy, cancellationToken))
+            (there, isQuick) = (new CopyFinding(store, CopyState.Cold, $"{copy.Key} in {store.Name} is cold."), true);
         try
         {
             if (!isQuick)
             {
-                return await contents.FindFaultAsync(copy, cancellationToken) is { } fault
-                    ? new CopyFinding(store, CopyState.Bad, fault)
-                    : there;
+                if (await contents.FindFaultAsync(copy, cancellationToken) is not { } fault)
+                    return there;
+                await DistrustAsync(store, copy, cancellationToken);
+                return new CopyFinding(store, CopyState.Bad, fault);
             }
         }
         catch (StoreException exception) when (exception.IsCold)

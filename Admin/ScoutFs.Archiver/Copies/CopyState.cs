@@ -9,7 +9,7 @@ internal enum CopyState
     /// <summary>It is missing or damaged.</summary>
     Bad,
 
-    /// <summary>It has the right length, and cannot be read without a restore.</summary>
+    /// <summary>It has the right length, and was not read because it is cold.</summary>
     Cold,
 
     /// <summary>The store is unavailable.</summary>

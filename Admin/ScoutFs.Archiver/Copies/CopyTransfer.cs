@@ -55,7 +55,7 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
             }
         }
 
-        if (readsBack && await contents.ForStore(target).FindFaultAsync(copy, cancellationToken) is { } fault)
+        if (await contents.ForStore(target, readsBack).ReadBackAsync(copy, null, cancellationToken) is { } fault)
         {
             // It would be taken for a finished copy. A repaired one may have pieces that no other store has.
             if (isNew)
@@ -102,7 +102,11 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
                     await target.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
                 }
 
-                await writer.CompleteAsync(cancellationToken);
+                // An object that another process has made meanwhile stays, and is read back in place of this one.
+                if (isNew)
+                    isNew = await writer.TryCompleteNewAsync(cancellationToken);
+                else
+                    await writer.CompleteAsync(cancellationToken);
                 return true;
             }
             finally

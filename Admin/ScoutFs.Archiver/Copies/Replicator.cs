@@ -78,7 +78,12 @@ internal sealed class Replicator : IDisposable
     /// <summary>Brings one store and the first up to date with each other.</summary>
     /// <returns>Why that failed; null when it did not.</returns>
     public Task<string?> SyncAsync(ArchiveStore replica, bool isOwnOnly, CancellationToken cancellationToken) =>
-        TryAsync(replica, isOwnOnly, fsid => SyncVolumeAsync(replica, fsid, cancellationToken), cancellationToken);
+        TryAsync(
+            replica,
+            isOwnOnly,
+            fsid => ArchivedUntil.ReplicateAsync(
+                replica, fsid, () => SyncVolumeAsync(replica, fsid, cancellationToken), cancellationToken),
+            cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose()

@@ -19,10 +19,12 @@ namespace ScoutFs.Archiver.Copies;
 internal sealed class RequiredCopies(
     CopyCheck check, CopyRepair repair, ContentsArchive contents, ReplicationBacklog backlog)
 {
+    private readonly CopyCheck _sparing = check.SparingCold();
+
     // The stores that replication has not caught up with, and the files in each part that they lack.
     private Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>? _behind;
 
-    /// <summary>Reads copies until enough have the right checksum. Bad ones are repaired, for next time.</summary>
+    /// <summary>Checks copies until enough are verified. Bad ones are repaired, for next time.</summary>
     /// <param name="ino">The file.</param>
     /// <param name="copy">Its copy.</param>
     /// <param name="policy">The settings for that file.</param>
@@ -64,7 +66,7 @@ internal sealed class RequiredCopies(
             string waiting = $"Replication to the store \"{store.Label.Name}\" has not reached it yet.";
             if (_behind.TryGetValue(store, out var pending) && pending.Any(part => part.Contains(ino)))
                 return waiting;
-            var found = await check.InspectAsync(store, copy, isQuick: false, cancellationToken);
+            var found = await _sparing.VouchAsync(store, copy, cancellationToken);
             if (found.State == CopyState.Good)
                 return null;
             if (found.State == CopyState.Cold)
@@ -77,7 +79,7 @@ internal sealed class RequiredCopies(
             // Other stores may have the same damage.
             var findings = new List<CopyFinding> { found };
             foreach (var other in check.Available.Except(_behind.Keys).Where(other => other != store))
-                findings.Add(await check.InspectAsync(other, copy, isQuick: false, cancellationToken));
+                findings.Add(await _sparing.InspectAsync(other, copy, isQuick: false, cancellationToken));
             var (faults, _) = await repair.RepairAsync(check, ino, copy, findings, cancellationToken);
             foreach (var (message, _) in faults)
                 await report($"has {(check.Stores.All.Count == 1 ? "no good" : "a bad")} copy: {message}");

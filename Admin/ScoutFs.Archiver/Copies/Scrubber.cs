@@ -51,7 +51,7 @@ internal sealed class Scrubber(
         if (isNew && _state.Started > 0 && Math.Abs(now - _state.Started) < settings.Every.TotalSeconds)
             return false;
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, time);
-        var check = await CopyCheck.BeginAsync(contents, limit, cancellationToken);
+        var check = (await CopyCheck.BeginAsync(contents, limit, cancellationToken)).SparingCold();
         if (isNew)
         {
             _state = _state with { Started = now, NextIno = 1, Copies = 0, Bytes = 0, Repaired = 0, Unrepaired = 0 };

@@ -15,6 +15,9 @@ internal sealed class StoreConnection(string location, string archiveId, Func<IO
     /// <inheritdoc/>
     public override string Name => location;
 
+    /// <inheritdoc cref="S3Versions.Notice"/>
+    public string? VersionNotice => (Volatile.Read(ref _store) as S3Store)?.VersionNotice;
+
     /// <summary>Reads the mark again, and fails unless it is that of the archive.</summary>
     public async Task<StoreMark> ReadMarkAsync(CancellationToken cancellationToken) =>
         await RequireMarkAsync(await GetInnerAsync(cancellationToken), cancellationToken);

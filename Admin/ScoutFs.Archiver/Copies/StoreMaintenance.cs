@@ -26,6 +26,7 @@ internal sealed class StoreMaintenance(
     private static readonly TimeSpan AllVolumesInterval = TimeSpan.FromHours(1);
 
     private readonly StoreSet _stores = StoreSet.Of(contents.Store);
+    private readonly HashSet<string> _said = new(StringComparer.Ordinal);
     private volatile Joined? _joined;
     private volatile IReadOnlyList<StoreHealth> _health = [];
     private volatile ScrubState _scrub = new();
@@ -59,6 +60,7 @@ internal sealed class StoreMaintenance(
             await Task.Delay(HealthInterval, time, cancellationToken);
             if (_stores.First.Hang is { } hang)
                 report.Say(hang);
+            ReportVersions();
         }
 
         while (true)
@@ -67,6 +69,7 @@ internal sealed class StoreMaintenance(
             _health = await StoreHealth.ReadAsync(_stores, _joined?.Fsid, time, cancellationToken);
             foreach (string stall in _stores.All.Select(store => store.TakeStall()).OfType<string>())
                 report.Say(stall);
+            ReportVersions();
             foreach (var store in _health)
             {
                 if (store.Fault is not null)
@@ -135,6 +138,13 @@ internal sealed class StoreMaintenance(
 
     /// <inheritdoc/>
     public void Dispose() => _joined?.Replicator.Dispose();
+
+    // Once for each process: it is a property of the bucket.
+    private void ReportVersions()
+    {
+        foreach (string notice in _stores.All.Select(store => store.VersionNotice).OfType<string>().Where(_said.Add))
+            report.Say(notice);
+    }
 
     private bool Report(IReadOnlyDictionary<ArchiveStore, string> faults)
     {

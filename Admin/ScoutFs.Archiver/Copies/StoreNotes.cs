@@ -12,23 +12,9 @@ namespace ScoutFs.Archiver.Copies;
 /// <summary>Copies the small objects that a store needs to be usable without the others.</summary>
 internal static class StoreNotes
 {
-    private const string Index = "index/";
-    private const string IndexEnding = ".json";
-
     /// <summary>Numbers of the volumes that a store has copies of.</summary>
-    public static async Task<IReadOnlyList<ulong>> ListVolumesAsync(
-        IObjectStore store, CancellationToken cancellationToken)
-    {
-        var volumes = new List<ulong>();
-        await foreach (var found in store.ListAsync(Index, cancellationToken))
-        {
-            string name = found.Key[Index.Length..].Replace(IndexEnding, "", StringComparison.Ordinal);
-            if (ulong.TryParse(name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong fsid))
-                volumes.Add(fsid);
-        }
-
-        return volumes;
-    }
+    public static Task<IReadOnlyList<ulong>> ListVolumesAsync(IObjectStore store, CancellationToken cancellation) =>
+        VolumeRecord.ListNumbersAsync(store, cancellation);
 
     /// <summary>Copies those of a volume that the target lacks.</summary>
     public static async Task CopyAsync(
@@ -39,11 +25,10 @@ internal static class StoreNotes
         if (mark.Format > (await StoreMark.ReadAsync(target, cancellationToken)).Format)
             await mark.WriteAsync(target, cancellationToken);
 
-        var keys = await source.ListAsync(ArchiveKeys.Heirs(fsid), cancellationToken)
-            .Select(found => found.Key)
-            .Append(string.Create(CultureInfo.InvariantCulture, $"{Index}{fsid:x16}{IndexEnding}"))
-            .Append(ArchiveKeys.Quota(fsid))
-            .ToListAsync(cancellationToken);
+        var keys = (await VolumeRecord.ListHeirsAsync(source, fsid, cancellationToken))
+            .Select(heir => VolumeRecord.KeyOfHeir(fsid, heir))
+            .Append(VolumeRecord.KeyOf(fsid))
+            .Append(ArchiveKeys.Quota(fsid));
         foreach (string key in keys)
         {
             if (await source.ReadTextAsync(key, cancellationToken) is not { } text)

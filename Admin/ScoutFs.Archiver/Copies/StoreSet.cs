@@ -37,7 +37,11 @@ internal sealed class StoreSet : IDisposable
         _connections.AddRange(
             stores.Select(store => new StoreConnection(store.Location, archiveId, () => open(store))));
         All = [.. stores.Zip(_connections, (store, connection) =>
-            new ArchiveStore(this, StoreLabel.Of(store.Name, names), connection, store.BytesPerSecond, time))];
+            new ArchiveStore(this, StoreLabel.Of(store.Name, names), connection, store.BytesPerSecond, time)
+            {
+                IsCold = store.IsCold,
+                MayBeCold = store.IsCold || store.Bucket is not null,
+            })];
     }
 
     private StoreSet(IObjectStore only)

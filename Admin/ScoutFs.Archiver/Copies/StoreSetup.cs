@@ -31,9 +31,10 @@ internal sealed class StoreSetup : IDisposable
     /// <summary>A message for each store that cannot be set up now.</summary>
     public IReadOnlyList<string> Unavailable => _unavailable;
 
-    /// <summary>Names of the stores that the labels list and the configuration no longer has.</summary>
+    /// <summary>Names of the stores that the labels list and the configuration no longer has. A store that is
+    /// configured under another name is still there.</summary>
     public IEnumerable<string> Removed => _found.SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
-        .Except(_settings.Select(store => store.Name));
+        .Except(_settings.Select(store => _found.Find(one => one.Settings == store)?.Label?.Name ?? store.Name));
 
     /// <summary>Reads all stores, and changes nothing.</summary>
     /// <param name="replaced">Names of stores that may be empty although they have been in use.</param>

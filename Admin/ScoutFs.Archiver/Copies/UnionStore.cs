@@ -16,17 +16,17 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : Forwardin
     /// <inheritdoc/>
     public override string Name => string.Join(" and ", stores.Select(store => store.Name));
 
-    /// <summary>The union of the stores that are available; each other one is reported.</summary>
+    /// <summary>The union of the stores that hold the archive and respond; each other one is reported.</summary>
     public static async Task<IObjectStore> OfAvailableAsync(
         StoreSet set, Action<string> report, CancellationToken cancellationToken)
     {
         if (set.All.Count == 1)
             return set.First;
         var health = await StoreHealth.ReadAsync(set, null, TimeProvider.System, cancellationToken);
-        var available = set.All.Where(store => store.Fault is null).ToList();
+        var available = set.All.Where(store => store.IsReadable).ToList();
         if (available.Count == 0)
             throw new StoreException(health[0].Fault!);
-        foreach (var store in health.Where(store => store.Fault is not null))
+        foreach (var store in health.Where((_, index) => !available.Contains(set.All[index])))
             report($"The store \"{store.Name}\" is left out, with any changes that only it has: {store.Fault}");
         return new UnionStore(available);
     }
@@ -89,6 +89,9 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : Forwardin
 
         public Task CompleteAsync(CancellationToken cancellationToken) =>
             Task.WhenAll(writers.Select(writer => writer.CompleteAsync(cancellationToken)));
+
+        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
+            !(await Task.WhenAll(writers.Select(one => one.TryCompleteNewAsync(cancellationToken)))).Contains(false);
 
         public async ValueTask DisposeAsync()
         {

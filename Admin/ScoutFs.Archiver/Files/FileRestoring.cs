@@ -11,7 +11,11 @@ namespace ScoutFs.Archiver.Files;
 /// <summary>Completes files that <see cref="TreeRestore"/> made: recalls those that fit on the volume, and archives
 /// all, so that they no longer depend on borrowed copies that <c>clean</c> will delete.</summary>
 /// <remarks>If this is interrupted, a mover does the same: see <see cref="Catalogue.FileTag.IsBorrowed"/>.</remarks>
-internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IFileOperation archiving) : IFileOperation
+/// <param name="volume">The volume.</param>
+/// <param name="recall">Recalls files.</param>
+/// <param name="archiving">Archives them; null: the archive cannot be written now, so that is left to a mover.</param>
+internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IFileOperation? archiving)
+    : IFileOperation
 {
     // Files stay offline rather than fill the volume beyond this.
     private const int MaxUsedPercent = 80;
@@ -49,8 +53,15 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
         await recall.RunAsync(fitting, NoteFailure, cancellationToken);
         foreach (var (ino, reason) in failed)
             finish(ino, FileResult.Failed($"It was created, but cannot be read yet. {reason}"));
-        await archiving.RunAsync(
-            [.. inodes.Where(found => !failed.ContainsKey(found.Inode.Ino))], Finish, cancellationToken);
+        var restored = inodes.Where(found => !failed.ContainsKey(found.Inode.Ino)).ToList();
+        if (archiving is not null)
+        {
+            await archiving.RunAsync(restored, Finish, cancellationToken);
+            return;
+        }
+
+        foreach (var file in restored.Where(found => found.Inode.IsFile))
+            finish(file.Inode.Ino, FileResult.Done);
 
         void NoteFailure(ulong ino, FileResult result)
         {

@@ -61,6 +61,9 @@ internal sealed record ArchiveStatus
     /// <summary>The volume belongs to another archive; null: it does not.</summary>
     public string? Refusal { get; init; }
 
+    /// <summary>The problems that <see cref="Divergence"/> has found.</summary>
+    public IReadOnlyList<string> Clones { get; init; } = [];
+
     /// <summary>The <see cref="StandingProblems"/>, by name.</summary>
     public IReadOnlyDictionary<string, string> Standing { get; init; } = new Dictionary<string, string>();
 
@@ -71,7 +74,7 @@ internal sealed record ArchiveStatus
             yield return Refusal;
         foreach (string problem in Stores.Select(store => store.FindProblem(settings.OverdueAfter)).OfType<string>())
             yield return problem;
-        foreach (string problem in Standing.Values)
+        foreach (string problem in Clones.Concat(Standing.Values))
             yield return problem;
         foreach (string hang in Hangs)
             yield return hang;

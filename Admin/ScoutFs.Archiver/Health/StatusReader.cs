@@ -73,6 +73,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken),
             Stores = await StoreHealth.ReadAsync(StoreSet.Of(store), life.Number, time, cancellationToken),
             Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),
+            Clones = await Divergence.ListProblemsAsync(store, space.Fsid, life, time, cancellationToken),
             Standing = await StandingProblems.ListAsync(store, life.Number, cancellationToken),
             Refusal = await ArchiveAccess.FindOwnerAsync(volume, cancellationToken) is { } owner
                 ? ArchiveAccess.DescribeOwner(owner, store.Name)

@@ -185,19 +185,22 @@ internal sealed class ChangeArchiver
     /// <summary>Records changes of the root directory and of quota rules, if the root is in one of the given
     /// shards.</summary>
     /// <remarks>Each <see cref="EpochMarker"/> moves the root's seq past the changes that may be archived.</remarks>
-    public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shards, CancellationToken cancellationToken)
+    public async Task RecordRootAsync(VolumeEpoch epoch, IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
+        ulong fsid = epoch.Number;
         if (!shards.Contains(ShardAssignment.ShardOf(InodeState.RootIno))
             || await DescribeDirectoriesAsync([InodeState.RootIno], cancellationToken) is not [var root])
             return;
         var record = await DescribeAsync(root, null, cancellationToken);
         string digest = InodeRecords.DigestOf(fsid, record);
+        var listed = await _volume.ListQuotaRulesAsync(cancellationToken);
+        string rules = string.Concat(listed.Select(rule => rule + "\n"));
+        if ((digest, rules) != (_rootDigest, _quotaRules))
+            await epoch.ClaimRootAsync(digest + rules, cancellationToken);
         if (digest != _rootDigest)
             await RecordAsync(fsid, [record], cancellationToken);
         _rootDigest = digest;
 
-        var listed = await _volume.ListQuotaRulesAsync(cancellationToken);
-        string rules = string.Concat(listed.Select(rule => rule + "\n"));
         _quotaRules ??= await _store.ReadTextAsync(ArchiveKeys.Quota(fsid), cancellationToken) ?? "";
         if (rules == _quotaRules)
             return;

@@ -232,6 +232,8 @@ internal sealed class ContainerCleaner(
         List<MemberRecord> live,
         CancellationToken cancellationToken)
     {
+        if (await store.IsColdAsync(from, cancellationToken))
+            return false;
         ContainerImage source;
         try
         {
@@ -257,6 +259,10 @@ internal sealed class ContainerCleaner(
         try
         {
             await containers.WriteAsync(to, image, index, readsBack: true, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsConflict)
+        {
+            return false;
         }
         catch (StoreException exception) when (exception.IsMissing)
         {

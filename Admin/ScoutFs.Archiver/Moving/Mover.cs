@@ -217,12 +217,19 @@ internal sealed class Mover : IDisposable
                 replica => KeepAsync(token => Copies.ReplicateAsync(replica, LeadsReplication, token), mount))));
     }
 
-    // Ends all work when "init" has changed the stores or given the volume to another archive. Joining says why.
+    // Ends all work when "init" has changed the stores or given the volume to another archive, or a clone has taken its
+    // number. Joining says why.
     private async Task GuardAsync(CancellationTokenSource mount, CancellationToken cancellationToken)
     {
-        do
+        while (true)
+        {
             await Task.Delay(PollInterval, _time, cancellationToken);
-        while (await ArchiveAccess.FindRefusalAsync(_volume, _store, cancellationToken) is null);
+            if (await ArchiveAccess.FindRefusalAsync(_volume, _store, cancellationToken) is not null
+                || await _life!.HasEndedAsync(cancellationToken))
+                break;
+            await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
+        }
+
         await mount.CancelAsync();
     }
 
@@ -232,6 +239,7 @@ internal sealed class Mover : IDisposable
         var life = await VolumeEpoch.FindAsync(_volume, _store, cancellationToken);
         if (life.Notice is { } notice)
             _report.Say(notice);
+        await life.BeginAsync(cancellationToken);
         if ((await _volume.GetNamesAsync(cancellationToken)).IsUnstored)
         {
             await _volume.SetXattrAsync(
@@ -339,12 +347,13 @@ internal sealed class Mover : IDisposable
     {
         if (await _life!.FindStoreRollbackAsync(cancellationToken) is { } markSeq)
         {
+            await _life.ClaimAsync(cancellationToken);
             archiver.ForgetRecorded();
             await RepairStoreAsync(markSeq, cancellationToken);
         }
 
         ulong reached = await _life.ReachAsync(lastSeq, committedSeq, cancellationToken);
-        await archiver.RecordRootAsync(_life.Number, _shares, cancellationToken);
+        await archiver.RecordRootAsync(_life, _shares, cancellationToken);
         return (await archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken), reached);
     }
 
@@ -438,6 +447,8 @@ internal sealed class Mover : IDisposable
             // Data whose records are still being copied back would look unused.
             if (!await Copies.FillFirstAsync(cancellationToken))
                 continue;
+            await _life.ClaimAsync(cancellationToken);
+            await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
             _cleaned = _time.GetTimestamp();
             if ((await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken)).IsPostponed)
                 _report.Say(CleanResult.PostponedMessage);

@@ -160,8 +160,12 @@ internal sealed class MoverGroup
         var records = new SortedDictionary<string, MoverRecord>(StringComparer.Ordinal);
         await foreach (var found in store.ListAsync(folder, cancellationToken))
         {
-            if (await ReadAsync(store, found.Key, cancellationToken) is { } record)
-                records[Path.GetFileNameWithoutExtension(found.Key[folder.Length..])] = record;
+            // A stray file may be an editor's backup of a record, which would look like a mover that has died.
+            string name = Path.GetFileNameWithoutExtension(found.Key[folder.Length..]);
+            if (found.Key == $"{folder}{name}.json" && name is [not '.', ..]
+                && name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_' or '.')
+                && await ReadAsync(store, found.Key, cancellationToken) is { } record)
+                records[name] = record;
         }
 
         return records;

@@ -2,65 +2,113 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>The period since a volume's last snapshot rollback, and its number in the archive. Not
-/// thread-safe.</summary>
+/// <summary>The period since a volume was last rolled back or diverged from a clone, and its number in the archive.
+/// Only <see cref="HasEndedAsync"/> and <see cref="ClaimAsync"/> are thread-safe.</summary>
 /// <remarks>
 /// <para>A volume that was rolled back reuses inode numbers, versions and seqs. The archive therefore treats it as a
 /// new volume with the next number, which inherits the copies that its files name.</para>
 /// <para>Before changes up to a seq are archived, a marker with that seq is made durable on the volume and then in the
 /// store. A snapshot that has the marker has all of these changes. So a volume was rolled back if its marker is older
 /// than the store's, however far its seqs have advanced since. No clocks are compared.</para>
+/// <para>Seqs cannot tell two clones apart that both advance; <see cref="VolumeClaims"/> do. The clone that archives a
+/// change second is treated as rolled back.</para>
 /// <para>An instance is valid for one mount.</para>
 /// </remarks>
 internal sealed class VolumeEpoch
 {
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
+    private readonly ulong _life;
+    private readonly VolumeClaims _claims;
 
-    // Durable on the volume and in the store.
-    private EpochMarker _reached;
+    // The seq of a marker that is durable on the volume and in the store.
+    private ulong _reached;
 
-    private VolumeEpoch(IArchiveVolume volume, IObjectStore store, EpochMarker reached) =>
-        (_volume, _store, _reached) = (volume, store, reached);
+    private VolumeEpoch(IArchiveVolume volume, IObjectStore store, ulong fsid, ulong life)
+    {
+        (_volume, _store, _life, Number) = (volume, store, life, unchecked(fsid + life));
+        _claims = new VolumeClaims(volume, store, Number, life);
+    }
 
     /// <summary>The volume's number in the archive. It equals the FSID until the first rollback.</summary>
-    public required ulong Number { get; init; }
+    public ulong Number { get; }
 
     /// <summary>The number at the time of the snapshot, if the volume was rolled back and not archived since.</summary>
-    public required ulong? Earlier { get; init; }
+    public ulong? Earlier { get; private set; }
 
     /// <summary>A message that reports the rollback and ends with <see cref="Number"/>; null if there was none.
     /// </summary>
     public string? Notice => Earlier is null
         ? null
-        : "The volume was rolled back to an earlier state. The archive keeps its existing copies (restore them with "
-            + $"--from {unchecked(Number - 1):x16}), and records the volume from now on as {Number:x16}.";
+        : "The volume was rolled back to an earlier state, or has diverged from a clone that uses the same archive. "
+            + $"The archive keeps its existing copies (restore them with --from {unchecked(Number - 1):x16}), and "
+            + $"records the volume from now on as {Number:x16}.";
 
     /// <summary>Determines the epoch of a mount without changing anything.</summary>
     public static async Task<VolumeEpoch> FindAsync(
         IArchiveVolume volume, IObjectStore store, CancellationToken cancellationToken)
     {
         ulong fsid = (await volume.GetSpaceAsync(cancellationToken)).Fsid;
-        for (ulong epoch = 0; ; epoch++)
+        for (ulong life = 0; ; life++)
         {
-            // Read the store first, because other movers write the volume first.
-            ulong number = unchecked(fsid + epoch);
-            var seqs = await ListReachedAsync(store, number, cancellationToken);
-            var stored = new EpochMarker(epoch, seqs.DefaultIfEmpty().Max());
-            var mark = await volume.FindMarkAsync(cancellationToken);
-            if (mark.Life > epoch || (seqs.Count > 0 && mark.IsBefore(stored)))
+            var epoch = new VolumeEpoch(volume, store, fsid, life);
+            if (await epoch.InspectAsync(cancellationToken) is not var (reached, mark))
                 continue;
-            ulong? earlier = mark.Life < epoch ? unchecked(fsid + mark.Life) : null;
-            return new VolumeEpoch(volume, store, stored) { Number = number, Earlier = earlier };
+            (epoch._reached, epoch.Earlier) = (reached, mark.Life < life ? unchecked(fsid + mark.Life) : null);
+            return epoch;
         }
+    }
+
+    /// <summary>Whether a clone has taken the number since, so that the volume needs the next one.</summary>
+    public async Task<bool> HasEndedAsync(CancellationToken cancellationToken) =>
+        await InspectAsync(cancellationToken) is null;
+
+    /// <summary>Makes a new number the volume's own, and keeps the copies that it inherits from being cleaned. Nothing
+    /// may be written below <see cref="Number"/> or released before this.</summary>
+    public async Task BeginAsync(CancellationToken cancellationToken)
+    {
+        if (Earlier is not null)
+        {
+            await _volume.SyncAsync(cancellationToken);
+            await MarkAsync((await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
+        }
+
+        await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
+    }
+
+    /// <summary>Prepares for recording what no marker covers, such as deletions.</summary>
+    /// <exception cref="StoreException">A clone has taken the number.</exception>
+    public async Task ClaimAsync(CancellationToken cancellationToken)
+    {
+        if (await HasEndedAsync(cancellationToken))
+            throw Diverged();
+        if (Earlier is { } earlier && !await VolumeRecord.IsHeirAsync(_store, earlier, Number, cancellationToken))
+            await VolumeRecord.AddHeirAsync(_store, earlier, Number, cancellationToken);
+        if (!await _claims.TryAddAsync(cancellationToken))
+            throw Diverged();
+    }
+
+    /// <summary>Prepares for recording a state of the root and the quota rules, given as any text. A clone that merely
+    /// starts its archiver records the same state again, and so takes nothing from the original.</summary>
+    public async Task ClaimRootAsync(string state, CancellationToken cancellationToken)
+    {
+        string key = ArchiveKeys.OfVolume(Number) + "root";
+        string digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(state)));
+        if (await _store.ReadTextAsync(key, cancellationToken) == digest)
+            return;
+        await ClaimAsync(cancellationToken);
+        await _store.WriteTextAsync(key, digest, cancellationToken);
     }
 
     /// <summary>Prepares for archiving changes up to a seq. Writes nothing if there are no changes.</summary>
@@ -71,16 +119,16 @@ internal sealed class VolumeEpoch
     /// marker.</returns>
     public async Task<ulong> ReachAsync(ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
     {
-        if (lastSeq <= _reached.Seq)
+        if (lastSeq <= _reached)
             return lastSeq;
 
         // A marker written by another mover is sufficient.
-        var seqs = await ListReachedAsync(_store, Number, cancellationToken);
-        _reached = _reached with { Seq = seqs.Append(_reached.Seq).Max() };
-        if (lastSeq <= _reached.Seq
-            || !await _volume.ListChangesAsync(_reached.Seq + 1, lastSeq, cancellationToken)
+        var (reached, _) = await InspectAsync(cancellationToken) ?? throw Diverged();
+        _reached = Math.Max(_reached, reached);
+        if (lastSeq <= _reached
+            || !await _volume.ListChangesAsync(_reached + 1, lastSeq, cancellationToken)
                 .AnyAsync(change => change.Ino != InodeState.RootIno, cancellationToken))
-            return Math.Min(lastSeq, _reached.Seq);
+            return Math.Min(lastSeq, _reached);
 
         await MarkAsync(committedSeq, cancellationToken);
         return lastSeq;
@@ -89,16 +137,15 @@ internal sealed class VolumeEpoch
     /// <summary>Writes a marker with a committed seq to the volume and the store.</summary>
     public async Task MarkAsync(ulong committedSeq, CancellationToken cancellationToken)
     {
-        if (committedSeq <= _reached.Seq)
+        if (committedSeq <= _reached)
             return;
 
         // A new marker would hide a rollback of the store.
         if (await FindStoreRollbackAsync(cancellationToken) is not null)
             throw new StoreException($"The archive {_store.Name} was rolled back.");
         var seqs = await ListReachedAsync(_store, Number, cancellationToken);
-        if (Earlier is { } earlier && seqs.Count == 0)
-            await VolumeRecord.AddHeirAsync(_store, earlier, Number, cancellationToken);
-        var mark = _reached with { Seq = committedSeq };
+        await ClaimAsync(cancellationToken);
+        var mark = new EpochMarker(_life, committedSeq);
         await _store.WriteTextAsync(
             ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
         await _volume.SetMarkAsync(mark, cancellationToken);
@@ -113,7 +160,7 @@ internal sealed class VolumeEpoch
     {
         // Read the volume first, because a marker is announced in the store before it is set on the volume.
         var mark = await _volume.FindMarkAsync(cancellationToken);
-        if (mark.Life != _reached.Life || mark.Seq == 0
+        if (mark.Life != _life || mark.Seq == 0
             || (await ListReachedAsync(_store, Number, cancellationToken)).Any(seq => seq >= mark.Seq))
             return null;
         string? text = await _store.ReadTextAsync(ArchiveKeys.Announced(Number), cancellationToken);
@@ -127,7 +174,7 @@ internal sealed class VolumeEpoch
     {
         await _store.WriteTextAsync(KeyOf(seq), "The volume has come so far.\n", cancellationToken);
         await _store.FlushAsync(cancellationToken);
-        _reached = _reached with { Seq = Math.Max(_reached.Seq, seq) };
+        _reached = Math.Max(_reached, seq);
     }
 
     private static async Task<IReadOnlyList<ulong>> ListReachedAsync(
@@ -143,6 +190,23 @@ internal sealed class VolumeEpoch
 
         return seqs;
     }
+
+    // The store's greatest seq and the volume's marker; null: the number is not this volume's.
+    private async Task<(ulong Reached, EpochMarker Mark)?> InspectAsync(CancellationToken cancellationToken)
+    {
+        // Read the store first, because other movers write the volume first.
+        var seqs = await ListReachedAsync(_store, Number, cancellationToken);
+        var stored = new EpochMarker(_life, seqs.DefaultIfEmpty().Max());
+        var mark = await _volume.FindMarkAsync(cancellationToken);
+        return mark.Life > _life || (seqs.Count > 0 && mark.IsBefore(stored))
+            || await _claims.IsTakenAsync(cancellationToken)
+                ? null
+                : (stored.Seq, mark);
+    }
+
+    private StoreException Diverged() => new(
+        $"The volume has diverged from a clone that uses the archive {_store.Name} too, and needs a number of its own "
+        + "there. A running archiver gets it automatically; repeat any other command.");
 
     private string KeyOf(ulong seq) => ArchiveKeys.Reached(Number) + seq.ToString(CultureInfo.InvariantCulture);
 }

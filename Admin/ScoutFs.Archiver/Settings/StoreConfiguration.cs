@@ -88,6 +88,8 @@ internal static class StoreConfiguration
     {
         string name = reader.Text($"{key}:name", defaultName);
         ulong bandwidth = reader.Bandwidth($"{key}:bandwidth");
+        bool isCold = reader.Text($"{key}:cold", "").Length > 0
+            && reader.Choice($"{key}:cold", ("true", true), ("false", false));
         string directory = reader.Text($"{key}:directory", "");
         string bucket = reader.Text($"{key}:s3:bucket", "");
         string prefix = reader.Text($"{key}:s3:prefix", "").Trim('/');
@@ -104,7 +106,7 @@ internal static class StoreConfiguration
         if (directory.Length > 0)
         {
             return Path.IsPathFullyQualified(directory) && !directory.Contains('\0', StringComparison.Ordinal)
-                ? new StoreSettings(directory, null, "", "") { Name = name, BytesPerSecond = bandwidth }
+                ? new StoreSettings(directory, null, "", "") { Name = name, BytesPerSecond = bandwidth, IsCold = isCold }
                 : throw reader.Refusal($"{key}:directory", "it must be an absolute path");
         }
 
@@ -115,6 +117,11 @@ internal static class StoreConfiguration
         if (region.Length == 0)
             throw reader.Refusal($"{key}:s3:region", "it must be a region; services other than Amazon S3 accept any");
         var place = new S3Location(address, region, bucket, prefix.Length == 0 ? "" : prefix + "/");
-        return new StoreSettings("", place, credentialsFile, profile) { Name = name, BytesPerSecond = bandwidth };
+        return new StoreSettings("", place, credentialsFile, profile)
+        {
+            Name = name,
+            BytesPerSecond = bandwidth,
+            IsCold = isCold,
+        };
     }
 }

@@ -19,6 +19,9 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
     /// <summary>Limit for file data that one process reads and writes; 0: none.</summary>
     public ulong BytesPerSecond { get; init; }
 
+    /// <summary>Reading file data is slow or costly although no storage class says so, as on tape.</summary>
+    public bool IsCold { get; init; }
+
     /// <summary>Its path or URL.</summary>
     public string Location => Bucket is null
         ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Directory))
@@ -28,5 +31,5 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
     /// <exception cref="StoreException">The directory or the credentials are missing.</exception>
     public IObjectStore Open() => Bucket is null
         ? new DirectoryStore(Directory)
-        : new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile));
+        : new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile), isSlow: IsCold);
 }

@@ -376,28 +376,11 @@ internal sealed class DirectoryStore : IObjectStore
             }
         }
 
-        public async Task CompleteAsync(CancellationToken cancellationToken)
-        {
-            try
-            {
-                var file = Open();
-                await _flushing;
-                await file.FlushAsync(cancellationToken);
-                await Task.Run(() => DurableFiles.Flush(file.SafeFileHandle), cancellationToken);
-                await file.DisposeAsync();
-                DurableFiles.Rename(_unfinished, _path);
-                _file = null;
-                _store._written[Path.GetDirectoryName(_path)!] = true;
+        public Task CompleteAsync(CancellationToken cancellationToken) =>
+            PublishAsync(mayReplace: true, cancellationToken);
 
-                // An upgrade replaces the mark.
-                if (_path == _store.PathOf(StoreMark.Key))
-                    _store._mark = _store.ReadMark();
-            }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-            {
-                throw Failure("write", _path, exception);
-            }
-        }
+        public Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
+            PublishAsync(mayReplace: false, cancellationToken);
 
         public async ValueTask DisposeAsync()
         {
@@ -413,6 +396,36 @@ internal sealed class DirectoryStore : IObjectStore
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
                 // Cleaning deletes it later.
+            }
+        }
+
+        private async Task<bool> PublishAsync(bool mayReplace, CancellationToken cancellationToken)
+        {
+            try
+            {
+                var file = Open();
+                await _flushing;
+                await file.FlushAsync(cancellationToken);
+                await Task.Run(() => DurableFiles.Flush(file.SafeFileHandle), cancellationToken);
+                await file.DisposeAsync();
+                if (mayReplace)
+                    DurableFiles.Rename(_unfinished, _path);
+                bool isPublished = mayReplace || DurableFiles.TryRenameNew(_unfinished, _path);
+
+                // The caller may use an existing object, whose writer died before it flushed the directory.
+                _store._written[Path.GetDirectoryName(_path)!] = true;
+                if (!isPublished)
+                    return false;
+                _file = null;
+
+                // An upgrade replaces the mark.
+                if (_path == _store.PathOf(StoreMark.Key))
+                    _store._mark = _store.ReadMark();
+                return true;
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                throw Failure("write", _path, exception);
             }
         }
 

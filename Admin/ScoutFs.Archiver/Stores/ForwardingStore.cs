@@ -42,6 +42,10 @@ internal abstract class ForwardingStore : IObjectStore
         await (await GetInnerAsync(cancellationToken)).RequireAvailableAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public virtual async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).IsColdAsync(key, cancellationToken);
+
+    /// <inheritdoc/>
     public virtual async Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
         await (await GetInnerAsync(cancellationToken)).RequestRestoreAsync(key, cancellationToken);
 
@@ -75,6 +79,9 @@ internal abstract class ForwardingStore : IObjectStore
 
         public async Task CompleteAsync(CancellationToken cancellationToken) =>
             await (await OpenAsync(cancellationToken)).CompleteAsync(cancellationToken);
+
+        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
+            await (await OpenAsync(cancellationToken)).TryCompleteNewAsync(cancellationToken);
 
         public ValueTask DisposeAsync() => _inner?.DisposeAsync() ?? ValueTask.CompletedTask;
 

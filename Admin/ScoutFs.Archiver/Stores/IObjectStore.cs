@@ -53,6 +53,10 @@ internal interface IObjectStore : IDisposable
     /// point.</summary>
     Task RequireAvailableAsync(CancellationToken cancellationToken);
 
+    /// <summary>Whether reading an object needs a restore, costs a retrieval fee, or moves it to a more expensive tier.
+    /// This call does none of that. False if there is no such object.</summary>
+    Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) => Task.FromResult(false);
+
     /// <summary>Requests that an object in a cold storage class becomes readable. It may be repeated.</summary>
     Task RequestRestoreAsync(string key, CancellationToken cancellationToken);
 

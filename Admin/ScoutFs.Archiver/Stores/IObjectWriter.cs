@@ -5,7 +5,7 @@ using System.Threading.Tasks;
 namespace ScoutFs.Archiver.Stores;
 
 /// <summary>Writes one object, which appears atomically. Not thread-safe.</summary>
-/// <remarks>Disposing it before <see cref="CompleteAsync"/> drops what was written.</remarks>
+/// <remarks>Disposing it before it is published drops what was written.</remarks>
 internal interface IObjectWriter : IAsyncDisposable
 {
     /// <summary>Adds bytes; they are copied before it returns.</summary>
@@ -13,4 +13,8 @@ internal interface IObjectWriter : IAsyncDisposable
 
     /// <summary>Publishes the object under its key, replacing any existing object.</summary>
     Task CompleteAsync(CancellationToken cancellationToken);
+
+    /// <summary>Publishes the object only if its key is free.</summary>
+    /// <returns>False: an object has the key, and stays. It may be this one, if a request was repeated.</returns>
+    Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken);
 }

@@ -33,24 +33,34 @@ internal sealed class S3Store : IObjectStore
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(30);
 
+    private static readonly string[] ColdClasses = ["GLACIER", "DEEP_ARCHIVE", "GLACIER_IR", "INTELLIGENT_TIERING"];
+
     private readonly AmazonS3Client _client;
     private readonly S3Location _place;
+    private readonly S3Versions _versions;
+    private readonly bool _isSlow;
+
+    // The service has refused If-None-Match.
+    private volatile bool _lacksConditions;
 
     // The archive's mark has been read. If it disappears, no object is reported as missing.
     private volatile bool _isArchive;
 
     /// <summary>Creates the client, which connects on first use.</summary>
-    public S3Store(S3Location place, AWSCredentials credentials)
+    /// <param name="place">The bucket.</param>
+    /// <param name="credentials">Its keys.</param>
+    /// <param name="isSlow">A read of file data may wait for a tape.</param>
+    public S3Store(S3Location place, AWSCredentials credentials, bool isSlow = false)
     {
         // Credentials and region are explicit, so the SDK must not query the instance metadata service.
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-        _place = place;
+        (_place, _isSlow) = (place, isSlow);
         var configuration = new AmazonS3Config
         {
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
             RetryMode = RequestRetryMode.Standard,
             MaxErrorRetry = 4,
-            Timeout = TimeSpan.FromMinutes(5),
+            Timeout = isSlow ? UploadTimeout : TimeSpan.FromMinutes(5),
 
             // Many other services do not support the newer checksums. File data has its own SHA-256.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
@@ -68,10 +78,14 @@ internal sealed class S3Store : IObjectStore
         }
 
         _client = new AmazonS3Client(credentials, configuration);
+        _versions = new S3Versions(this, _client, place);
     }
 
     /// <inheritdoc/>
     public string Name => $"s3://{_place.Bucket}/{_place.Prefix}";
+
+    /// <inheritdoc cref="S3Versions.Notice"/>
+    public string? VersionNotice => _versions.Notice;
 
     /// <summary>How long a download may be silent before the rest is requested again.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(20);
@@ -107,19 +121,10 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc/>
     public async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
     {
-        var request = new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
-        try
-        {
-            var response = await CallAsync(
-                "find", key, end => _client.GetObjectMetadataAsync(request, end), cancellationToken);
-            return response.ContentLength;
-        }
-        catch (StoreException exception)
-            when (exception.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotFound })
-        {
-            // A response to HEAD has no error code, so a gateway's 404 looks the same. One to GET has.
-        }
+        if (await TryHeadAsync(key, cancellationToken) is { } found)
+            return found.ContentLength;
 
+        // A response to HEAD has no error code, so a gateway's 404 looks the same. One to GET has.
         try
         {
             using var response = await GetAsync(key, null, null, cancellationToken);
@@ -152,10 +157,12 @@ internal sealed class S3Store : IObjectStore
     }
 
     /// <inheritdoc/>
-    public Task DeleteAsync(string key, CancellationToken cancellationToken)
+    public async Task DeleteAsync(string key, CancellationToken cancellationToken)
     {
         var request = new DeleteObjectRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
-        return CallAsync("delete", key, end => _client.DeleteObjectAsync(request, end), cancellationToken);
+        var done = await CallAsync("delete", key, end => _client.DeleteObjectAsync(request, end), cancellationToken);
+        if (string.Equals(done.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase))
+            await _versions.PurgeAsync(key, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -177,16 +184,18 @@ internal sealed class S3Store : IObjectStore
     }
 
     /// <inheritdoc/>
+    public async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
+        await TryHeadAsync(key, cancellationToken) is { } found && ColdClasses.Contains(found.StorageClass?.Value)
+        && (found.RestoreExpiration is null || found.RestoreInProgress == true);
+
+    /// <inheritdoc/>
     public async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
     {
-        var find = new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
-        var found = await CallAsync("find", key, end => _client.GetObjectMetadataAsync(find, end), cancellationToken);
-        var request = new RestoreObjectRequest { BucketName = _place.Bucket, Key = find.Key };
+        var found = await TryHeadAsync(key, cancellationToken);
+        var request = new RestoreObjectRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
 
-        // The archive tiers of Intelligent-Tiering refuse a lifetime.
-        if (found.StorageClass == S3StorageClass.IntelligentTiering)
-            request.RetrievalTier = GlacierJobTier.Standard;
-        else
+        // The archive tiers of Intelligent-Tiering refuse a lifetime, and take an empty request.
+        if (found?.StorageClass != S3StorageClass.IntelligentTiering)
             request.Days = RestoreDays;
         try
         {
@@ -202,6 +211,7 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc/>
     public async Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken)
     {
+        await _versions.DropStateAsync(before, cancellationToken);
         var request = new ListMultipartUploadsRequest { BucketName = _place.Bucket, Prefix = _place.Prefix };
         while (true)
         {
@@ -228,6 +238,54 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
 
+    /// <summary>Makes a request within the usual time limit, and converts its failures.</summary>
+    public Task<T> CallAsync<T>(
+        string action, string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken) =>
+        CallAsync(action, key, call, RequestTimeout, cancellationToken);
+
+    private static HttpStatusCode? StatusOf(StoreException exception) =>
+        (exception.InnerException as AmazonS3Exception)?.StatusCode;
+
+    private async Task<GetObjectMetadataResponse?> TryHeadAsync(string key, CancellationToken cancellationToken)
+    {
+        var request = new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
+        try
+        {
+            return await CallAsync("find", key, end => _client.GetObjectMetadataAsync(request, end), cancellationToken);
+        }
+        catch (StoreException exception) when (StatusOf(exception) == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    // The request gets the value of If-None-Match. Services other than Amazon's may refuse that header or silently
+    // ignore it, so they are asked for the key first.
+    private async Task<bool> TryCreateAsync(string key, Func<string?, Task> send, CancellationToken cancellationToken)
+    {
+        if ((_place.Endpoint is not null || _lacksConditions) && await TryHeadAsync(key, cancellationToken) is not null)
+            return false;
+        string? condition = _lacksConditions ? null : "*";
+        try
+        {
+            await send(condition);
+            return true;
+        }
+        catch (StoreException exception) when (StatusOf(exception) == HttpStatusCode.PreconditionFailed)
+        {
+            return false;
+        }
+        catch (StoreException exception) when (condition is not null && _place.Endpoint is not null
+            && !exception.IsTooLarge
+            && StatusOf(exception) is HttpStatusCode.NotImplemented or HttpStatusCode.BadRequest)
+        {
+            // If the header was not the cause, this fails too.
+            await send(null);
+            _lacksConditions = true;
+            return true;
+        }
+    }
+
     private async Task<GetObjectResponse> GetAsync(
         string key, ByteRange? range, string? etag, CancellationToken cancellationToken)
     {
@@ -240,7 +298,9 @@ internal sealed class S3Store : IObjectStore
         };
         try
         {
-            var response = await CallAsync("read", key, end => _client.GetObjectAsync(request, end), cancellationToken);
+            var timeout = _isSlow && ArchiveKeys.IsOfContents(key) ? UploadTimeout : RequestTimeout;
+            var response = await CallAsync(
+                "read", key, end => _client.GetObjectAsync(request, end), timeout, cancellationToken);
             if (range is not { Start: > 0 } || response.HttpStatusCode == HttpStatusCode.PartialContent)
                 return response;
             response.Dispose();
@@ -286,10 +346,6 @@ internal sealed class S3Store : IObjectStore
             : throw new StoreException($"Cannot write {key} in {Name}: the response is not from an S3 service.");
     }
 
-    private Task<T> CallAsync<T>(
-        string action, string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken) =>
-        CallAsync(action, key, call, RequestTimeout, cancellationToken);
-
     private async Task<T> CallAsync<T>(
         string action,
         string key,
@@ -312,6 +368,10 @@ internal sealed class S3Store : IObjectStore
                 "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "the service rejects the credentials",
                 "AccessDenied" => "the credentials lack the permission",
                 "InvalidObjectState" => "it is in a cold storage class",
+                "PermanentRedirect" or "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException"
+                    or "MovedPermanently" or "Moved" =>
+                    $"the bucket is not in the region {_place.Region}. Give its region to \"init\" with --region, or "
+                    + $"as s3.region in the configuration. The service says: {exception.Message}",
                 _ => exception.Message,
             };
             string code = exception.ErrorCode ?? exception.StatusCode.ToString();
@@ -379,42 +439,15 @@ internal sealed class S3Store : IObjectStore
 
         public async Task CompleteAsync(CancellationToken cancellationToken)
         {
-            string bucket = _store._place.Bucket;
-            string key = _store._place.Prefix + _key;
-            if (_uploadId is null)
-            {
-                _part.Position = 0;
-                var whole = new PutObjectRequest
-                {
-                    BucketName = bucket,
-                    Key = key,
-                    InputStream = _part,
-                    AutoCloseStream = false,
-                    ContentType = "application/octet-stream",
-                    MD5Digest = DigestOf(_part),
-                    UseChunkEncoding = false,
-                };
-                _ = await _store.UploadAsync(_key, end => _store._client.PutObjectAsync(whole, end), cancellationToken);
-                return;
-            }
+            await EndPartsAsync(cancellationToken);
+            await PublishAsync(null, cancellationToken);
+        }
 
-            await BeginPartAsync(cancellationToken);
-            while (_sending.Count > 0)
-                _ = await EndPartAsync(cancellationToken);
-            var request = new CompleteMultipartUploadRequest
-            {
-                BucketName = bucket,
-                Key = key,
-                UploadId = _uploadId,
-                PartETags = _sent,
-            };
-            _ = await _store.CallAsync(
-                "complete",
-                _key,
-                end => _store._client.CompleteMultipartUploadAsync(request, end),
-                UploadTimeout,
-                cancellationToken);
-            _uploadId = null;
+        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
+        {
+            await EndPartsAsync(cancellationToken);
+            return await _store.TryCreateAsync(
+                _key, condition => PublishAsync(condition, cancellationToken), cancellationToken);
         }
 
         public async ValueTask DisposeAsync()
@@ -440,6 +473,54 @@ internal sealed class S3Store : IObjectStore
         [SuppressMessage("Security", "CA5351", Justification = "Buckets with Object Lock require Content-MD5.")]
         private static string DigestOf(MemoryStream part) =>
             Convert.ToBase64String(MD5.HashData(part.GetBuffer().AsSpan(0, (int)part.Length)));
+
+        private async Task EndPartsAsync(CancellationToken cancellationToken)
+        {
+            if (_uploadId is null)
+                return;
+            await BeginPartAsync(cancellationToken);
+            while (_sending.Count > 0)
+                _ = await EndPartAsync(cancellationToken);
+        }
+
+        private async Task PublishAsync(string? ifNoneMatch, CancellationToken cancellationToken)
+        {
+            string bucket = _store._place.Bucket;
+            string key = _store._place.Prefix + _key;
+            if (_uploadId is null)
+            {
+                _part.Position = 0;
+                var whole = new PutObjectRequest
+                {
+                    BucketName = bucket,
+                    Key = key,
+                    InputStream = _part,
+                    AutoCloseStream = false,
+                    ContentType = "application/octet-stream",
+                    MD5Digest = DigestOf(_part),
+                    UseChunkEncoding = false,
+                    IfNoneMatch = ifNoneMatch,
+                };
+                _ = await _store.UploadAsync(_key, end => _store._client.PutObjectAsync(whole, end), cancellationToken);
+                return;
+            }
+
+            var request = new CompleteMultipartUploadRequest
+            {
+                BucketName = bucket,
+                Key = key,
+                UploadId = _uploadId,
+                PartETags = _sent,
+                IfNoneMatch = ifNoneMatch,
+            };
+            _ = await _store.CallAsync(
+                "complete",
+                _key,
+                end => _store._client.CompleteMultipartUploadAsync(request, end),
+                UploadTimeout,
+                cancellationToken);
+            _uploadId = null;
+        }
 
         private async Task BeginPartAsync(CancellationToken cancellationToken)
         {

@@ -1,5 +1,6 @@
 using System;
 using System.Globalization;
+using System.Linq;
 using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Stores;
@@ -16,6 +17,10 @@ internal sealed record SegmentManifest(Guid Id, long SegmentBytes, long Bytes)
     /// <summary>The folder of the segments that one write of an object has made.</summary>
     public static string FolderOf(string key, Guid id) =>
         $"{ArchiveKeys.OfVolume(ArchiveKeys.FsidOf(key)!.Value)}contents/segments/{id:n}/";
+
+    /// <summary>Whether an object in such a folder is a segment, and not a stray file.</summary>
+    public static bool IsSegment(string key) =>
+        key.Split('/') is [.., "segments", _, { Length: >= 8 } name] && name.All(char.IsAsciiDigit);
 
     /// <summary>Parses one; null when the text is damaged.</summary>
     public static SegmentManifest? TryParse(string text) =>

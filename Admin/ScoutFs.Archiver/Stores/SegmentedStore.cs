@@ -80,6 +80,12 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
     }
 
     /// <inheritdoc/>
+    public override async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
+        await inner.IsColdAsync(key, cancellationToken)
+        || (IsFileData(key) && await FindManifestAsync(key, cancellationToken) is { } manifest
+            && await inner.IsColdAsync(manifest.SegmentOf(key, 0), cancellationToken));
+
+    /// <inheritdoc/>
     public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
     {
         if (!IsFileData(key) || await FindManifestAsync(key, cancellationToken) is not { } manifest
@@ -154,6 +160,7 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
 
     private async Task<long> SumSegmentsAsync(string key, Guid id, CancellationToken cancellationToken) =>
         await inner.ListAsync(SegmentManifest.FolderOf(key, id), cancellationToken)
+            .Where(segment => SegmentManifest.IsSegment(segment.Key))
             .Select(segment => segment.Bytes)
             .SumAsync(cancellationToken);
 
@@ -171,11 +178,21 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
     }
 
     // Each step is durable before the next makes something depend on it, or deletes what it replaces.
-    private async Task PublishAsync(string key, SegmentManifest manifest, CancellationToken cancellationToken)
+    private async Task<bool> TryPublishAsync(
+        string key, SegmentManifest manifest, bool mayReplace, CancellationToken cancellationToken)
     {
         await inner.FlushAsync(cancellationToken);
         if (await SumSegmentsAsync(key, manifest.Id, cancellationToken) != manifest.Bytes)
             throw new StoreException($"{Name} acknowledged the segments of {key}, but does not have them all.");
+        if (!mayReplace)
+        {
+            if (!await inner.TryWriteNewTextAsync(SegmentManifest.KeyOf(key), manifest.ToText(), cancellationToken))
+                return false;
+            await inner.FlushAsync(cancellationToken);
+            await inner.DiscardAsync($"{Notes}{manifest.Id:n}", cancellationToken);
+            return true;
+        }
+
         var old = await FindManifestAsync(key, cancellationToken);
         if (old is not null)
             await WriteNoteAsync(key, old.Id, cancellationToken);
@@ -185,6 +202,7 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
         await inner.DiscardAsync(key, cancellationToken);
         if (old is not null && await FindManifestAsync(key, cancellationToken) == manifest)
             await DropSegmentsAsync(key, old.Id, cancellationToken);
+        return true;
     }
 
     private async Task<Stream> OpenSegmentAsync(
@@ -269,22 +287,15 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
             }
         }
 
-        public async Task CompleteAsync(CancellationToken cancellationToken)
-        {
-            try
-            {
-                await (_object ??= inner.Create(key, expectedBytes)).CompleteAsync(cancellationToken);
-            }
-            catch (StoreException exception) when (exception.IsTooLarge)
-            {
-                store.LowerLimit(_manifest?.SegmentBytes ?? expectedBytes);
-                throw;
-            }
+        public Task CompleteAsync(CancellationToken cancellationToken) =>
+            PublishAsync(mayReplace: true, cancellationToken);
 
-            _isPublishing = true;
-            if (_manifest is { Bytes: > 0 })
-                await store.PublishAsync(key, _manifest, cancellationToken);
-        }
+        // The key is taken by a plain object as well as by a manifest.
+        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
+            (_manifest is null
+                ? await inner.ReadTextAsync(SegmentManifest.KeyOf(key), cancellationToken) is null
+                : await inner.FindLengthAsync(key, cancellationToken) is null)
+            && await PublishAsync(mayReplace: false, cancellationToken);
 
         public async ValueTask DisposeAsync()
         {
@@ -297,6 +308,27 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
             await store.DropSegmentsAsync(key, _manifest.Id, timeout.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        private async Task<bool> PublishAsync(bool mayReplace, CancellationToken cancellationToken)
+        {
+            try
+            {
+                _object ??= inner.Create(key, expectedBytes);
+                if (_manifest is not { Bytes: > 0 } && !mayReplace)
+                    return await _object.TryCompleteNewAsync(cancellationToken);
+                await _object.CompleteAsync(cancellationToken);
+            }
+            catch (StoreException exception) when (exception.IsTooLarge)
+            {
+                store.LowerLimit(_manifest?.SegmentBytes ?? expectedBytes);
+                throw;
+            }
+
+            _isPublishing = true;
+            if (_manifest is { Bytes: > 0 })
+                _isPublishing = await store.TryPublishAsync(key, _manifest, mayReplace, cancellationToken);
+            return _isPublishing;
         }
 
         private async Task<int> WriteSegmentAsync(

@@ -21,6 +21,9 @@ internal sealed class StoreException : Exception
     /// <summary>The object exceeds the size limit of the service or filesystem.</summary>
     public bool IsTooLarge { get; init; }
 
+    /// <summary>The key is taken by an object with other bytes.</summary>
+    public bool IsConflict { get; init; }
+
     /// <summary>The credentials lack the permission.</summary>
     public bool IsDenied { get; init; }
 }

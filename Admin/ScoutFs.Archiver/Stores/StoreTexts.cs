@@ -31,4 +31,15 @@ internal static class StoreTexts
         await writer.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
         await writer.CompleteAsync(cancellationToken);
     }
+
+    /// <summary>Writes one unless its key is taken. It is durable after the next flush.</summary>
+    /// <returns>Whether the key now has this text.</returns>
+    public static async Task<bool> TryWriteNewTextAsync(
+        this IObjectStore store, string key, string text, CancellationToken cancellationToken)
+    {
+        await using var writer = store.Create(key, text.Length);
+        await writer.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
+        return await writer.TryCompleteNewAsync(cancellationToken)
+            || await store.ReadTextAsync(key, cancellationToken) == text;
+    }
 }

@@ -82,6 +82,14 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         RunAsync(inner.RequireAvailableAsync, isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
+    public async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken)
+    {
+        bool isCold = false;
+        await RunAsync(async end => isCold = await inner.IsColdAsync(key, end), isWrite: false, cancellationToken);
+        return isCold;
+    }
+
+    /// <inheritdoc/>
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
         RunAsync(end => inner.RequestRestoreAsync(key, end), isWrite: false, cancellationToken);
 
@@ -206,6 +214,14 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
 
         public Task CompleteAsync(CancellationToken cancellationToken) =>
             session.RunAsync(inner.CompleteAsync, isWrite: true, cancellationToken);
+
+        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
+        {
+            bool isNew = false;
+            await session.RunAsync(
+                async end => isNew = await inner.TryCompleteNewAsync(end), isWrite: true, cancellationToken);
+            return isNew;
+        }
 
         public ValueTask DisposeAsync() => session.CloseAsync(inner.DisposeAsync);
     }

@@ -14,14 +14,14 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Binds to the current mount. No other call may be in progress.</summary>
     Task ReopenAsync(CancellationToken cancellationToken);
 
-    /// <summary>The greatest mark for this archive; zeros when there is none.</summary>
-    Task<EpochMarker> FindMarkAsync(CancellationToken cancellationToken);
+    /// <summary>The notes of this archive: short texts at the root, which the catalogue does not record.</summary>
+    Task<IReadOnlyList<string>> ListNotesAsync(CancellationToken cancellationToken);
 
     /// <summary>The other archive whose mark has the greatest seq; null when no other has a mark.</summary>
     Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken);
 
-    /// <summary>Sets a marker, removes lesser ones, and waits until the change is durable.</summary>
-    Task SetMarkAsync(EpochMarker mark, CancellationToken cancellationToken);
+    /// <summary>Adds a note unless it is null, removes others, and waits until the change is durable.</summary>
+    Task ChangeNotesAsync(string? added, IEnumerable<string> removed, CancellationToken cancellationToken);
 
     /// <summary>Returns when everything that was changed through this mount is durable.</summary>
     Task SyncAsync(CancellationToken cancellationToken);

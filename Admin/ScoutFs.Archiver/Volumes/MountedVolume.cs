@@ -85,25 +85,27 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public async Task<EpochMarker> FindMarkAsync(CancellationToken cancellationToken) =>
-        (await ListMarksAsync(cancellationToken)).DefaultIfEmpty().MaxBy(mark => (mark.Life, mark.Seq));
+    public async Task<IReadOnlyList<string>> ListNotesAsync(CancellationToken cancellationToken) =>
+        [.. (await ListNamesAsync(InodeState.RootIno, cancellationToken))
+            .Where(name => EpochMarker.ArchiveOf(name) == _archive)
+            .Select(name => name[EpochMarker.PrefixOf(_archive).Length..])];
 
     /// <inheritdoc/>
     public async Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken) =>
         (await ListNamesAsync(InodeState.RootIno, cancellationToken))
         .Select(name => EpochMarker.ArchiveOf(name) is { } archive && archive != _archive
-            && EpochMarker.TryParse(name, archive) is { } mark
+            && EpochMarker.TryParse(name[EpochMarker.PrefixOf(archive).Length..]) is { } mark
                 ? (archive, mark.Seq)
                 : default((string Archive, ulong Seq)?))
         .MaxBy(other => other?.Seq);
 
     /// <inheritdoc/>
-    public async Task SetMarkAsync(EpochMarker mark, CancellationToken cancellationToken)
+    public async Task ChangeNotesAsync(string? added, IEnumerable<string> removed, CancellationToken cancellationToken)
     {
         const ulong Root = InodeState.RootIno;
-        List<(ulong, FileEdit)> edits = [(Root, FileEdit.SetXattr(Root, mark.ToAttribute(_archive), []))];
-        foreach (var lesser in (await ListMarksAsync(cancellationToken)).Where(other => other.IsBefore(mark)))
-            edits.Add((Root, FileEdit.RemoveXattr(Root, lesser.ToAttribute(_archive))));
+        string prefix = EpochMarker.PrefixOf(_archive);
+        List<(ulong, FileEdit)> edits = added is null ? [] : [(Root, FileEdit.SetXattr(Root, prefix + added, []))];
+        edits.AddRange(removed.Select(note => (Root, FileEdit.RemoveXattr(Root, prefix + note))));
         if ((await ChangeAsync(edits, cancellationToken)).TryGetValue(Root, out var failure))
         {
             throw new VolumeCallException(
@@ -651,11 +653,6 @@ internal sealed class MountedVolume : IArchiveVolume
     [MemberNotNull(nameof(_volume))]
     private void Bind(VolumeState state) =>
         (_volume, _hasIndex, _names) = (_anyMount.ForMount(state.MountId), state.FormatVersion > 1, null);
-
-    private async Task<IEnumerable<EpochMarker>> ListMarksAsync(CancellationToken cancellationToken) =>
-        (await ListNamesAsync(InodeState.RootIno, cancellationToken))
-        .Select(name => EpochMarker.TryParse(name, _archive))
-        .OfType<EpochMarker>();
 
     private async Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeAsync(
         List<(ulong Ino, FileEdit Edit)> edits, CancellationToken cancellationToken)

@@ -11,6 +11,7 @@ public static class DurableFiles
 {
     private const int CloseOnExec = 0x80000;
     private const int ErrorNoEntry = 2;
+    private const int ErrorExists = 17;
 
     /// <summary>Flushes the data written through a handle to stable storage.</summary>
     /// <exception cref="IOException">The flush failed, so data may be lost.</exception>
@@ -32,6 +33,35 @@ public static class DurableFiles
             WindowsRename.Replace(Path.GetFullPath(from), Path.GetFullPath(to));
         else
             File.Move(from, to, overwrite: true);
+    }
+
+    /// <summary>Renames a file unless the target exists. That is atomic on every filesystem that has exclusive renames
+    /// or hard links, NFS and SMB included.</summary>
+    /// <returns>False: the target exists, and nothing was changed.</returns>
+    /// <exception cref="IOException">The rename failed, or is not durable.</exception>
+    public static bool TryRenameNew(string from, string to)
+    {
+        const int CurrentDirectory = -100;
+        const uint NoReplace = 1;
+        if (OperatingSystem.IsWindows())
+            return WindowsRename.TryMove(Path.GetFullPath(from), Path.GetFullPath(to));
+        if (Libc.RenameAt(CurrentDirectory, from, CurrentDirectory, to, NoReplace) == 0)
+            return true;
+        if (Marshal.GetLastPInvokeError() == ErrorExists)
+            return false;
+
+        // NFS has no RENAME_NOREPLACE.
+        if (Libc.Link(from, to) == 0)
+        {
+            File.Delete(from);
+            return true;
+        }
+
+        // Some FUSE filesystems have neither. Any other error occurs again here, and is thrown.
+        if (Marshal.GetLastPInvokeError() == ErrorExists || File.Exists(to))
+            return false;
+        File.Move(from, to, overwrite: false);
+        return true;
     }
 
     /// <summary>Returns a full Windows path in the form that may be longer than 260 characters.</summary>

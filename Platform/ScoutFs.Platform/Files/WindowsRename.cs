@@ -15,6 +15,8 @@ internal static class WindowsRename
 {
     private const int ErrorAccessDenied = 5;
     private const int ErrorSharingViolation = 32;
+    private const int ErrorFileExists = 80;
+    private const int ErrorAlreadyExists = 183;
 
     // About 5 seconds. The short interval finds the gaps between frequent readers.
     private const int MaxAttempts = 250;
@@ -44,6 +46,28 @@ internal static class WindowsRename
 
             Thread.Sleep(RetryMs);
         }
+    }
+
+    /// <summary>Renames a file unless the target exists. Both paths are absolute.</summary>
+    /// <exception cref="IOException">The rename failed for another reason.</exception>
+    public static bool TryMove(string from, string to)
+    {
+        const uint MoveWriteThrough = 0x8;
+        var (source, target) = (DurableFiles.ToLongPath(from), DurableFiles.ToLongPath(to));
+        for (int attempt = 1; MoveFile(source, target, MoveWriteThrough) == 0; attempt++)
+        {
+            int error = Marshal.GetLastPInvokeError();
+            int result = Marshal.GetHRForLastWin32Error();
+            if (error is ErrorFileExists or ErrorAlreadyExists)
+                return false;
+
+            // A virus scanner may have the source open, or a reader a target that was just deleted.
+            if (error is not (ErrorAccessDenied or ErrorSharingViolation) || attempt == MaxAttempts)
+                throw new IOException($"Cannot create {to}: {Marshal.GetPInvokeErrorMessage(error).TrimEnd()}", result);
+            Thread.Sleep(RetryMs);
+        }
+
+        return true;
     }
 
     private static bool TryReplaceOpenFile(string source, string target)

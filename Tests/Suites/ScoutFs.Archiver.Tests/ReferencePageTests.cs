@@ -18,7 +18,7 @@ internal sealed partial class ReferencePageTests
         {
           "volume": "v",
           "store": { "s3": { "bucket": "one" } },
-          "stores": [ { "name": "two", "s3": { "bucket": "two" } } ],
+          "stores": [ { "name": "two", "cold": false, "s3": { "bucket": "two" } } ],
           "policies": [ { "path": "/", "release": true, "minAgeHours": 1 } ]
         }
         """;
@@ -112,10 +112,12 @@ internal sealed partial class ReferencePageTests
         ($"{group}.name", "Name of the store in policies, commands and messages.", name),
         ($"{group}.directory", "Absolute path of a directory store. Give either this or `s3.bucket`.", null),
         ($"{group}.bandwidth", "Bytes per second of file data for one process, at least `64K`.", "unlimited"),
+        ($"{group}.cold", "Treats all copies as [cold](../concepts/archiver.md#cold-storage), as for tape behind a "
+            + "gateway.", "`false`"),
         ($"{group}.s3.bucket", "Bucket of an S3 store.", null),
         ($"{group}.s3.prefix", "Key prefix in the bucket.", null),
         ($"{group}.s3.endpoint", "URL of the S3 service.", "Amazon S3"),
-        ($"{group}.s3.region", "Region for request signatures.", null),
+        ($"{group}.s3.region", "Region of the bucket.", null),
         ($"{group}.s3.credentialsFile", "File with the access keys.", "the environment, then `~/.aws/credentials`"),
         ($"{group}.s3.profile", "Section of the credentials file.", null),
     ];

@@ -34,6 +34,9 @@ internal sealed class SimulatedSite
     /// <summary>The configured stores, in their order.</summary>
     public string Names { get; set; } = "";
 
+    /// <summary>What the configuration says that the stores are; null: directories.</summary>
+    public S3Location? Bucket { get; set; }
+
     /// <summary>What "init" is given with --abandon.</summary>
     public string[] Abandoned { get; set; } = [];
 
@@ -52,7 +55,7 @@ internal sealed class SimulatedSite
         new(Volume, new StoreSet(_archiveId, Settings, Open, TimeProvider.System).First, readsBack: true);
 
     private StoreSettings[] Settings =>
-        [.. Names.Select(name => new StoreSettings($"/{name}", null, "", "") { Name = $"{name}" })];
+        [.. Names.Select(name => new StoreSettings($"/{name}", Bucket, "", "") { Name = $"{name}" })];
 
     /// <summary>Makes a site that requires a copy in each store, with the files 10, 11 and 12 in all of them.</summary>
     public static async Task<SimulatedSite> BeginAsync(string names, bool hasContainers)
@@ -85,8 +88,8 @@ internal sealed class SimulatedSite
     }
 
     /// <summary>Makes an archiver that releases nothing.</summary>
-    public Mover MakeMover(TimeProvider time) => new(
-        Volume,
+    public Mover MakeMover(TimeProvider time, SimulatedVolume? clone = null) => new(
+        clone ?? Volume,
         Contents.Store,
         new ArchiverSettings
         {
@@ -102,9 +105,12 @@ internal sealed class SimulatedSite
         time);
 
     /// <summary>Does what "run --once" does, and returns whether all stores are complete.</summary>
-    public async Task<bool> RunOnceAsync()
+    public Task<bool> RunOnceAsync() => RunOnceOnAsync(Volume);
+
+    /// <summary>The same on a clone of the volume.</summary>
+    public async Task<bool> RunOnceOnAsync(SimulatedVolume clone)
     {
-        using var mover = MakeMover(new ScaledTime(0) { Calendar = Time });
+        using var mover = MakeMover(new ScaledTime(0) { Calendar = Time }, clone);
         await mover.RunOnceAsync(None);
         return !mover.Copies.IsIncomplete;
     }

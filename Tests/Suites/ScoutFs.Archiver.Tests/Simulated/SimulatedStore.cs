@@ -32,6 +32,9 @@ internal sealed class SimulatedStore : IObjectStore
     /// <summary>Longer objects are refused.</summary>
     public long MaxObjectBytes { get; set; } = long.MaxValue;
 
+    /// <summary>All objects report a storage class in which reads are costly.</summary>
+    public bool IsTiered { get; set; }
+
     public bool DeniesDeleting { get; set; }
 
     public IReadOnlyDictionary<string, byte[]> Objects => _objects;
@@ -91,6 +94,8 @@ internal sealed class SimulatedStore : IObjectStore
 
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
+    public Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) => Task.FromResult(IsTiered);
+
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
     {
         lock (_mutex)
@@ -149,20 +154,26 @@ internal sealed class SimulatedStore : IObjectStore
             return ValueTask.CompletedTask;
         }
 
-        public Task CompleteAsync(CancellationToken cancellationToken)
+        public Task CompleteAsync(CancellationToken cancellationToken) => Task.FromResult(Publish(mayReplace: true));
+
+        public Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(Publish(mayReplace: false));
+
+        public ValueTask DisposeAsync() => _bytes.DisposeAsync();
+
+        private bool Publish(bool mayReplace)
         {
             lock (store._mutex)
             {
                 store.Count();
                 if (_bytes.Length > store.MaxObjectBytes)
                     throw new StoreException("EntityTooLarge.") { IsTooLarge = true };
+                if (!mayReplace && store._objects.ContainsKey(key))
+                    return false;
                 if (store.Accepts(key))
                     store._objects[key] = _bytes.ToArray();
+                return true;
             }
-
-            return Task.CompletedTask;
         }
-
-        public ValueTask DisposeAsync() => _bytes.DisposeAsync();
     }
 }

@@ -124,7 +124,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public void LoseXattrs(ulong ino)
     {
         lock (_mutex)
-            _inodes[ino] = Touch(_inodes[ino] with { Tag = null, Released = [], Index = [], Mark = default });
+            _inodes[ino] = Touch(_inodes[ino] with { Tag = null, Released = [], Index = [], Notes = [] });
     }
 
     /// <summary>Changes the root directory, as each new file does.</summary>
@@ -210,6 +210,10 @@ internal sealed class SimulatedVolume : IArchiveVolume
         }
     }
 
+    /// <summary>Another volume with the state of now, as a clone of the devices is.</summary>
+    public SimulatedVolume Clone() =>
+        new() { _inodes = new(_inodes), _seq = _seq, _version = _version, CommitsByItself = CommitsByItself };
+
     /// <summary>The node dies, and the volume is mounted again.</summary>
     public void Crash()
     {
@@ -229,24 +233,25 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
-    public Task<EpochMarker> FindMarkAsync(CancellationToken cancellationToken)
+    public Task<IReadOnlyList<string>> ListNotesAsync(CancellationToken cancellationToken)
     {
         lock (_mutex)
         {
             RequireMount();
-            return Task.FromResult(Root.Mark);
+            return Task.FromResult<IReadOnlyList<string>>(Root.Notes);
         }
     }
 
     public Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken) =>
         Task.FromResult(OtherMark);
 
-    public Task SetMarkAsync(EpochMarker mark, CancellationToken cancellationToken)
+    public Task ChangeNotesAsync(string? added, IEnumerable<string> removed, CancellationToken cancellationToken)
     {
         lock (_mutex)
         {
             RequireMount();
-            _inodes[RootIno] = Touch(mark.IsBefore(Root.Mark) ? Root : Root with { Mark = mark });
+            var notes = Root.Notes.Union(added is null ? [] : [added]).Except(removed);
+            _inodes[RootIno] = Touch(Root with { Notes = [.. notes] });
             Commit();
         }
 
@@ -757,7 +762,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
         public bool IsPinned { get; init; }
 
-        public EpochMarker Mark { get; init; }
+        public string[] Notes { get; init; } = [];
 
         public string[] Index { get; init; } = [];
 

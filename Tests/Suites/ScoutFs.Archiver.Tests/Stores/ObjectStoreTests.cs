@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Amazon.S3;
 using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
 
@@ -108,6 +109,44 @@ internal sealed class ObjectStoreTests(string kind)
         await WriteAsync("key", [1, 2, 3]);
         await WriteAsync("key", [4]);
         Assert.That(await ReadAsync("key", 0, null), Is.EqualTo(new byte[] { 4 }));
+    }
+
+    [Test]
+    public async Task Object_CreatedExclusively_ReplacesNone([Values(10, S3Store.MinPartBytes + 10)] int length)
+    {
+        Assert.That(await _store.TryWriteNewTextAsync("key", "old", CancellationToken.None));
+        foreach (string key in new[] { "key", "other" })
+        {
+            await using var writer = _store.Create(key, length);
+            await writer.WriteAsync(Bytes(length), CancellationToken.None);
+            Assert.That(await writer.TryCompleteNewAsync(CancellationToken.None), Is.EqualTo(key == "other"));
+        }
+
+        Assert.That(await _store.ReadTextAsync("key", CancellationToken.None), Is.EqualTo("old"));
+        Assert.That(await _store.FindLengthAsync("other", CancellationToken.None), Is.EqualTo(length));
+        Assert.That(Directory.GetFiles(_directory), kind == "s3" ? Is.Empty : Has.Length.EqualTo(2));
+    }
+
+    [Test]
+    public async Task Cleaning_InAVersionedBucket_FreesWhatTheArchiverDeletedOrRewrote()
+    {
+        const string Versioned = "versioned";
+        const string Data = "volumes/0000000000000abc/contents/0/a.1";
+        const string Beat = "volumes/0000000000000abc/movers/one.json";
+        if (_server is null)
+            return;
+        using var client = _server.OpenClient();
+        _ = await client.PutBucketAsync(Versioned);
+        _ = await client.PutBucketVersioningAsync(
+            new() { BucketName = Versioned, VersioningConfig = new() { Status = VersionStatus.Enabled } });
+        using var store = _server.OpenStore(Versioned, "");
+        foreach (string key in new[] { Data, Data, Data + "0", Data + "0", Beat, Beat, Beat })
+            await store.WriteTextAsync(key, "text", CancellationToken.None);
+        await store.DeleteAsync(Data, CancellationToken.None);
+        await store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);
+        Assert.That(
+            (await client.ListVersionsAsync(Versioned)).Versions.Select(version => version.Key),
+            Is.EquivalentTo([Data + "0", Data + "0", Beat]));
     }
 
     private static byte[] Bytes(int length)

@@ -110,6 +110,77 @@ internal sealed class S3FaultTests
         Assert.That(server.Requests, Has.One.Contain("?restore"));
     }
 
+    [TestCase("GLACIER", "<Days>7</Days></RestoreRequest>")]
+    [TestCase("INTELLIGENT_TIERING", "<RestoreRequest [^>]*(/>|></RestoreRequest>)")]
+    public async Task Restore_OfAColdClass_HasTheBodyThatItTakes(string storageClass, string ending)
+    {
+        using var server = new ScriptedS3();
+        server.Respond = _ => ScriptedS3.Response(200, "", header: $"x-amz-storage-class: {storageClass}");
+        using var store = server.OpenStore(Patient);
+        Assert.That(await store.IsColdAsync("key", CancellationToken.None));
+        await store.RequestRestoreAsync("key", CancellationToken.None);
+        Assert.That(server.Requests.Last(), Does.Match(ending + "$").And.Not.Contain("Tier>"));
+    }
+
+    [TestCase("x-amz-storage-class: STANDARD_IA", ExpectedResult = false)]
+    [TestCase("x-amz-storage-class: GLACIER\r\nx-amz-restore: ongoing-request=\"true\"", ExpectedResult = true)]
+    [TestCase(
+        "x-amz-storage-class: GLACIER\r\n"
+        + "x-amz-restore: ongoing-request=\"false\", expiry-date=\"Fri, 21 Dec 2012 00:00:00 GMT\"",
+        ExpectedResult = false)]
+    public async Task<bool> Object_ByItsHeaders_IsColdUnlessItCanBeReadFreely(string header)
+    {
+        using var server = new ScriptedS3 { Respond = _ => ScriptedS3.Response(200, "", header: header) };
+        using var store = server.OpenStore(Patient);
+        return await store.IsColdAsync("key", CancellationToken.None);
+    }
+
+    [TestCase(404, 412, false)]
+    [TestCase(404, 501, true)]
+    [TestCase(200, 200, false)]
+    public async Task Create_OnAServiceThatHonorsRefusesOrIgnoresConditions_ReplacesNothing(
+        int headStatus, int conditionalStatus, bool isCreated)
+    {
+        using var server = new ScriptedS3();
+        server.Respond = request => ScriptedS3.Response(
+            request.StartsWith("HEAD", StringComparison.Ordinal) ? headStatus
+            : request.Contains("If-None-Match: *", StringComparison.Ordinal) ? conditionalStatus
+            : 200,
+            "");
+        using var store = server.OpenStore(Patient);
+        await using var writer = store.Create("key", 3);
+        await writer.WriteAsync("abc"u8.ToArray(), CancellationToken.None);
+        Assert.That(await writer.TryCompleteNewAsync(CancellationToken.None), Is.EqualTo(isCreated));
+        Assert.That(
+            server.Requests.Count(request => request.EndsWith("abc", StringComparison.Ordinal)
+                && !request.Contains("If-None-Match", StringComparison.Ordinal)),
+            Is.EqualTo(isCreated ? 1 : 0));
+    }
+
+    [Test]
+    public async Task Delete_WhenVersionsMayNotBeDeleted_SucceedsWithANotice()
+    {
+        using var server = new ScriptedS3();
+        server.Respond = request => request.StartsWith("DELETE", StringComparison.Ordinal)
+            ? ScriptedS3.Response(204, "", header: "x-amz-delete-marker: true")
+            : ScriptedS3.Response(403, "<Error><Code>AccessDenied</Code></Error>");
+        using var store = server.OpenStore(Patient);
+        await store.DeleteAsync("key", CancellationToken.None);
+        Assert.That(store.VersionNotice, Does.Contain("lifecycle rule"));
+    }
+
+    [TestCase(301, "PermanentRedirect")]
+    [TestCase(400, "AuthorizationHeaderMalformed")]
+    public async Task Bucket_InAnotherRegion_NamesTheOption(int status, string code)
+    {
+        using var server = new ScriptedS3();
+        server.Respond = _ => ScriptedS3.Response(status, $"<Error><Code>{code}</Code></Error>");
+        using var store = server.OpenStore(Patient);
+        await Assert.ThatAsync(
+            () => StoreMark.ReadAsync(store, CancellationToken.None),
+            Throws.TypeOf<StoreException>().With.Message.Contain("--region"));
+    }
+
     [Test]
     public async Task SessionToken_RenewedInItsFile_IsUsed()
     {

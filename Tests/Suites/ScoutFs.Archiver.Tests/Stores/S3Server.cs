@@ -69,13 +69,7 @@ internal sealed class S3Server : IDisposable
             Assert.Ignore($"{Program} is missing: micromamba install -c conda-forge seaweedfs");
         var server = new S3Server(program!);
         var start = Stopwatch.StartNew();
-        using var client = new AmazonS3Client(new BasicAWSCredentials(KeyId, Secret), new AmazonS3Config
-        {
-            ServiceURL = server.Endpoint.ToString(),
-            AuthenticationRegion = "us-east-1",
-            ForcePathStyle = true,
-            MaxErrorRetry = 0,
-        });
+        using var client = server.OpenClient();
         while (true)
         {
             try
@@ -95,6 +89,15 @@ internal sealed class S3Server : IDisposable
             }
         }
     }
+
+    /// <summary>A client for what the archiver does not do.</summary>
+    public AmazonS3Client OpenClient() => new(new BasicAWSCredentials(KeyId, Secret), new AmazonS3Config
+    {
+        ServiceURL = Endpoint.ToString(),
+        AuthenticationRegion = "us-east-1",
+        ForcePathStyle = true,
+        MaxErrorRetry = 0,
+    });
 
     /// <summary>A store in its bucket.</summary>
     public S3Store OpenStore(string bucket, string prefix) =>

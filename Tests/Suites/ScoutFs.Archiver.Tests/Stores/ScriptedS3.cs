@@ -27,7 +27,7 @@ internal sealed class ScriptedS3 : IDisposable
         _ = AcceptAsync(_end.Token);
     }
 
-    /// <summary>Makes the response to a request, of which it gets the first line and the headers.</summary>
+    /// <summary>Makes the response to a request, of which it gets the first line, the headers and the body.</summary>
     public Func<string, string> Respond { get; set; } = _ => "";
 
     /// <summary>Connections stay open after their response, so that a short one stalls.</summary>
@@ -35,8 +35,9 @@ internal sealed class ScriptedS3 : IDisposable
 
     public ConcurrentQueue<string> Requests { get; } = new();
 
-    public static string Response(int status, string body, int? length = null) =>
-        $"HTTP/1.1 {status} Status\r\nConnection: close\r\n{LengthHeader} {length ?? body.Length}\r\n\r\n{body}";
+    public static string Response(int status, string body, int? length = null, string header = "Server: test") =>
+        $"HTTP/1.1 {status} Status\r\n{header}\r\nConnection: close\r\n"
+        + $"{LengthHeader} {length ?? body.Length}\r\n\r\n{body}";
 
     public S3Store OpenStore(TimeSpan stallTimeout, AWSCredentials? credentials = null) => new(
         new S3Location(new Uri($"http://{_listener.LocalEndpoint}"), "us-east-1", "bucket", ""),
@@ -67,7 +68,12 @@ internal sealed class ScriptedS3 : IDisposable
             lines.Add(line);
         string? length = lines.FirstOrDefault(line => line.StartsWith(LengthHeader, StringComparison.Ordinal));
         if (int.TryParse(length?[LengthHeader.Length..], out int count) && count > 0)
-            _ = await reader.ReadBlockAsync(new char[count], cancellationToken);
+        {
+            char[] body = new char[count];
+            _ = await reader.ReadBlockAsync(body, cancellationToken);
+            lines.Add(new string(body));
+        }
+
         string request = string.Join('\n', lines);
         Requests.Enqueue(request);
         await stream.WriteAsync(Encoding.Latin1.GetBytes(Respond(request)), cancellationToken);

@@ -1,0 +1,29 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>Notes of the data objects that were not read back when they were written, or were found bad later.
+/// </summary>
+/// <remarks>Every other object has been verified, so a release may trust it once it is cold. Only stores that may be
+/// cold have notes. They are outside contents/, and stay as long as their object.</remarks>
+internal static class UnverifiedCopies
+{
+    /// <summary>Writes the note of an object. It is durable after the next flush.</summary>
+    public static Task AddAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        store is ArchiveStore { MayBeCold: true }
+            ? store.WriteTextAsync(KeyOf(key), "unverified\n", cancellationToken)
+            : Task.CompletedTask;
+
+    /// <summary>Whether an object has a note.</summary>
+    public static async Task<bool> ContainsAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        await store.ReadTextAsync(KeyOf(key), cancellationToken) is not null;
+
+    /// <summary>Deletes the note of an object that was deleted.</summary>
+    public static Task ForgetAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        store.DiscardAsync(KeyOf(key), cancellationToken);
+
+    private static string KeyOf(string key) => key.Replace("/contents/", "/unverified/", StringComparison.Ordinal);
+}

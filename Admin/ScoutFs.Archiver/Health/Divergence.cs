@@ -1,0 +1,60 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Health;
+
+/// <summary>Finds out whether a volume has diverged from its catalogue, or shares its archive with a running clone.
+/// </summary>
+internal static class Divergence
+{
+    private const int WatchSeconds = 12;
+
+    /// <summary>A message for each problem. It takes seconds if an archiver of another number has been running just
+    /// now: only a new heartbeat tells a clone from this volume before a rollback.</summary>
+    public static async Task<IReadOnlyList<string>> ListProblemsAsync(
+        IObjectStore store, ulong fsid, VolumeEpoch epoch, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var problems = new List<string>();
+        if (epoch.Earlier is not null)
+        {
+            problems.Add(
+                "The volume was rolled back, or has diverged from a clone. No catalogue describes it, and its copies "
+                + "are not safe from cleaning, until \"scoutfs-archiver run\" has started on it.");
+        }
+
+        var recent = new List<(ulong Number, string Name, MoverRecord Record)>();
+        long now = time.GetUtcNow().ToUnixTimeSeconds();
+        var numbers = await VolumeRecord.ListNumbersAsync(store, cancellationToken);
+        foreach (ulong number in numbers.Where(number => number != epoch.Number && VolumeRecord.AreKin(fsid, number)))
+        {
+            recent.AddRange(
+                from mover in (await MoverGroup.ReadAllAsync(store, number, cancellationToken)).Movers
+                where !mover.Value.HasEnded && Math.Abs(now - mover.Value.Time) < MoverGroup.Timeout.TotalSeconds
+                select (number, mover.Key, mover.Value));
+        }
+
+        for (int second = 0; second < WatchSeconds && recent.Count > 0; second++)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
+            foreach (var (number, name, record) in recent)
+            {
+                var (_, later) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
+                if (later.GetValueOrDefault(name) is not { HasEnded: false } next || next.Beat == record.Beat)
+                    continue;
+                problems.Add(
+                    $"The archiver {name} on {record.Host} archives a clone of this volume into the same archive, as "
+                    + $"{number:x16}. Their data is kept apart, but copies that they share are never cleaned. Stop the "
+                    + "archiver of the clone, or give the clone an archive of its own.");
+                return problems;
+            }
+        }
+
+        return problems;
+    }
+}
