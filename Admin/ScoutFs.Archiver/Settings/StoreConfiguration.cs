@@ -103,10 +103,11 @@ internal static class StoreConfiguration
             throw NoLocation(reader, key);
         if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
             throw reader.Refusal($"{key}:name", "each store needs a name of letters, digits, -, _ and .");
+        var store = new StoreSettings("", null, "", "") { Name = name, BytesPerSecond = bandwidth, IsCold = isCold };
         if (directory.Length > 0)
         {
             return Path.IsPathFullyQualified(directory) && !directory.Contains('\0', StringComparison.Ordinal)
-                ? new StoreSettings(directory, null, "", "") { Name = name, BytesPerSecond = bandwidth, IsCold = isCold }
+                ? store with { Directory = directory }
                 : throw reader.Refusal($"{key}:directory", "it must be an absolute path");
         }
 
@@ -117,11 +118,6 @@ internal static class StoreConfiguration
         if (region.Length == 0)
             throw reader.Refusal($"{key}:s3:region", "it must be a region; services other than Amazon S3 accept any");
         var place = new S3Location(address, region, bucket, prefix.Length == 0 ? "" : prefix + "/");
-        return new StoreSettings("", place, credentialsFile, profile)
-        {
-            Name = name,
-            BytesPerSecond = bandwidth,
-            IsCold = isCold,
-        };
+        return store with { Bucket = place, CredentialsFile = credentialsFile, Profile = profile };
     }
 }

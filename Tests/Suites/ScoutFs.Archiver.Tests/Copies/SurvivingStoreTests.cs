@@ -100,7 +100,7 @@ internal sealed class SurvivingStoreTests
     }
 
     [Test]
-    public async Task Files_ThatOtherProgramsLeft_AreIgnored([Values(".DS_Store", "Thumbs.db", "one.json~")] string name)
+    public async Task Files_OfOtherPrograms_AreIgnored([Values(".DS_Store", "Thumbs.db", "one.json~")] string name)
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
         var disk = site.Disks['a'];
