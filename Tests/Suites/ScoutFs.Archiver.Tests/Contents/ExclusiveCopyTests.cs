@@ -26,7 +26,8 @@ internal sealed class ExclusiveCopyTests
         var clone = site.Volume.Clone();
         var first = await CopyAsync(site, site.Volume, [.. Enumerable.Repeat((byte)1, firstBytes)]);
         var second = await CopyAsync(site, clone, [.. Enumerable.Repeat((byte)2, secondBytes)]);
-        Assert.That(second.Key, Does.StartWith(first.Key).And.Matches<string>(ArchiveKeys.IsOfContents));
+        Assert.That(second.Key, Does.StartWith(first.Key));
+        Assert.That(ArchiveKeys.IsOfContents(second.Key));
         Assert.That(await site.Contents.FindFaultAsync(first, None), Is.Null);
         Assert.That(await site.Contents.FindFaultAsync(second, None), Is.Null);
     }

@@ -32,6 +32,9 @@ internal sealed class CloneTests
         _clone = _site.Volume.Clone();
     }
 
+    [TearDown]
+    public void DropClone() => _clone.Dispose();
+
     [Test]
     public async Task Clone_ThatArchivesAtEachCallOfTheOriginal_IsKeptApart([Values(0, 100)] int commitsAhead)
     {
