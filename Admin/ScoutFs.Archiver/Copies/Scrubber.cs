@@ -55,7 +55,7 @@ internal sealed class Scrubber(
         if (isNew && _state.Started > 0 && Math.Abs(now - _state.Started) < settings.Every.TotalSeconds)
             return false;
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, time);
-        var check = await CopyCheck.BeginAsync(contents, limit, cancellationToken);
+        var check = (await CopyCheck.BeginAsync(contents, limit, cancellationToken)).SparingCold();
         if (isNew)
         {
             _state = new ScrubState
