@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -34,19 +35,21 @@ internal static class VerifyCommand
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
-        ulong number = (await session.BeginEpochAsync(cancellationToken)).Number;
+        var epoch = await session.BeginEpochAsync(cancellationToken);
+        ulong number = epoch.Number;
         var (positions, _) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
         ArchiveCheck? check = null;
-        await ProgressLine.RunAsync(() => Describe(check), async report =>
+        CatalogueRepair? repair = null;
+        await ProgressLine.RunAsync(() => Describe(check, repair), async report =>
         {
-            using var replicator = session.MakeReplicator(number, message => report(NameText.Escape(message)));
+            using var replicator = session.MakeReplicator(number, Say);
+            repair = new CatalogueRepair(session.Volume, session.Store, number, replicator, Say, TimeProvider.System)
+            {
+                Claim = epoch.ClaimAsync,
+            };
+            _ = await repair.RunAsync(readsParts: true, cancellationToken);
             check = new ArchiveCheck(
-                session.Volume,
-                session.Store,
-                number,
-                session.Settings.Archive,
-                message => report(NameText.Escape(message)),
-                TimeProvider.System)
+                session.Volume, session.Store, number, session.Settings.Archive, Say, TimeProvider.System)
             {
                 IsQuick = isQuick,
                 Replicator = replicator,
@@ -55,20 +58,23 @@ internal static class VerifyCommand
             await check.NoteTimeAsync(cancellationToken);
             if (replicator.ObjectCount > 0)
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
+
+            void Say(string message) => report(NameText.Escape(message));
         });
 
         if (check!.OnlineCount > 0)
             await Console.Error.WriteLineAsync($"The data of {check.OnlineCount} online files was compared, too.");
-        Console.WriteLine(Describe(check));
-        return check.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        Console.WriteLine(Describe(check, repair));
+        return check.FaultCount + repair!.RepairedCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    private static string Describe(ArchiveCheck? check) => check is null
+    private static string Describe(ArchiveCheck? check, CatalogueRepair? repair) => check is null || repair is null
         ? "Reading the catalogue"
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{check.CountCopies} copies compared ({ByteText.Of(check.Bytes)}), {check.FaultCount} wrong")
-        + (check.RepairedCount == 0
-            ? ""
-            : string.Create(CultureInfo.InvariantCulture, $", {check.RepairedCount} repaired"));
+            $"{check.CountCopies} copies compared ({ByteText.Of(check.Bytes)}), "
+            + $"{check.FaultCount + repair.RepairedCount} wrong")
+        + (check.RepairedCount + repair.RepairedCount is > 0 and var repaired
+            ? string.Create(CultureInfo.InvariantCulture, $", {repaired} repaired")
+            : "");
 }

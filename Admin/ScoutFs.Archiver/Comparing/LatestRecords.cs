@@ -46,7 +46,7 @@ internal sealed class LatestRecords(IObjectStore store, ulong number, LatestReco
             return _inodes.Current[^1];
         return earlier is null ? null : await earlier.FindAsync(ino, cancellationToken);
 
-        static void Refuse(CatalogueError damage) => throw new StoreException(
+        static void Refuse(CatalogueGap damage) => throw new StoreException(
             $"Marked files cannot be compared, because the catalogue is damaged: {damage.Message} Run "
             + "\"scoutfs-archiver verify\".");
     }

@@ -129,10 +129,9 @@ internal sealed class StoreMaintenance(
         IsIncomplete = !Report(await replicator.SyncAsync(cancellationToken)) || replicator.LostCount > 0;
     }
 
-    /// <inheritdoc cref="CatalogueRepair.RunAsync"/>
-    public Task<bool> RepairCatalogueAsync(bool readsParts, CancellationToken cancellationToken) =>
-        new CatalogueRepair(volume, contents.Store, _joined!.Fsid, _joined.Replicator, report.Say, time)
-            .RunAsync(readsParts, cancellationToken);
+    /// <summary>Creates a repair of the catalogue: see <see cref="CatalogueRepair.Claim"/>.</summary>
+    public CatalogueRepair MakeCatalogueRepair(Func<CancellationToken, Task> claim) =>
+        new(volume, contents.Store, _joined!.Fsid, _joined.Replicator, report.Say, time) { Claim = claim };
 
     /// <summary>Copies back what the first store has lost.</summary>
     /// <returns>False: an available store still has records that the first one lacks.</returns>

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
@@ -80,6 +81,9 @@ internal sealed record ArchiveStatus
     /// <summary>The problems that <see cref="Divergence"/> has found.</summary>
     public IReadOnlyList<string> Clones { get; init; } = [];
 
+    /// <summary>The catalogue parts that a listing shows to be missing or damaged.</summary>
+    public IReadOnlyList<CatalogueGap> Gaps { get; init; } = [];
+
     /// <summary>The <see cref="StandingProblems"/>, by name.</summary>
     public IReadOnlyDictionary<string, string> Standing { get; init; } = new Dictionary<string, string>();
 
@@ -92,6 +96,8 @@ internal sealed record ArchiveStatus
             yield return problem;
         foreach (string problem in Clones.Concat(Standing.Values))
             yield return problem;
+        if (Gaps is [var gap, ..] && !Standing.Values.Any(text => text.Contains(gap.Message, StringComparison.Ordinal)))
+            yield return $"{gap.Message} \"scoutfs-archiver run\" or \"verify\" repairs the catalogue.";
         foreach (string hang in Hangs)
             yield return hang;
         if (Scrub.Problem is not null)

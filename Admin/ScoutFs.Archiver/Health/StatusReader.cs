@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
@@ -84,6 +85,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             Stores = await StoreHealth.ReadAsync(StoreSet.Of(store), life.Number, time, cancellationToken),
             Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),
             Clones = await Divergence.ListProblemsAsync(store, space.Fsid, life, time, cancellationToken),
+            Gaps = await CatalogueProof.FindGapsAsync(store, life.Number, cancellationToken),
             Standing = await StandingProblems.ListAsync(store, life.Number, cancellationToken),
             Refusal = await ArchiveAccess.FindOwnerAsync(volume, cancellationToken) is { } owner
                 ? ArchiveAccess.DescribeOwner(owner, store.Name)

@@ -21,8 +21,6 @@ namespace ScoutFs.Archiver.Moving;
 /// has reached yet are not faults. Movers may run at the same time.</remarks>
 internal sealed class ArchiveCheck
 {
-    private const ulong InodesOfGroup = 1024;
-
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
     private readonly ulong _fsid;
@@ -117,16 +115,12 @@ internal sealed class ArchiveCheck
         // After this, a store that lacks data of these parts has lost it.
         foreach (var (store, fault) in await SyncAsync(cancellationToken))
             _copies.Omit(store, fault);
-        foreach (ulong group in await ListGroupsAsync(cancellationToken))
+        await foreach (ulong[] inos in _volume.ListAllInodesAsync(_committedSeq, cancellationToken))
         {
-            var all = await _volume.ListInodesAsync(group * InodesOfGroup, cancellationToken);
-            foreach (ulong[] inos in all.Order().Chunk(ChangeArchiver.BatchInodes))
-            {
-                var files = (await _volume.DescribeEachAsync(inos, FailAsync, cancellationToken))
-                    .ToDictionary(file => file.Inode.Ino);
-                var recorded = await ReadUpToAsync(inos[^1], files);
-                await CheckBatchAsync(files.Values, recorded, positions, cancellationToken);
-            }
+            var files = (await _volume.DescribeEachAsync(inos, FailAsync, cancellationToken))
+                .ToDictionary(file => file.Inode.Ino);
+            var recorded = await ReadUpToAsync(inos[^1], files);
+            await CheckBatchAsync(files.Values, recorded, positions, cancellationToken);
         }
 
         _ = await ReadUpToAsync(ulong.MaxValue, []);
@@ -181,16 +175,6 @@ internal sealed class ArchiveCheck
     {
         if (!Interlocked.Exchange(ref _hasLostFiles, true))
             await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: true, cancellationToken);
-    }
-
-    private async Task<SortedSet<ulong>> ListGroupsAsync(CancellationToken cancellationToken)
-    {
-        var groups = new SortedSet<ulong>();
-        await foreach (var change in _volume.ListChangesAsync(0, ulong.MaxValue, cancellationToken))
-            _ = groups.Add(change.Ino / InodesOfGroup);
-        await foreach (var change in _volume.ListUncommittedAsync(_committedSeq, cancellationToken))
-            _ = groups.Add(change.Ino / InodesOfGroup);
-        return groups;
     }
 
     private async Task CheckBatchAsync(

@@ -29,7 +29,6 @@ internal sealed class Mover : IDisposable
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxWaitForSpace = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan BetweenMerges = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxReviewDelay = TimeSpan.FromDays(1);
     private static readonly TimeSpan RetryMaintenance = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryFailed = TimeSpan.FromMinutes(10);
@@ -46,9 +45,7 @@ internal sealed class Mover : IDisposable
     private ChangePositions _positions = new();
     private VolumeEpoch? _life;
     private MoverGroup? _group;
-
-    // When this process last began a cleaning. Used only by the cleaning task.
-    private long? _cleaningBegan;
+    private CatalogueUpkeep? _catalogue;
 
     // Replaced as a whole.
     private volatile IReadOnlySet<int> _shares = new HashSet<int>();
@@ -113,7 +110,7 @@ internal sealed class Mover : IDisposable
         var began = _time.GetUtcNow();
         await JoinAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
-        HasGaps = !await Copies.RepairCatalogueAsync(readsParts: false, cancellationToken);
+        HasGaps = !await _catalogue!.RepairAsync(cancellationToken);
         _ = await BeginReviewAsync(cancellationToken);
         var archiver = MakeArchiver();
         ulong reached = await SettleAsync(archiver, cancellationToken);
@@ -222,7 +219,7 @@ internal sealed class Mover : IDisposable
             KeepAsync(ArchiveAsync, mount),
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
             KeepAsync(ReleaseAsync, mount),
-            KeepAsync(CleanAsync, mount),
+            KeepAsync(token => _catalogue!.RunAsync(IsLeader, token), mount),
             KeepAsync(AwaitEpochCheckAsync, mount, endsWhenDone: true),
             KeepAsync(Copies.RepairAsync, mount, endsWhenDone: true),
             KeepAsync(token => Copies.ScrubAsync(LeadsReplication, token), mount, endsWhenDone: true),
@@ -272,15 +269,8 @@ internal sealed class Mover : IDisposable
         _group.MountId = _volume.MountId;
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
-        await NoteClockAsync(cancellationToken);
-    }
-
-    private async Task NoteClockAsync(CancellationToken cancellationToken)
-    {
-        ulong seq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
-        var now = new ClockLog.Entry(_time.GetUtcNow().ToUnixTimeSeconds(), seq);
-        if (await ClockLog.NoteAsync(_store, _life!.Number, now, _settings.Clean.Keep, cancellationToken) is { } jump)
-            _report.Say(jump);
+        _catalogue = new CatalogueUpkeep(_volume, _store, life, Copies, _settings.Clean, _report, _time);
+        await _catalogue.NoteClockAsync(cancellationToken);
     }
 
     private async Task LeaveAsync()
@@ -475,54 +465,6 @@ internal sealed class Mover : IDisposable
         _time.GetElapsedTime(stuckSince) < _settings.Archive.Quiet + MaxWaitForSpace
         && (_shares.Count < ShardAssignment.Count
             || await releaser.HasFutureCandidateAsync(_positions.FirstOpen(_shares), cancellationToken));
-
-    private async Task CleanAsync(CancellationToken cancellationToken)
-    {
-        var cleaner = new CatalogueCleaner(_volume, _store, _settings.Clean, _time);
-        long? repairFailed = null;
-        while (true)
-        {
-            await Task.Delay(BetweenMerges, _time, cancellationToken);
-            if (!IsLeader())
-                continue;
-            await NoteClockAsync(cancellationToken);
-            if (repairFailed is not { } failed || _time.GetElapsedTime(failed) > RetryFailed)
-            {
-                bool isComplete = await Copies.RepairCatalogueAsync(cleaner.HasDamagedParts, cancellationToken);
-                repairFailed = isComplete ? null : _time.GetTimestamp();
-                if (isComplete)
-                    cleaner.ForgetDamagedParts();
-            }
-
-            _ = await cleaner.MergeAsync(_life!.Number, cancellationToken);
-            foreach (string damage in cleaner.Damage)
-                _report.Say(damage);
-            if (!await IsCleaningDueAsync(cancellationToken))
-                continue;
-
-            // Data whose records are still being copied back would look unused.
-            if (!await Copies.FillFirstAsync(cancellationToken))
-                continue;
-            await _life.ClaimAsync(cancellationToken);
-            await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
-            _cleaningBegan = _time.GetTimestamp();
-            var result = await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken);
-            foreach (string notice in result.Notices)
-                _report.Say(notice);
-            await MaintenanceTimes.NoteCleanedAsync(_store, _life.Number, _time, cancellationToken);
-        }
-    }
-
-    // The time of the last cleaning is in the store, so neither a restart nor a new leader postpones the next.
-    private async Task<bool> IsCleaningDueAsync(CancellationToken cancellationToken)
-    {
-        var every = _settings.Clean.Every;
-        var pause = every < RetryMaintenance ? every : RetryMaintenance;
-        if (every == TimeSpan.Zero || (_cleaningBegan is { } began && _time.GetElapsedTime(began) < pause))
-            return false;
-        var times = await MaintenanceTimes.ReadAsync(_store, _life!.Number, cancellationToken);
-        return times.SinceCleaning(_time.GetUtcNow()) >= every;
-    }
 
     // Retries a task while the mount lasts. A lost mount or an unexpected exception cancels all tasks of the mount.
     private async Task KeepAsync(

@@ -32,11 +32,11 @@ internal sealed class CatalogueRepair(
 {
     private const string Problem = "catalogue";
 
-    /// <summary>The gaps that the last run found.</summary>
-    public int FoundCount { get; private set; }
+    /// <summary>Called before the volume's state is recorded. It fails on a clone that has diverged.</summary>
+    public required Func<CancellationToken, Task> Claim { get; init; }
 
-    /// <summary>Of these, the ones that remain.</summary>
-    public int RemainingCount { get; private set; }
+    /// <summary>The gaps that were closed.</summary>
+    public int RepairedCount { get; private set; }
 
     /// <summary>Checks the catalogue, and repairs it if necessary.</summary>
     /// <param name="readsParts">All parts are read. Otherwise that is done only if the listing shows a gap, or an
@@ -45,14 +45,12 @@ internal sealed class CatalogueRepair(
     /// <returns>Whether the catalogue is complete now.</returns>
     public async Task<bool> RunAsync(bool readsParts, CancellationToken cancellationToken)
     {
-        (FoundCount, RemainingCount) = (0, 0);
         var gaps = await CatalogueProof.FindGapsAsync(store, fsid, cancellationToken);
         if (readsParts || gaps.Count > 0
             || (await StandingProblems.ListAsync(store, fsid, cancellationToken)).ContainsKey(Problem))
             gaps = await ReadGapsAsync(cancellationToken);
         if (gaps.Count > 0)
         {
-            FoundCount = RemainingCount = gaps.Count;
             foreach (var gap in gaps)
                 report(gap.Message);
             if (await RepairAsync(gaps[0], cancellationToken) is { } obstacle)
@@ -64,7 +62,7 @@ internal sealed class CatalogueRepair(
             }
         }
 
-        RemainingCount = 0;
+        RepairedCount += gaps.Count;
         await CatalogueProof.UpdateReceiptsAsync(store, fsid, cancellationToken);
         await StandingProblems.ClearAsync(store, fsid, Problem, cancellationToken);
         return true;
@@ -86,7 +84,6 @@ internal sealed class CatalogueRepair(
         var check = await CopyCheck.BeginAsync(new ContentsArchive(volume, store, false), null, cancellationToken);
         _ = await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken);
         var gaps = await ReadGapsAsync(cancellationToken);
-        RemainingCount = gaps.Count;
         if (gaps.Count == 0)
         {
             report("The catalogue was repaired from another store.");
@@ -99,6 +96,7 @@ internal sealed class CatalogueRepair(
         if (!await StoreMark.HasProofAsync(store, cancellationToken))
             return "Run \"scoutfs-archiver upgrade\" to have it repaired, or run \"verify\" and then delete the part.";
 
+        await Claim(cancellationToken);
         await RefillAsync(gaps, cancellationToken);
         report(
             "The catalogue was repaired from the volume and the containers' indexes. Earlier versions and deleted "

@@ -65,9 +65,9 @@ internal sealed class CatalogueRepairTests
             restore();
             await HarmAsync(part, harm);
             if (harm != Harm.Flipped)
-                Assert.That(await CatalogueProof.FindGapsAsync(Disk, Fsid, None), Has.Count.EqualTo(1), part);
+                Assert.That(await ListProblemsAsync(), Has.One.Contain("repairs the catalogue"), part);
             Assert.That(await RepairAsync(readsParts: harm == Harm.Flipped));
-            Assert.That(await CatalogueProof.FindGapsAsync(Disk, Fsid, None), Is.Empty);
+            Assert.That(await ListProblemsAsync(), Is.Empty);
             var (result, files) = await RebuildAsync(Disk);
             Assert.That(result.FaultCount, Is.Zero, part);
             Assert.That(files.Keys, Is.EquivalentTo(Names), part);
@@ -287,7 +287,16 @@ internal sealed class CatalogueRepairTests
         var contents = _site.Contents;
         using var replicator = new Replicator(_site.Volume, Fsid, contents, _site.Archive, _ => { }, _site.Time);
         return await new CatalogueRepair(_site.Volume, contents.Store, Fsid, replicator, _ => { }, _site.Time)
-            .RunAsync(readsParts, None);
+        {
+            Claim = _ => Task.CompletedTask,
+        }.RunAsync(readsParts, None);
+    }
+
+    private async Task<IEnumerable<string>> ListProblemsAsync()
+    {
+        var epoch = await VolumeEpoch.FindAsync(_site.Volume, Disk, None);
+        var status = await new StatusReader(_site.Volume, Disk, _site.Time).ReadAsync(epoch, _site.Release, None);
+        return status.ListProblems(_site.MoverSettings);
     }
 
     private async Task<List<string>> ListDoubtsAsync()

@@ -54,6 +54,17 @@ internal sealed class SimulatedSite
     public ContentsArchive Contents =>
         new(Volume, new StoreSet(_archiveId, Settings, Open, TimeProvider.System).First, readsBack: true);
 
+    public ArchiverSettings MoverSettings => new()
+    {
+        Volume = "/mnt",
+        Name = "one",
+        Store = Settings[0],
+        Archive = Archive,
+        Release = Release with { StartPercent = 100 },
+        Recall = new RecallSettings(1, 1, [], []),
+        Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
+    };
+
     private StoreSettings[] Settings =>
         [.. Names.Select(name => new StoreSettings($"/{name}", Bucket, "", "") { Name = $"{name}" })];
 
@@ -91,21 +102,8 @@ internal sealed class SimulatedSite
     }
 
     /// <summary>Makes an archiver that releases nothing.</summary>
-    public Mover MakeMover(TimeProvider time, SimulatedVolume? clone = null) => new(
-        clone ?? Volume,
-        Contents.Store,
-        new ArchiverSettings
-        {
-            Volume = "/mnt",
-            Name = "one",
-            Store = Settings[0],
-            Archive = Archive,
-            Release = Release with { StartPercent = 100 },
-            Recall = new RecallSettings(1, 1, [], []),
-            Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
-        },
-        Report,
-        time);
+    public Mover MakeMover(TimeProvider time, SimulatedVolume? clone = null) =>
+        new(clone ?? Volume, Contents.Store, MoverSettings, Report, time);
 
     /// <summary>Does what "run --once" does, and returns whether all stores are complete.</summary>
     public Task<bool> RunOnceAsync() => RunOnceOnAsync(Volume);
