@@ -60,6 +60,7 @@ internal sealed class OverlapTests
         // The read-back finds damage in the first and in the last piece.
         foreach (int at in new[] { 0, contents.Length - 1 })
         {
+            await archive.Store.DeleteAsync(copy.Key, None);
             archive.Store.Opening = key =>
             {
                 if (key == copy.Key)
