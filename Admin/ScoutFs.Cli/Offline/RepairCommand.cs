@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
@@ -36,7 +38,12 @@ internal static class RepairCommand
         var takeOver = Flag("--take-over", "Accept a volume that was not cleanly unmounted. Every node must be down.");
         var force = Flag(
             "--force",
-            "Overwrite other data on NEWMETA, and accept a DATA that has lost its super block and shows no other use.");
+            "Overwrite other data on NEWMETA, and accept a DATA that is too short or has lost its super block.");
+        var list = Flag("--list-volumes", "Only list the volumes of which META has blocks. It reads the whole device.");
+        var fsid = FsidOption();
+        var ranges = BadRanges.Option();
+        var map = PathOption(
+            "--bad-map", "FILE", "The data on DATA is lost wherever this ddrescue mapfile shows it as not rescued.");
         var replaced = Flag(
             "--from-replaced",
             "Accept the META that the last repair replaced. If files were written since, others may show their data.");
@@ -66,20 +73,25 @@ internal static class RepairCommand
             {
                 new("repair /dev/sdb /dev/sdc --dry-run", "List the affected files"),
                 new("repair /dev/sdb /dev/sdc --to /dev/sdd --report repair.txt", "Repair to a new metadata device"),
+                new("repair /dev/sdb /dev/sdc --dry-run --bad-map sdc.map", "List the files in a rescued disk's holes"),
             },
             Notes =
             {
                 "Unmount the volume on all nodes first. Afterward, mount NEWMETA with DATA; META no longer fits. An "
                 + "interrupted repair leaves the volume unchanged: run the same command again.",
-                "Exit codes: 0 no file is damaged; 1 the repair succeeded, and the files listed are damaged; 2 it "
-                + "failed or was refused.",
+                "Exit codes: 0 no file is damaged; 1 the repair succeeded, and lists damaged files, or gaps that it "
+                + "cannot trace to files; 2 it failed or was refused.",
                 "If META is a copy, it must be newer than the last write to the volume. A repair refuses an older "
                 + "one only if this release made that write. Otherwise files may hold the data of other files.",
             },
         };
         command.Add(meta);
         command.Add(data);
-        Option[] options = [target, dryRun, takeOver, force, replaced, keep, create, report, scratch, memory, json];
+        Option[] options =
+        [
+            target, dryRun, takeOver, force, list, fsid, ranges, map, replaced, keep, create, report, scratch, memory,
+            json,
+        ];
         foreach (var option in options)
             command.Add(option);
         memory.Validators.Add(result =>
@@ -89,8 +101,12 @@ internal static class RepairCommand
         });
         command.Validators.Add(result =>
         {
-            if (result.GetResult(target) is null && result.GetResult(dryRun) is not { Implicit: false })
+            if (IsGiven(list) && Array.Find(options, one => one != list && one != json && IsGiven(one)) is { } other)
+                result.AddError($"{list.Name} repairs nothing, so it cannot be combined with {other.Name}");
+            else if (!IsGiven(list) && !IsGiven(target) && !IsGiven(dryRun))
                 result.AddError("name the new metadata device with --to, or use --dry-run");
+
+            bool IsGiven(Option option) => result.GetResult(option) is { Implicit: false };
         });
         command.OnRun(
             (parse, console, cancellationToken) => RunAsync(
@@ -102,6 +118,8 @@ internal static class RepairCommand
                     parse.GetValue(create),
                     parse.GetValue(report),
                     parse.GetValue(scratch),
+                    parse.GetValue(map),
+                    parse.GetValue(list),
                     parse.GetValue(json)),
                 new RepairOptions
                 {
@@ -110,6 +128,8 @@ internal static class RepairCommand
                     IsDryRun = parse.GetValue(dryRun),
                     TakeOver = parse.GetValue(takeOver),
                     Force = parse.GetValue(force),
+                    Fsid = parse.GetValue(fsid),
+                    BadRanges = parse.GetValue(ranges) ?? [],
                     FromReplaced = parse.GetValue(replaced),
                     KeepUnproven = parse.GetValue(keep),
                     MemoryBytes = (long)parse.GetRequiredValue(memory) << 20,
@@ -120,6 +140,20 @@ internal static class RepairCommand
     }
 
     private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
+
+    private static Option<ulong?> FsidOption() => new("--fsid")
+    {
+        HelpName = "FSID",
+        Description = "Repair this volume, whatever the super blocks say, for example after a mistaken mkfs.",
+        CustomParser = static result =>
+        {
+            string text = result.Tokens[0].Value;
+            var digits = text.AsSpan(text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? 2 : 0);
+            if (!ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, null, out ulong fsid) || fsid == 0)
+                result.AddError($"--fsid takes up to 16 hexadecimal digits, as --list-volumes prints them: '{text}'");
+            return fsid;
+        },
+    };
 
     private static Option<string?> PathOption(string name, string helpName, string description)
     {
@@ -135,16 +169,20 @@ internal static class RepairCommand
     private static async Task<int> RunAsync(
         CliConsole console, Request request, RepairOptions options, CancellationToken cancellationToken)
     {
+        if (request.ListsVolumes)
+            return await RepairVolumeList.RunAsync(console, request.Meta, request.IsJson, options, cancellationToken);
         if (request.Target is null && !options.IsDryRun)
             throw new VolumeException(FsError.Invalid, "Name the new metadata device with --to, or use --dry-run.");
         RequireDistinct(request);
 
         await using var devices = await OpenVolumeAsync(console, request, options, cancellationToken);
         var (meta, data) = devices;
-        await RequireNoOtherUseAsync(data, options.Force, cancellationToken);
+        options = options with { BadRanges = BadRangesOf(console, request, options.BadRanges, data) };
+        options = options with { Gaps = await FindOtherUseAsync(data, options, cancellationToken) };
 
         // A repair pairs its result with the data device, after which no mount would notice a mismatch.
         await CliDevices.RequireSameCopyAsync(meta, data, cancellationToken);
+        bool areDifferentCopies = await CliDevices.CompareStampsAsync(meta, data, cancellationToken) is { Length: > 0 };
         using var created = new MkfsImages();
         bool isCreated = request is { CreateBytes: not null, Target: not null } && !Path.Exists(request.Target);
         if (isCreated && !options.IsDryRun)
@@ -163,6 +201,7 @@ internal static class RepairCommand
         {
             Scratch = request.Scratch is null ? null : scratch.OpenFile(),
             OpenScratch = scratch.OpenFile,
+            AreDifferentCopies = areDifferentCopies,
         };
         using var output = new RepairOutput(console, request.IsJson, request.Report) { Committing = created.Keep };
         var report = await CliProgress.RunAsync(console, isShown: true, async progress =>
@@ -181,7 +220,31 @@ internal static class RepairCommand
             }
         });
         output.Finish(report, request.Meta, request.Data, request.Target);
-        return report.FilesByDamage.Keys.Any(static kind => kind != FileDamage.Recovered) ? ExitFilesAffected : 0;
+        return report.HasLosses ? ExitFilesAffected : 0;
+    }
+
+    private static IReadOnlyList<ByteRange> BadRangesOf(
+        CliConsole console, Request request, IReadOnlyList<ByteRange> given, RawBlockDevice data)
+    {
+        if (given.FirstOrDefault(range => range.Start >= (ulong)data.SizeBytes) is { End: > 0 } beyond)
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                $"The bad range {beyond.Start}-{beyond.End} lies beyond the {data.SizeBytes} bytes of {data.Name}. "
+                + "Give byte offsets within the data device.");
+        }
+
+        if (request.Map is null)
+            return given;
+        var (bad, coveredBytes) = BadRanges.ReadMap(request.Map);
+        if (coveredBytes < (ulong)data.SizeBytes)
+        {
+            console.Note(
+                $"{request.Map} describes only {coveredBytes} of the {data.SizeBytes} bytes of {data.Name}, and the "
+                + "rest counts as good. Make sure that it is the map of the data device.");
+        }
+
+        return [.. given, .. bad];
     }
 
     // A device reports a full disk below its image file as an I/O error.
@@ -265,22 +328,32 @@ internal static class RepairCommand
 
     // Without its super block, nothing vouches for the data device, and the last step would write to it. The blocks
     // that follow the reserved ones hold files, which may look like anything.
-    private static async Task RequireNoOtherUseAsync(
-        RawBlockDevice data, bool isForced, CancellationToken cancellationToken)
+    private static async Task<string[]> FindOtherUseAsync(
+        RawBlockDevice data, RepairOptions options, CancellationToken cancellationToken)
     {
-        if (!isForced)
-            return;
-
         // The super block may be lost because it cannot be read.
         var found = (await DeviceProbe.FindAsync(data, cancellationToken)).Found;
         var foreign = found.Where(static signature => signature.OffsetBytes < ReservedDataBytes).ToList();
-        if (foreign.Count == 0 || found.Any(CliSignatures.IsScoutFs))
-            return;
+        if (found.Any(CliSignatures.IsScoutFs))
+        {
+            // A partition table leaves the super block intact. But mkfs also leaves signatures that are older.
+            _ = foreign.RemoveAll(signature => options.BadRanges.Any(
+                range => range.Overlaps(new((ulong)signature.OffsetBytes, (ulong)signature.OffsetBytes + 1))));
+            return foreign.Count == 0 ? [] :
+            [
+                $"{data.Name} also holds other data: {CliSignatures.TextOf(foreign)}. If that is newer than the "
+                + "volume, any file may have been overwritten. Give what was written with --bad-range, or "
+                + $"0-{ReservedDataBytes >> 10}K if it is older.",
+            ];
+        }
+
+        if (foreign.Count == 0 || !options.Force)
+            return [];
         throw new VolumeException(
             FsError.ForeignSignature,
             $"{data.Name} has no scoutfs super block and holds other data: {CliSignatures.TextOf(foreign)}. Check the "
             + "path; --force does not override this. If it is the volume's data device and was formatted by mistake, "
-            + $"set its first {ReservedDataBytes >> 10} KiB to zeros. Files may then be damaged without being listed.");
+            + $"set its first {ReservedDataBytes >> 10} KiB to zeros. Every file with data is then marked as damaged.");
     }
 
     // The repair itself judges scoutfs super blocks, because it accepts its own unfinished result.
@@ -338,5 +411,13 @@ internal static class RepairCommand
     }
 
     private sealed record Request(
-        string Meta, string Data, string? Target, ulong? CreateBytes, string? Report, string? Scratch, bool IsJson);
+        string Meta,
+        string Data,
+        string? Target,
+        ulong? CreateBytes,
+        string? Report,
+        string? Scratch,
+        string? Map,
+        bool ListsVolumes,
+        bool IsJson);
 }

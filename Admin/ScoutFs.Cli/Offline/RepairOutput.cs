@@ -19,7 +19,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
 {
     private const string Heading = "Affected files:";
     private const string NoFiles = "No file is affected.";
-    private const string JsonTime = "yyyy-MM-dd'T'HH:mm:ss'Z'";
+    private const string NoKnownFiles = "No file is known to be affected, but some may be.";
     private const string JsonStart = "{\"files\":[";
 
     // A terminal shows the progress bar, so its lines wait until the end.
@@ -32,6 +32,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         (FileDamage.Offline, "offline", "lost ranges are offline, and the archive brings them back"),
         (FileDamage.Outdated, "outdated", "an older version; later changes are lost"),
         (FileDamage.Unverified, "unverified", "later changes, or even the deletion, may be lost"),
+        (FileDamage.DataUnverified, "data_unverified", "the data may have been overwritten, or be of another age"),
         (FileDamage.AttributesLost, "attributes_lost", "owner, permissions, times and size are made up"),
         (FileDamage.XattrsLost, "xattrs_lost", "xattrs and ACLs may be missing or outdated"),
         (FileDamage.EntriesLost, "entries_lost", "directory entries may be missing or outdated"),
@@ -91,6 +92,10 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
 
     /// <summary>Called before the volume switches to the new device.</summary>
     public required Action Committing { get; init; }
+
+    /// <summary>A time as the JSON reports have it.</summary>
+    public static string? JsonOf(DateTimeOffset? time) =>
+        time?.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <inheritdoc/>
     public void OnProgress(string phase, long done, long total) => Progress?.Report(phase, done, total);
@@ -233,7 +238,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         writer.WriteNumber("damaged_blocks", report.DamagedBlocks);
         writer.WriteBoolean("scanned", report.WasScanned);
         writer.WriteBoolean("roots_guessed", report.AreRootsGuessed);
-        writer.WriteString("newest_change", report.NewestChange?.ToString(JsonTime, CultureInfo.InvariantCulture));
+        writer.WriteString("newest_change", JsonOf(report.NewestChange));
         writer.WriteNumber("meta_bytes_used", BytesOf(report.MetaBlocksUsed));
         writer.WriteNumber("meta_bytes_needed", BytesOf(report.MetaBlocksNeeded));
         writer.WriteNumber("kernel_meta_bytes_needed", BytesOf(report.KernelMetaBlocksNeeded));
@@ -242,6 +247,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         foreach (var (kind, name, _) in Kinds.Where(kind => report.FilesByDamage.ContainsKey(kind.Kind)))
             writer.WriteNumber(name, report.FilesByDamage[kind]);
         writer.WriteEndObject();
+        WriteStrings(writer, "gaps", report.Gaps);
         WriteStrings(writer, "notes", report.Notes);
     }
 
@@ -255,9 +261,11 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
 
     private IEnumerable<string> SummaryOf(RepairReport report)
     {
-        yield return _files == 0 ? NoFiles : "";
+        yield return _files > 0 ? "" : report.Gaps.Count > 0 ? NoKnownFiles : NoFiles;
         foreach (var (kind, name, meaning) in Kinds.Where(kind => report.FilesByDamage.ContainsKey(kind.Kind)))
             yield return Format($"{report.FilesByDamage[kind],10} {name}: {meaning}");
+        foreach (string gap in report.Gaps)
+            yield return $"gap: {gap}";
         foreach (string note in report.Notes)
             yield return $"note: {note}";
         if (report.NewestChange is { } newest)

@@ -24,10 +24,17 @@ internal static class CliDevices
     /// <summary>Detects that one device is an older or diverged copy, unless the user has accepted that.</summary>
     /// <returns>An error message, or empty.</returns>
     public static async Task<string> FindCopyMismatchAsync(
+        IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken) =>
+        RunningNodes.IsCopy ? "" : await CompareStampsAsync(meta, data, cancellationToken);
+
+    /// <summary>Detects that one device of a volume is an older or diverged copy.</summary>
+    /// <returns>An error message, or empty.</returns>
+    public static async Task<string> CompareStampsAsync(
         IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(data, cancellationToken);
-        return error != FsError.None || RunningNodes.IsCopy
+        var (metaError, metaSuper, _) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
+        return error != FsError.None || (metaError == FsError.None && metaSuper.Header.Fsid != super.Header.Fsid)
             ? ""
             : await new PairStamps(meta, data, super.Header.Fsid).FindMismatchAsync(acceptsStaleSuper: true);
     }

@@ -20,6 +20,7 @@ public sealed class RepairResult
             ? DateTime.Parse(report["newest_change"].Text, CultureInfo.InvariantCulture)
             : null;
         Files = [.. report["files"].Items.Select(file => new RepairedFile(file))];
+        Gaps = [.. report["gaps"].Items.Select(gap => gap.Text)];
         Notes = [.. report["notes"].Items.Select(note => note.Text)];
     }
 
@@ -44,6 +45,9 @@ public sealed class RepairResult
 
     /// <summary>The affected files.</summary>
     public RepairedFile[] Files { get; }
+
+    /// <summary>Evidence of losses that cannot be traced to files.</summary>
+    public string[] Gaps { get; }
 
     /// <summary>Messages about the volume as a whole.</summary>
     public string[] Notes { get; }

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Management.Automation;
 using ScoutFs.PowerShell.Shared;
 
@@ -6,7 +7,7 @@ namespace ScoutFs.PowerShell.Offline;
 
 /// <summary>Repair-ScoutFsVolume.</summary>
 [Cmdlet(VerbsDiagnostic.Repair, "ScoutFsVolume", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
-[OutputType(typeof(RepairResult))]
+[OutputType(typeof(RepairResult), typeof(FoundVolume))]
 [SameAs("repair")]
 [Example("(Repair-ScoutFsVolume $meta $data -DryRun).Files", "List the affected files without changing anything")]
 public sealed class RepairVolumeCommand : ScoutFsCmdlet
@@ -39,8 +40,26 @@ public sealed class RepairVolumeCommand : ScoutFsCmdlet
     public SwitchParameter TakeOver { get; set; }
 
     /// <summary>Overwrites existing data.</summary>
-    [Parameter(HelpMessage = "Overwrite other data on the new device, and accept a data device without a super block.")]
+    [Parameter(HelpMessage = "Overwrite other data on the new device, and accept a data device that is too short or "
+        + "has lost its super block.")]
     public SwitchParameter Force { get; set; }
+
+    /// <summary>Only lists volumes.</summary>
+    [Parameter(HelpMessage = "Only list the volumes of which the metadata device has blocks. It is read completely.")]
+    public SwitchParameter ListVolumes { get; set; }
+
+    /// <summary>The volume to repair.</summary>
+    [Parameter]
+    [SameAs("repair --fsid")]
+    public string? Fsid { get; set; }
+
+    /// <summary>Lost ranges of the data device.</summary>
+    [Parameter(HelpMessage = "Ranges of the data device whose data is lost, as START-END in bytes, such as '0-2M'.")]
+    public string[] BadRange { get; set; } = [];
+
+    /// <summary>A map of such ranges.</summary>
+    [Parameter(HelpMessage = "A ddrescue mapfile of the data device. The data that was not rescued is lost.")]
+    public string? BadMapPath { get; set; }
 
     /// <summary>Accepts the device that the last repair replaced.</summary>
     [Parameter(HelpMessage = "Accept the metadata device that the last repair replaced. If files were written since, "
@@ -63,11 +82,13 @@ public sealed class RepairVolumeCommand : ScoutFsCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        if (NewMetaDevice is null && !DryRun)
+        bool isWriting = !DryRun && !ListVolumes;
+        if (NewMetaDevice is null && isWriting)
             throw new ScoutFsException("Invalid", "Name the new metadata device with -NewMetaDevice, or use -DryRun.");
-        if (!DryRun && !ShouldProcess($"the volume on {MetaDevice} and {DataDevice}", $"Repair to {NewMetaDevice}"))
+        if (isWriting && !ShouldProcess($"the volume on {MetaDevice} and {DataDevice}", $"Repair to {NewMetaDevice}"))
             return;
-        WriteObject(new RepairResult(RunCommand(
+        var answer = RunCommand(
+        [
             "repair",
             "--json",
             NewMetaDevice is null ? null : $"--to={ResolveDevice(NewMetaDevice)}",
@@ -75,12 +96,21 @@ public sealed class RepairVolumeCommand : ScoutFsCmdlet
             DryRun ? "--dry-run" : null,
             TakeOver ? "--take-over" : null,
             Force ? "--force" : null,
+            ListVolumes ? "--list-volumes" : null,
+            Fsid is null ? null : $"--fsid={Fsid}",
+            .. BadRange.Select(range => $"--bad-range={range}"),
+            BadMapPath is null ? null : $"--bad-map={Resolve(BadMapPath)}",
             FromReplaced ? "--from-replaced" : null,
             KeepUnproven ? "--keep-unproven" : null,
             ReportPath is null ? null : $"--report={Resolve(ReportPath)}",
             ScratchPath is null ? null : $"--scratch={Resolve(ScratchPath)}",
             "--",
             ResolveDevice(MetaDevice),
-            ResolveDevice(DataDevice))));
+            ResolveDevice(DataDevice),
+        ]);
+        if (ListVolumes)
+            WriteObject(answer["volumes"].Items.Select(volume => new FoundVolume(volume)), enumerateCollection: true);
+        else
+            WriteObject(new RepairResult(answer));
     }
 }

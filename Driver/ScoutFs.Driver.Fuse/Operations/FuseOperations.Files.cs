@@ -99,6 +99,7 @@ internal sealed partial class FuseOperations
         long change = isDirect ? 0 : _inFlight.Begin(ino, wanted.Offset, bytes, isOfPages);
         var file = isOfPages ? _pages?.Files.FindOpen(ino) : null;
         file?.OnWritebackBegun();
+        ulong? sectors = isOfPages ? FindSectors(ino) : null;
         FsError error;
         int written;
         try
@@ -122,7 +123,13 @@ internal sealed partial class FuseOperations
 
         _ = Interlocked.Add(ref _writtenBytes, (ulong)written);
         request.Reply(new FuseWriteOut { Length = (uint)written });
+
+        // After writeback the kernel invalidates st_blocks, but then still caches the reply to an earlier GETATTR.
+        if (isOfPages && (sectors is null || sectors != FindSectors(ino)))
+            _caches.DropAttributes(ino);
     }
+
+    private ulong? FindSectors(ulong ino) => _fs.TryGetAttributes(ino, out var item) ? SectorsOf(item) : null;
 
     private async ValueTask<(FsError Error, int Written)> WriteForCallerAsync(
         FuseRequest request, FuseWriteIn wanted, Memory<byte> bytes)
@@ -228,14 +235,18 @@ internal sealed partial class FuseOperations
 
         _pages?.Files.FindOpen(request.Header.Node)?.Buffered?.ForgetSupplied();
         bool keepsSize = (wanted.Mode & KeepSize) != 0;
-        request.Reply((wanted.Mode & ~KeepSize) switch
+        var error = (wanted.Mode & ~KeepSize) switch
         {
             0 => await _fs.FallocateAsync(
                 request.Header.Node, wanted.Offset, wanted.Length, keepsSize, request.Interrupted),
             PunchHole when keepsSize => await ClearAsync(request, wanted, keepsBlocks: false),
             ZeroRange => await ClearAsync(request, wanted, keepsBlocks: true),
             _ => FsError.Unsupported,
-        });
+        };
+
+        // As after writeback, the kernel's own invalidation of st_blocks can lose a race with a GETATTR.
+        _caches.DropAttributes(request.Header.Node);
+        request.Reply(error);
         if (_notices is not null && request.Errno == 0 && !keepsSize)
             await _notices.OnExtendedAsync(request.Header.Node, wanted.Offset + wanted.Length);
     }

@@ -104,6 +104,7 @@ internal sealed partial class FuseOperations
         _mtimeGuard = new MtimeGuard(files);
         AtimeRefresher = new AtimeRefresher(fs, files);
         _archive = new ArchiveInterface(fs, _caches);
+        _deferred.Applied = _caches.DropAttributes;
         _deferred.Lost = (ino, offset, bytes, error) =>
         {
             _caches.OnRefused(ino, offset, (ulong)bytes);

@@ -52,6 +52,10 @@ internal sealed class DeferredWriteback
     /// <summary>Called with the inode, range and error when a deferred write is lost.</summary>
     public Action<ulong, ulong, int, FsError> Lost { get; set; } = static (_, _, _, _) => { };
 
+    /// <summary>Called with the inode when the engine has accepted a deferred write, which the kernel does not see.
+    /// </summary>
+    public Action<ulong> Applied { get; set; } = static _ => { };
+
     /// <summary>Number of files with deferred writes.</summary>
     public int FileCount => _count;
 
@@ -297,6 +301,8 @@ internal sealed class DeferredWriteback
             }
 
             var error = await _fs.WriteBackAsync(file.Ino, next.Offset, next.Bytes, flags, stop);
+            if (error == FsError.None)
+                Applied(file.Ino);
             lock (_mutex)
             {
                 if (error == FsError.Cancelled && !_isOver)

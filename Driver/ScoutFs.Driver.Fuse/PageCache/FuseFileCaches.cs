@@ -137,6 +137,9 @@ internal sealed class FuseFileCaches : IPageCacheControl
             await DrainDeferredAsync(ino);
             isSuperfluous = await (Pages is null ? step() : Pages.ReleaseAsync(ino, step))
                 && !WasWrittenBackSince(ino, Environment.TickCount64 - ActiveMappingMs);
+
+            // A release changes st_blocks: preallocated blocks do not count until they are offline.
+            DropAttributes(ino);
         })
         {
             After = handle =>
@@ -153,6 +156,9 @@ internal sealed class FuseFileCaches : IPageCacheControl
         {
             await DrainDeferredAsync(ino);
             await step();
+
+            // The kernel does not see the hole punch if the step runs beside a blocked writer.
+            DropAttributes(ino);
         })
         {
             Range = RangeOf(offset, length),

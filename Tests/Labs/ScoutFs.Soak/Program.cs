@@ -217,7 +217,8 @@ internal static class Program
         soak repair [--seeds FIRST[-LAST]] [--checker PROGRAM] [--every N]
 
           Damages copies of volumes in memory, repairs them, and compares each result and its report with the original.
-          Some repairs are killed and repeated. Prints every seed that fails.
+          Some devices are overwritten, formatted, shortened or rolled back, and some repairs are killed and repeated.
+          Prints every seed that fails.
 
           --seeds      default 1-10000
           --checker    a second checker, run as PROGRAM META DATA, such as Tests/Libraries/volcheck/volcheck.py

@@ -48,6 +48,23 @@ public sealed class ArchiveTests : PosixTests
     }
 
     [Test]
+    public void Release_OfPreallocatedBlocks_AddsThemToStBlocks()
+    {
+        using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
+        if (!HasArchive(file))
+            return;
+        file.Write(_contents.AsSpan(0, Block)).Ok();
+        file.Fallocate(Allocation.Extend, 0, 10 * Block).Ok();
+        long version = file.StatMore().Version;
+        Assert.That(file.Stat().Blocks, Is.EqualTo(8));
+
+        file.Release(0, 10 * Block, version).Ok();
+
+        Assert.That(file.Stat().Blocks, Is.EqualTo(80));
+        Assert.That(file.StatMore(), Is.EqualTo((version, 0L, 10L)));
+    }
+
+    [Test]
     public async Task Read_OfAFewBytes_WaitsForTheirBlockAlone()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);

@@ -59,6 +59,17 @@ internal sealed unsafe class Caller : IDisposable
         return outcome;
     }
 
+    /// <summary>Asks for st_blocks alone, so that no other stale attribute makes the kernel refresh it.</summary>
+    public Outcome StatSectors(int number, int file, out long sectors)
+    {
+        const int EmptyPath = 0x1000, Blocks = 0x400;
+        byte* status = stackalloc byte[256];
+        Begin(Act.Stat, file, 0, 0);
+        var outcome = End(Libc.Status(number, "", EmptyPath, Blocks, status));
+        sectors = BinaryPrimitives.ReadInt64LittleEndian(new ReadOnlySpan<byte>(status + 48, 8));
+        return outcome;
+    }
+
     /// <summary>Reads into the beginning of the memory, up to the end of the file.</summary>
     public Outcome Read(Act act, int number, int file, long offset, long length)
     {

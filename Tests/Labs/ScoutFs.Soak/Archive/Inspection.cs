@@ -56,6 +56,7 @@ internal sealed class Inspection(Board board, string directory, string? archive)
             if (before.CountOffline != 0)
                 Require(file, Act.Sync, _caller.Sync(Act.Sync, number, file.Index));
             Require(file, Act.StatMore, _caller.StatMore(number, file.Index, out before));
+            RequireSectors(file, number, before);
         }
 
         Require(file, Act.Stat, _caller.Stat(number, file.Index, out long ino, out long size));
@@ -115,8 +116,26 @@ internal sealed class Inspection(Board board, string directory, string? archive)
         int number = Open(file);
         Require(file, Act.Stat, _caller.Stat(number, file.Index, out long ino, out _));
         Require(file, Act.StatMore, _caller.StatMore(number, file.Index, out var state));
+        RequireSectors(file, number, state);
         Require(file, Act.Close, _caller.Close(number, file.Index));
         return (ino, state);
+    }
+
+    // st_blocks may also include preallocation past EOF, which a file without online blocks does not have. The agent
+    // may release the file at any time, and that adds the preallocated blocks inside it.
+    private void RequireSectors(FileModel file, int number, InodeState before)
+    {
+        Require(file, Act.Stat, _caller.StatSectors(number, file.Index, out long sectors));
+        Require(file, Act.StatMore, _caller.StatMore(number, file.Index, out var after));
+        bool isOffline = before is { CountOnline: 0, CountOffline: > 0 } && after == before;
+        long least = 8 * (before.CountOnline + before.CountOffline);
+        if (sectors < least || (isOffline && sectors != least))
+        {
+            throw Fail(file, string.Create(
+                CultureInfo.InvariantCulture,
+                $"st_blocks is {sectors}, but it has {before.CountOnline} online and {before.CountOffline} offline "
+                + $"blocks of 8 sectors."));
+        }
     }
 
     // The agent has heard of the last change, and has a copy of what it left.

@@ -20,15 +20,15 @@ internal sealed class DamagedDevice : IBlockDevice, IAllocatedRanges
     private readonly SoundVolume _sound;
     private readonly Prng _prng;
     private readonly List<(long Start, long End)> _unreadable = [];
-    private readonly List<string> _log = [];
+    private readonly List<string> _log;
 
-    /// <summary>Copies a volume and damages the given number of places.</summary>
-    public DamagedDevice(SoundVolume sound, Prng prng, int count)
+    /// <summary>Damages the given number of places of a copy.</summary>
+    public DamagedDevice(SoundVolume sound, Accident accident, Prng prng, int count)
     {
-        (_sound, _prng, Copy) = (sound, prng, sound.Volume.Fork());
+        (_sound, _prng, Copy, Blocks, _log) = (sound, prng, accident.Copy, accident.Blocks, accident.Log);
 
-        // A volume that has lost both super blocks is refused.
-        switch (count == 0 ? -1 : prng.NextInt32(25))
+        // An accident has decided about the super blocks.
+        switch (count == 0 || _log.Count > 0 ? -1 : prng.NextInt32(25))
         {
             case >= 0 and < 3:
                 DamageSuper();
@@ -53,7 +53,7 @@ internal sealed class DamagedDevice : IBlockDevice, IAllocatedRanges
     public VolumeEditor Copy { get; }
 
     /// <summary>The large blocks that were damaged.</summary>
-    public HashSet<ulong> Blocks { get; } = [];
+    public HashSet<ulong> Blocks { get; }
 
     /// <summary>Whether the super block of the data device was damaged.</summary>
     public bool IsDataSuperDamaged { get; }
@@ -119,7 +119,7 @@ internal sealed class DamagedDevice : IBlockDevice, IAllocatedRanges
         }
 
         int round = _prng.NextInt32(earlier.Count);
-        Copy.Meta.Write(SuperBytes, VolumeEditor.ReadSmall(earlier[round], FormatConstants.SuperBlkno));
+        Copy.Meta.Write(SuperBytes, VolumeEditor.ReadSmall(earlier[round].Meta, FormatConstants.SuperBlkno));
         Note($"super block: stale, of round {round}");
     }
 

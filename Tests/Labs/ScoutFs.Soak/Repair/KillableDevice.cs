@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Testing;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Soak.Repair;
@@ -10,7 +11,8 @@ namespace ScoutFs.Soak.Repair;
 /// <summary>A device whose host can lose power at any write or flush.</summary>
 /// <param name="device">The device.</param>
 /// <param name="survives">Called before each write and flush; returns false once the power is off.</param>
-internal sealed class KillableDevice(VolumeEditorDevice device, Func<bool> survives) : PassingDevice(device)
+internal sealed class KillableDevice(VolumeEditorDevice device, Func<bool> survives)
+    : PassingDevice(device), IAllocatedRanges
 {
     private readonly List<(long Offset, byte[] Bytes)> _unflushed = [];
     private VolumeEditorDevice _durable = device.Fork();
@@ -28,6 +30,10 @@ internal sealed class KillableDevice(VolumeEditorDevice device, Func<bool> survi
 
         return after;
     }
+
+    /// <inheritdoc/>
+    public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
+        IAllocatedRanges.TryFind(Inner, fromBytes, out startBytes, out endBytes);
 
     /// <inheritdoc/>
     public override ValueTask<FsError> WriteAsync(

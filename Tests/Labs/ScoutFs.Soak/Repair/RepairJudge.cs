@@ -10,11 +10,11 @@ namespace ScoutFs.Soak.Repair;
 
 /// <summary>Compares the files of a repaired volume with those before the damage, and with the report.</summary>
 /// <param name="sound">The volume before the damage.</param>
-/// <param name="damagedBlocks">The large blocks that were damaged.</param>
+/// <param name="accident">The damaged copy.</param>
 /// <param name="after">The inodes of the repaired volume.</param>
 /// <param name="files">The files that the repair reported.</param>
 internal sealed class RepairJudge(
-    SoundVolume sound, HashSet<ulong> damagedBlocks, Dictionary<ulong, StoredInode> after, List<AffectedFile> files)
+    SoundVolume sound, Accident accident, Dictionary<ulong, StoredInode> after, List<AffectedFile> files)
 {
     private const string DamagedTag = "scoutfs.hide.srch.damaged";
     private const FileDamage Doubtful = FileDamage.Outdated | FileDamage.Unverified | FileDamage.AttributesLost;
@@ -28,8 +28,16 @@ internal sealed class RepairJudge(
         entry.Name.StartsWith("lost+found", StringComparison.Ordinal) && !sound.Inodes.ContainsKey(entry.Ino)).Ino;
 
     /// <summary>Returns the first violation, or null.</summary>
-    public string? Judge()
+    public string? Judge(RepairReport report)
     {
+        if (after.Keys.FirstOrDefault(ino => HasWrongData(ino) && !IsMarked(ino)) is > 0 and ulong unmarked)
+            return FormattableString.Invariant($"A file with wrong data is not reported and marked: inode {unmarked}");
+        if (files.Exists(static file => file.Damage != FileDamage.Recovered) && !report.HasLosses)
+            return "Files are damaged, but the exit status is 0";
+
+        // Nothing can name the files that changed since.
+        if (accident.IsMetaRolledBack)
+            return report is { Gaps.Count: > 0, HasLosses: true } ? null : "Changes are lost, but no gap is reported";
         foreach (ulong ino in sound.Inodes.Keys.Union(after.Keys))
         {
             var (old, now) = (sound.Inodes.GetValueOrDefault(ino), after.GetValueOrDefault(ino));
@@ -123,7 +131,16 @@ internal sealed class RepairJudge(
         return at == file.Ino;
     }
 
-    private bool HasSurvived(ulong ino) => !sound.OwnLeaves[ino].Overlaps(damagedBlocks);
+    private bool HasWrongData(ulong ino) => after[ino].Item.Nlink != 0U && after[ino].WrittenBlocks().Any(block =>
+        accident.IsMetaRolledBack ? sound.DataOwners.GetValueOrDefault(block.Blkno) != ino
+        : accident.Log.Count > 0 && accident.IsChanged(block.Blkno));
+
+    private bool IsMarked(ulong ino) =>
+        IsReported(ino, ~FileDamage.Recovered) && after[ino].Xattrs.ContainsKey(DamagedTag);
+
+    private bool HasSurvived(ulong ino) => !sound.OwnLeaves[ino].Overlaps(accident.Blocks)
+        && !sound.Inodes[ino].Extents.Exists(
+            extent => extent.Blkno != 0 && accident.MayLose(extent.Blkno, extent.Count));
 
     private FileDamage DamageOf(ulong ino) => _reported.GetValueOrDefault(ino);
 

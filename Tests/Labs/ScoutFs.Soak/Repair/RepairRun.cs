@@ -27,16 +27,18 @@ internal sealed class RepairRun : IRepairObserver
     private readonly ulong _seed;
     private readonly SoundVolume _sound;
     private readonly Prng _prng;
+    private readonly Accident _accident;
     private readonly DamagedDevice _damaged;
     private readonly bool _isSound;
     private readonly long _memoryBytes;
     private List<AffectedFile> _files = [];
+    private RepairReport _report = null!;
     private string _step = "";
 
-    /// <summary>Damages a copy of the volume.</summary>
-    public RepairRun(ulong seed, SoundVolume sound)
+    /// <summary>Damages a copy of the volume further.</summary>
+    public RepairRun(ulong seed, SoundVolume sound, Accident accident)
     {
-        (_seed, _sound, _prng) = (seed, sound, new Prng(seed));
+        (_seed, _sound, _accident, _prng) = (seed, sound, accident, new Prng(seed));
         int count = _prng.NextInt32(40) switch
         {
             0 => 0,
@@ -44,8 +46,10 @@ internal sealed class RepairRun : IRepairObserver
             < 34 => 2 + _prng.NextInt32(3),
             _ => 5 + _prng.NextInt32(20),
         };
-        _isSound = count == 0;
-        _damaged = new DamagedDevice(sound, _prng.Fork("damage"), count);
+        if (accident.Log.Count > 0 && (!accident.HasMetaLayout || _prng.NextInt32(2) == 0))
+            count = 0;
+        _isSound = count == 0 && accident.Log.Count == 0;
+        _damaged = new DamagedDevice(sound, accident, _prng.Fork("damage"), count);
         _memoryBytes = _prng.NextInt32(4) == 0 ? 1 << 20 : 8 << 20;
     }
 
@@ -68,7 +72,16 @@ internal sealed class RepairRun : IRepairObserver
         var data = new KillableDevice(_damaged.Copy.Data.Fork(), Count);
         var target = new KillableDevice(new VolumeEditorDevice("target", TargetBytes), Count);
         var written = new List<(ulong First, ulong End)>();
-        _ = await RepairAsync(new WriteRecorder(data, written), target);
+        try
+        {
+            await RepairAsync(new WriteRecorder(data, written), target);
+        }
+        catch (VolumeException refusal) when (refusal.Error == FsError.Corrupt
+            && _sound.OwnLeaves.Values.All(leaves => leaves.IsSubsetOf(_damaged.Blocks)))
+        {
+            return operations == 0 ? null : "A repair that is refused writes";
+        }
+
         if (written.Exists(static write => write.End > FormatConstants.FirstDataBlkno))
             return "The repair writes file data";
 
@@ -80,7 +93,7 @@ internal sealed class RepairRun : IRepairObserver
         if (_prng.NextInt32(16) == 0)
         {
             _step = "; dry run";
-            _ = await RepairAsync(new KillableDevice(_damaged.Copy.Data.Fork(), static () => false), null);
+            await RepairAsync(new KillableDevice(_damaged.Copy.Data.Fork(), static () => false), null);
             if (!_files.Select(Essence).SequenceEqual(reported.Select(Essence)))
                 return "A dry run reports other files than the repair";
         }
@@ -115,7 +128,7 @@ internal sealed class RepairRun : IRepairObserver
             : null;
     }
 
-    private ValueTask<RepairReport> RepairAsync(IBlockDevice data, IBlockDevice? target)
+    private async Task RepairAsync(IBlockDevice data, IBlockDevice? target)
     {
         _files = [];
         var options = new RepairOptions
@@ -129,11 +142,11 @@ internal sealed class RepairRun : IRepairObserver
             MemoryBytes = _memoryBytes,
             Observer = this,
         };
-        return VolumeRepair.RunAsync(_damaged, data, target, options, None);
+        _report = await VolumeRepair.RunAsync(_damaged, data, target, _accident.Tell(options), None);
     }
 
     private async Task<string?> JudgeAsync(VolumeEditor result) => await CheckAsync(result, "after the repair")
-        ?? new RepairJudge(_sound, _damaged.Blocks, await StoredInode.ReadAllAsync(result.Meta), _files).Judge();
+        ?? new RepairJudge(_sound, _accident, await StoredInode.ReadAllAsync(result.Meta), _files).Judge(_report);
 
     private async Task<string?> JudgeSoundAsync(VolumeEditor result)
     {
@@ -152,7 +165,7 @@ internal sealed class RepairRun : IRepairObserver
         var target = new KillableDevice(new VolumeEditorDevice("target", TargetBytes), Survives);
         try
         {
-            _ = await RepairAsync(data, target);
+            await RepairAsync(data, target);
         }
         catch (VolumeException) when (operations < 0)
         {
@@ -160,7 +173,7 @@ internal sealed class RepairRun : IRepairObserver
         }
 
         var result = new VolumeEditor(target.AfterPowerCut(_prng), data.AfterPowerCut(_prng));
-        _ = await RepairAsync(result.Data, result.Meta);
+        await RepairAsync(result.Data, result.Meta);
         return await JudgeAsync(result);
 
         bool Survives() => operations-- > 0;
@@ -222,8 +235,11 @@ internal sealed class RepairRun : IRepairObserver
     }
 
     private sealed class WriteRecorder(IBlockDevice device, List<(ulong First, ulong End)> written)
-        : PassingDevice(device)
+        : PassingDevice(device), IAllocatedRanges
     {
+        public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
+            IAllocatedRanges.TryFind(Inner, fromBytes, out startBytes, out endBytes);
+
         public override ValueTask<FsError> WriteAsync(
             long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken) =>
             WriteAsync(offsetBytes, [buffer], cancellationToken);

@@ -6,6 +6,7 @@ using System.IO;
 using System.Threading.Tasks;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Soak.Repair;
 
@@ -59,7 +60,8 @@ internal sealed record RepairSoak
         int checks = 0;
         for (ulong seed = First; seed <= Last; seed++)
         {
-            var run = new RepairRun(seed, await SoundVolume.OfAsync(seed));
+            var sound = await SoundVolume.OfAsync(seed);
+            var run = new RepairRun(seed, sound, await Accident.OfAsync(sound, new Prng(seed).Fork("accident")));
             string? failure;
             try
             {
@@ -70,9 +72,9 @@ internal sealed record RepairSoak
                 failure = exception.ToString();
             }
 
-            if (failure is null && Checker is not null && seed % Every == 0)
+            if (failure is null && Checker is not null && seed % Every == 0 && run.Result is not null)
             {
-                failure = await RunCheckerAsync(run.Result!);
+                failure = await RunCheckerAsync(run.Result);
                 checks++;
             }
 

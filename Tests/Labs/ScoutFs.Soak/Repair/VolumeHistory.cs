@@ -55,8 +55,8 @@ internal sealed class VolumeHistory
     /// <summary>The volume.</summary>
     public VolumeEditor Volume { get; } = new(new("meta", 2L << 30), new("data", 1536L * BlockBytes));
 
-    /// <summary>The metadata device after each round but the last two.</summary>
-    public List<VolumeEditorDevice> Earlier { get; } = [];
+    /// <summary>The devices after each round but the last two.</summary>
+    public List<VolumeEditor> Earlier { get; } = [];
 
     /// <summary>Returns the data that an inode writes.</summary>
     public static byte[] DataOf(ulong ino, int blocks)
@@ -79,7 +79,8 @@ internal sealed class VolumeHistory
                 node = null;
             }
 
-            node ??= await TestNode.StartAsync(Volume.Meta, Volume.Data, _prng.NextUInt64(), Options, time);
+            node ??= await TestNode.StartAsync(
+                Volume.Meta, Volume.Data, _prng.NextUInt64(), Options, time, stampsDisks: true);
             _fs = node.Fs;
             for (int step = 1; step <= StepsPerRound; step++)
             {
@@ -95,7 +96,7 @@ internal sealed class VolumeHistory
             }
 
             if (round < Rounds - 2)
-                Earlier.Add(Volume.Meta.Fork());
+                Earlier.Add(Volume.Fork());
         }
 
         await (isCrashed ? node!.DisposeAsync().AsTask() : node!.UnmountAsync());

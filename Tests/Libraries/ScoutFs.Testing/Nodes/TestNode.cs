@@ -75,6 +75,7 @@ public sealed class TestNode : IAsyncDisposable
     /// <param name="reservedMetaBlocks">Blocks that count as needed by the leader; null: the usual ones.</param>
     /// <param name="isQuiet">Postpones the commits, orphan scans and discards that timers start, so that they do not
     /// interfere with a test that runs slowly.</param>
+    /// <param name="stampsDisks">Stamps both devices, as the daemon does.</param>
     public static async Task<TestNode> StartAsync(
         IBlockDevice meta,
         IBlockDevice data,
@@ -82,7 +83,8 @@ public sealed class TestNode : IAsyncDisposable
         MountOptions? options = null,
         TimeProvider? time = null,
         ulong? reservedMetaBlocks = null,
-        bool isQuiet = false)
+        bool isQuiet = false,
+        bool stampsDisks = false)
     {
         var mount = options ?? new MountOptions();
         var leader = new LeaderOptions { ReservedMetaBlocks = reservedMetaBlocks };
@@ -97,6 +99,7 @@ public sealed class TestNode : IAsyncDisposable
             Mount = mount,
             Leader = leader,
             Settle = TimeSpan.Zero,
+            StampsDisks = stampsDisks,
             Fencing = static (_, _) => new ValueTask<bool>(true),
         };
         var (error, started, message) = await StandaloneNode.StartAsync(

@@ -7,8 +7,8 @@ namespace ScoutFs.Volume.Offline.Repair;
 internal static class DamageMark
 {
     /// <summary>The kinds of damage that get the mark.</summary>
-    public const FileDamage Kinds =
-        FileDamage.DataLost | FileDamage.Outdated | FileDamage.Unverified | FileDamage.AttributesLost;
+    public const FileDamage Kinds = FileDamage.DataLost | FileDamage.Outdated | FileDamage.Unverified
+        | FileDamage.AttributesLost | FileDamage.DataUnverified;
 
     /// <summary>Added to the data_version of a marked file that is online. Archives name copies by version, and may
     /// hold this version and later ones with other data.</summary>

@@ -12,7 +12,7 @@ public enum FileDamage
     /// <summary>The inode is gone.</summary>
     Lost = 1,
 
-    /// <summary>Ranges whose extents are lost or unproven are holes now.</summary>
+    /// <summary>Ranges whose extents or data blocks are lost or unproven are holes now.</summary>
     DataLost = 2,
 
     /// <summary>Such ranges are offline now, because an archive has this data_version.</summary>
@@ -38,4 +38,7 @@ public enum FileDamage
 
     /// <summary>The file was rebuilt from older or corrected blocks, and no loss was found.</summary>
     Recovered = 512,
+
+    /// <summary>The data device was overwritten somewhere, or is of another age than the metadata.</summary>
+    DataUnverified = 1024,
 }

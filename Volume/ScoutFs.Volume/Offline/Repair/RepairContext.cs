@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Repair;
@@ -9,7 +10,10 @@ namespace ScoutFs.Volume.Offline.Repair;
 /// <summary>What all steps of one repair share. Like the steps, it is not thread-safe.</summary>
 internal sealed class RepairContext(RepairOptions options, CancellationToken cancellationToken)
 {
+    private const int DaySec = 86_400;
+
     private readonly List<string> _notes = [];
+    private readonly List<string> _gaps = [.. options.Gaps];
     private readonly Dictionary<FileDamage, long> _counts = [];
 
     /// <summary>The parameters.</summary>
@@ -20,6 +24,9 @@ internal sealed class RepairContext(RepairOptions options, CancellationToken can
 
     /// <summary>The sentences for the report.</summary>
     public IReadOnlyList<string> Notes => _notes;
+
+    /// <summary>The sentences for <see cref="RepairReport.Gaps"/>.</summary>
+    public IReadOnlyList<string> Gaps => _gaps;
 
     /// <summary>The number of reported files for each kind of damage.</summary>
     public IReadOnlyDictionary<FileDamage, long> FilesByDamage => _counts;
@@ -36,6 +43,12 @@ internal sealed class RepairContext(RepairOptions options, CancellationToken can
         if (!_notes.Contains(text))
             _notes.Add(text);
     }
+
+    /// <summary>Reports a loss that cannot be traced to files.</summary>
+    public void Gap(string text) => _gaps.Add(text);
+
+    /// <summary>Whether a ctime can be real. An archive agent can set any.</summary>
+    public bool IsPlausible(in Timespec ctime) => ctime.Sec <= options.Now.ToUnixTimeSeconds() + DaySec;
 
     /// <summary>Reports progress, and throws if the repair was canceled.</summary>
     public void Progress(string phase, long done, long total)

@@ -6,6 +6,7 @@ using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Check;
+using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Offline.Repair.Source;
 using ScoutFs.Volume.Primitives;
 
@@ -39,6 +40,8 @@ internal sealed class RepairDevices
     private byte[] _dataHead = [];
     private byte[] _targetHead = [];
     private SuperBlock _super;
+    private ulong? _dataStamp;
+    private ulong? _metaStamp;
 
     private RepairDevices(RepairContext context, IBlockDevice meta, IBlockDevice data, IBlockDevice? target) =>
         (_context, Meta, Data, Target) = (context, meta, data, target);
@@ -52,11 +55,24 @@ internal sealed class RepairDevices
     /// <summary>The new metadata device; null in a dry run without one.</summary>
     public IBlockDevice? Target { get; }
 
-    /// <summary>The metadata device's super block, or else the data device's.</summary>
+    /// <summary>The metadata device's super block, or else the data device's, or else a substitute.</summary>
     public ref readonly SuperBlock Super => ref _super;
 
     /// <summary>Whether <see cref="Super"/> is the metadata device's.</summary>
     public bool HasRoots { get; private set; }
+
+    /// <summary>Whether <see cref="Super"/> is a substitute, because both super blocks are lost.</summary>
+    public bool AreSupersLost { get; private set; }
+
+    /// <summary>Whether the metadata device has lost its super block and all quorum blocks.</summary>
+    public bool IsMetaOverwritten { get; private set; }
+
+    /// <summary>Whether the data device has lost its super block to something that may have gone further.</summary>
+    public bool IsDataOverwritten { get; private set; }
+
+    /// <summary>The uuid that the data device got from an earlier repair of this metadata; null if there was none.
+    /// </summary>
+    public UuidBytes? RepeatedUuid { get; private set; }
 
     /// <summary>Whether the volume is marked as mounted.</summary>
     public bool IsInUse { get; private set; }
@@ -79,6 +95,21 @@ internal sealed class RepairDevices
         var devices = new RepairDevices(context, meta, data, target);
         await devices.IdentifyAsync();
         return devices;
+    }
+
+    /// <summary>Whether a super block is that of a metadata device.</summary>
+    public static bool IsMeta(in SuperBlock super) => (super.Flags & SuperBlock.FlagMeta) != 0;
+
+    /// <summary>Whether the last commit that a scan has found is shown to be the last of a clean unmount.</summary>
+    /// <param name="finalSeq">The last seq in logs_root if all its log trees are finalized, 0 if there is no logs_root,
+    /// and otherwise null.</param>
+    public bool IsLastCommit(ulong? finalSeq)
+    {
+        if (!IsMetaOverwritten)
+            return !IsInUse && !(_metaStamp < _dataStamp);
+
+        // A repair writes no logs_root, and the next user-mode leader stamps a greater seq.
+        return finalSeq == 0 ? (_dataStamp ?? 0) < FirstSeq : finalSeq is not null && finalSeq == _dataStamp;
     }
 
     /// <summary>Throws if the target only looks like the result of this repair: it is an early copy of the corrupt
@@ -199,8 +230,6 @@ internal sealed class RepairDevices
     /// <summary>Repeats the last step, whose flush an earlier run may not have completed.</summary>
     public ValueTask CommitAgainAsync() => WriteSuperAsync(Data, Finished!.Value with { Flags = 0 });
 
-    private static bool IsMeta(in SuperBlock super) => (super.Flags & SuperBlock.FlagMeta) != 0;
-
     private static VolumeException Refusal(string message, FsError error = FsError.Invalid) => new(error, message);
 
     private static VolumeException Changed(IBlockDevice device) => Refusal(
@@ -233,9 +262,11 @@ internal sealed class RepairDevices
         // The placeholder would pass for a lost super block, and the part that was written for the whole volume.
         if (IsUnfinished(_metaHead) || IsUnfinished(_dataHead))
             throw Unfinished(IsUnfinished(_metaHead) ? Meta : Data);
-        var (meta, data, target) = (SuperIn(_metaHead), SuperIn(_dataHead), SuperIn(_targetHead));
+        var choice = await VolumeChoice.MakeAsync(_context, this, SuperIn(_metaHead), SuperIn(_dataHead));
+        var (meta, data, target) = (choice.Meta, choice.Data, SuperIn(_targetHead));
         var remains = Disk.Ref<SuperBlock>(_dataHead.AsSpan()).Uuid;
-        RequirePair(meta, data, remains);
+        RequirePair(choice, remains);
+        RequireDataSize(isVouchedFor: data is not null);
 
         // The last write of a repair may have been torn.
         var uuid = data?.Uuid ?? (RepairUuid.Succeeds(remains, _super.Uuid) ? remains : _super.Uuid);
@@ -257,6 +288,7 @@ internal sealed class RepairDevices
                 + "files may contain their data.");
         }
 
+        RepeatedUuid = Finished is not null || isSuperseded ? uuid : null;
         FirstSeq = Finished is not null && meta is null ? 0 : RepairUuid.FirstSeqOf(_super.Uuid);
         if (Finished is null && Target is not null)
         {
@@ -268,6 +300,9 @@ internal sealed class RepairDevices
         if (isSuperseded)
             TargetSeq = Math.Max(TargetSeq, RepairUuid.FirstSeqOf(uuid));
         IsInUse = await IsMarkedInUseAsync();
+        IsMetaOverwritten = !HasRoots && !HasQuorumBlock();
+        _dataStamp = await DataDamage.FindStampAsync(_context, Data, _super.Header.Fsid);
+        _metaStamp = await DataDamage.FindStampAsync(_context, Meta, _super.Header.Fsid);
         if (IsInUse && !_context.Options.TakeOver && !_context.Options.IsDryRun && Finished is null)
         {
             throw Refusal(
@@ -278,27 +313,32 @@ internal sealed class RepairDevices
         }
     }
 
-    private void RequirePair(SuperBlock? meta, SuperBlock? data, in UuidBytes dataUuid)
+    private void RequirePair(VolumeChoice choice, in UuidBytes dataUuid)
     {
+        var (meta, data) = choice;
         if (meta is { } first && !IsMeta(first))
             throw Refusal($"{Meta.Name} is a data device. Name the metadata device first, then the data device.");
         if (data is { } second && IsMeta(second))
             throw Refusal($"{Data.Name} is a metadata device. Name the metadata device first, then the data device.");
-        _super = meta ?? data ?? throw Refusal(
-            $"Neither {Meta.Name} nor {Data.Name} has a scoutfs super block. Check the paths. If both are destroyed, "
-            + "rebuild the volume from its archive.",
-            FsError.Corrupt);
-        HasRoots = meta is not null;
+        _super = meta ?? data ?? choice.Found!.Super;
+        (HasRoots, AreSupersLost) = (meta is not null, choice.Found is not null);
         if (data is { } other && (other.Header.Fsid != _super.Header.Fsid
             || !(RepairUuid.AreEqual(other.Uuid, _super.Uuid) || RepairUuid.IsRepaired(other.Uuid)
                 || RepairUuid.IsRepaired(_super.Uuid))))
         {
             throw Refusal(
                 $"The devices belong to different volumes: {Meta.Name} to {OfflineVolume.FormatUuid(_super)}, "
-                + $"{Data.Name} to {OfflineVolume.FormatUuid(other)}. Name the two devices of one volume.");
+                + $"{Data.Name} to {OfflineVolume.FormatUuid(other)}. Name the two devices of one volume. If mkfs "
+                + "was run on one of them by mistake, choose the volume with --fsid: "
+                + $"{_super.Header.Fsid.Value:x16} or {other.Header.Fsid.Value:x16}.");
         }
 
-        if (data is null && !RepairUuid.AreEqual(dataUuid, _super.Uuid) && !RepairUuid.Succeeds(dataUuid, _super.Uuid))
+        if (choice.IsDataReformatted)
+        {
+            IsDataOverwritten = !choice.IsDataUntouched;
+        }
+        else if (data is null && !RepairUuid.AreEqual(dataUuid, _super.Uuid)
+            && !RepairUuid.Succeeds(dataUuid, _super.Uuid))
         {
             // Corruption leaves the fsid nearly as it was, or destroys the rest of the header too.
             var header = Disk.Ref<BlockHeader>(_dataHead.AsSpan());
@@ -317,9 +357,10 @@ internal sealed class RepairDevices
             {
                 throw Refusal(
                     $"{doubt} Check the path. If it is right, and no other repair has replaced that metadata device, "
-                    + "use --force.");
+                    + $"use --force. {DataDamage.Advice}");
             }
 
+            IsDataOverwritten = true;
             _context.Note(
                 $"{doubt} If it does not, every file has wrong data. Mount it read-only, and check some. To undo "
                 + "this, set its first 128 KiB to zeros.");
@@ -334,14 +375,44 @@ internal sealed class RepairDevices
                 + $"{FormatConstants.MinFormatVersion} to {FormatConstants.MaxFormatVersion}. Use a newer release.",
                 FsError.Unsupported);
         }
+    }
 
-        if (_super.TotalDataBlocks > (ulong)(Data.SizeBytes / SmallBytes))
+    private void RequireDataSize(bool isVouchedFor)
+    {
+        ulong blocks = (ulong)(Data.SizeBytes / SmallBytes);
+        if (_super.TotalDataBlocks == 0 && AreSupersLost)
+            _super.TotalDataBlocks = blocks;
+        ulong needed = Math.Max(_super.TotalDataBlocks, FormatPlan.MinDataBlocks);
+        if (needed <= blocks)
+            return;
+        string fact = $"{Data.Name} has {Data.SizeBytes} bytes, but the volume's data needs {needed} blocks of 4096 "
+            + "bytes.";
+
+        // Without a super block, the size is the only sign of the right device.
+        if (blocks < FormatPlan.MinDataBlocks || (!isVouchedFor && blocks < needed / 2))
+            throw Refusal($"{fact} Check the path; a copy that is truncated so much cannot be used.", FsError.TooSmall);
+        if (!_context.Options.Force)
         {
             throw Refusal(
-                $"{Data.Name} has {Data.SizeBytes} bytes, but the volume's data needs {_super.TotalDataBlocks} "
-                + "blocks of 4096 bytes. Give the whole device; a truncated copy cannot be used.",
+                $"{fact} Give the whole device. If the rest is gone, use --force to shrink the volume; files lose the "
+                + "data that they had there.",
                 FsError.TooSmall);
         }
+
+        _context.Note($"{fact} The repaired volume is smaller, and files that had data beyond the end are listed.");
+    }
+
+    private bool HasQuorumBlock()
+    {
+        for (int slot = 0; slot < FormatConstants.QuorumSlots; slot++)
+        {
+            var block = _metaHead.AsSpan((1 + slot) * SmallBytes, SmallBytes);
+            ulong blkno = FormatConstants.QuorumBlkno + (ulong)slot;
+            if (!SmallBlocks.Verify(block, BlockMagic.Quorum, blkno, _super.Header.Fsid).IsFound)
+                return true;
+        }
+
+        return false;
     }
 
     private VolumeException Superseded(in UuidBytes current) => RepairUuid.Succeeds(_super.Uuid, current)

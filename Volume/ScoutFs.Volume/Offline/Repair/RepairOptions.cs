@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Volume.Offline.Repair;
@@ -21,8 +22,22 @@ public sealed record RepairOptions
     /// <summary>Accept a volume that is marked as in use. The caller vouches that no node is running.</summary>
     public bool TakeOver { get; init; }
 
-    /// <summary>Overwrite a target that holds another volume, and accept a data device without a super block.</summary>
+    /// <summary>Overwrite a target that holds another volume, and accept a data device that is too short or lacks
+    /// the volume's super block.</summary>
     public bool Force { get; init; }
+
+    /// <summary>The volume to repair, whatever the super blocks say; null: the one that they name.</summary>
+    public ulong? Fsid { get; init; }
+
+    /// <summary>Ranges of the data device whose data is lost, in any order. With one that includes the super block,
+    /// the caller vouches that nothing else was overwritten.</summary>
+    public IReadOnlyList<ByteRange> BadRanges { get; init; } = [];
+
+    /// <summary>The stamps show that one device is an older or diverged copy.</summary>
+    public bool AreDifferentCopies { get; init; }
+
+    /// <summary>The caller's own findings for <see cref="RepairReport.Gaps"/>.</summary>
+    public IReadOnlyList<string> Gaps { get; init; } = [];
 
     /// <summary>Accept the metadata device that the last repair replaced. The caller vouches that no file has been
     /// written since.</summary>

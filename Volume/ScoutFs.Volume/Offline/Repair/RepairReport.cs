@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 
 namespace ScoutFs.Volume.Offline.Repair;
 
@@ -62,6 +63,12 @@ public sealed record RepairReport
 
     /// <summary>The number of affected files for each single kind of damage that occurred.</summary>
     public required IReadOnlyDictionary<FileDamage, long> FilesByDamage { get; init; }
+
+    /// <summary>Sentences about evidence of losses that cannot be traced to files.</summary>
+    public required IReadOnlyList<string> Gaps { get; init; }
+
+    /// <summary>Whether a file is damaged, or there is a gap.</summary>
+    public bool HasLosses => Gaps.Count > 0 || FilesByDamage.Keys.Any(static kind => kind != FileDamage.Recovered);
 
     /// <summary>Sentences for the administrator about the volume as a whole.</summary>
     public required IReadOnlyList<string> Notes { get; init; }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Platform.Text;
@@ -26,7 +27,7 @@ public static class VolumeRepair
 
     /// <summary>Repairs a volume, or moves its metadata to another device.</summary>
     /// <param name="meta">The volume's metadata device. It is only read.</param>
-    /// <param name="data">Its data device. Only the super block is written, as the last step.</param>
+    /// <param name="data">Its data device. Only reserved blocks are written, as the last step.</param>
     /// <param name="target">The new metadata device; may be null in a dry run.</param>
     /// <param name="options">The parameters.</param>
     /// <param name="cancellationToken">Checked between I/O requests.</param>
@@ -44,6 +45,7 @@ public static class VolumeRepair
         bool isWritten = !options.IsDryRun && devices.Finished is null;
         var blocks = new TargetBlocks(context, target, isWritten, devices.Super.Header.Fsid);
         blocks.RequireSpace(0);
+        var damage = await DataDamage.FindAsync(context, devices);
 
         // The target is not written before the source has passed all tests.
         var scratch = new ScratchSpace(context, () => options.Scratch ?? options.OpenScratch?.Invoke());
@@ -62,7 +64,7 @@ public static class VolumeRepair
         else
             scratch.OpenDevice();
         var records = new RebuildRecords(scratch);
-        var salvage = new InodeSalvage(context, source, records, super.FormatVersion, DataBlocksOf(devices, source));
+        var salvage = NewSalvage();
         await salvage.RunAsync();
 
         // One of the leaves that were taken for current is not, and nothing says which.
@@ -71,16 +73,15 @@ public static class VolumeRepair
             records.Dispose();
             records = new RebuildRecords(scratch);
             source = await SourceVolume.OpenAsync(context, devices, scratch, adoptsLeaves: false);
-            await new InodeSalvage(context, source, records, super.FormatVersion, DataBlocksOf(devices, source))
-                .RunAsync();
+            await NewSalvage().RunAsync();
         }
 
-        (super, long items) = await RebuildAsync(context, devices, source, records, blocks, super);
+        (super, long items) = await RebuildAsync(context, devices, source, damage, records, blocks, super);
         await blocks.DiscardScratchAsync();
-        blocks.RequireSpace(blocks.NextBlkno);
+        blocks.RequireSpace(blocks.UsedBlocks);
         super = await AllocatorWriter.WriteMetaAsync(blocks, super);
         int slots = QuorumSlot.Of(super.QuorumConfig).Count;
-        if (MetaReserve.LinuxFreeBlocksOf(slots) is var needed && blocks.TotalBlocks - blocks.NextBlkno < needed)
+        if (MetaReserve.LinuxFreeBlocksOf(slots) is var needed && blocks.TotalBlocks - blocks.UsedBlocks < needed)
         {
             context.Note(
                 $"The new metadata device has less than {SizeText.Of(needed * FormatConstants.LargeBlockBytes)} free, "
@@ -88,11 +89,7 @@ public static class VolumeRepair
                 + "files would fail or all nodes would hang. User-mode leaders are not affected.");
         }
 
-        // The data device's stamp cannot date metadata whose newest superblock may be lost.
-        context.Note(
-            "A repair cannot detect an outdated copy of the metadata device. If this is a copy and the volume was "
-            + "written after it was taken, later changes are lost, and files that are not listed may hold the data of "
-            + "other files. In that case, repair the original before you mount.");
+        DescribeSource(context, devices, source);
         await devices.RequireUnchangedAsync();
         var totals = new UInt128((ulong)items, super.DataAlloc.TotalLen);
         ulong digest = context.FilesDigest + Fnv1a.Hash64(Disk.Bytes(in totals));
@@ -109,22 +106,48 @@ public static class VolumeRepair
             Inodes = (long)super.InodeCount.Value,
             DamagedBlocks = source.Blocks.DamagedBlocks + (source.Survey.IsGuessed ? 1 : 0),
             AffectedFiles = context.AffectedFiles,
-            MetaBlocksUsed = blocks.NextBlkno,
-            MetaBlocksNeeded = TargetBlocks.NeededFor(blocks.NextBlkno),
-            KernelMetaBlocksNeeded = blocks.NextBlkno + MetaReserve.LinuxFreeBlocksOf(mounts: 1),
+            MetaBlocksUsed = blocks.UsedBlocks,
+            MetaBlocksNeeded = TargetBlocks.NeededFor(blocks.UsedBlocks),
+            KernelMetaBlocksNeeded = blocks.UsedBlocks + MetaReserve.LinuxFreeBlocksOf(mounts: 1),
             WasScanned = source.Search is not null || source.Survey.IsGuessed,
             AreRootsGuessed = source.Survey.IsGuessed,
             NewestChange = records.NewestChange,
             FilesByDamage = context.FilesByDamage,
+            Gaps = context.Gaps,
             Notes = context.Notes,
         };
         options.Observer?.OnCommitting(report);
         if (isWritten)
+        {
+            await blocks.WriteSpareAsync(super);
+            await damage.SaveAsync(context, devices);
             await devices.CommitAsync(super, digest);
+        }
         else if (!options.IsDryRun)
+        {
             await devices.CommitAgainAsync();
+        }
+
         return report;
+
+        // Without the current super block, the volume may have had any size.
+        InodeSalvage NewSalvage() => new(
+            context,
+            source,
+            records,
+            super.FormatVersion,
+            damage,
+            source.Survey.IsGuessed ? DataDamage.MaxBlocks : devices.Super.TotalDataBlocks);
     }
+
+    /// <summary>Reads a whole metadata device, and lists the volumes of which it has blocks.</summary>
+    /// <param name="meta">The device.</param>
+    /// <param name="options">Provides the time and the observer.</param>
+    /// <param name="cancellationToken">Checked between I/O requests.</param>
+    /// <returns>The volumes, the most recently changed first.</returns>
+    public static ValueTask<IReadOnlyList<FoundVolume>> ListVolumesAsync(
+        IBlockDevice meta, RepairOptions options, CancellationToken cancellationToken) =>
+        VolumeScan.RunAsync(new RepairContext(options, cancellationToken), meta);
 
     /// <summary>Whether a repair has replaced a metadata device, or did not finish writing it.</summary>
     /// <param name="meta">Its super block.</param>
@@ -138,13 +161,15 @@ public static class VolumeRepair
         RepairContext context,
         RepairDevices devices,
         SourceVolume source,
+        DataDamage damage,
         RebuildRecords records,
         TargetBlocks blocks,
         SuperBlock super)
     {
         var scratch = records.Scratch;
         var sweep = new DataSweep(context, records);
-        await sweep.RunAsync(source, super.TotalDataBlocks, DataBlocksOf(devices, source));
+        ulong deviceBlocks = (ulong)(devices.Data.SizeBytes / FormatConstants.SmallBlockBytes);
+        await sweep.RunAsync(source, damage, super.TotalDataBlocks, deviceBlocks);
 
         ulong nextIno = RebuildRecords.IsValidIno(super.NextIno) ? super.NextIno.Value : 0;
         if (source.Survey.IsGuessed || nextIno <= records.MaxIno)
@@ -157,7 +182,10 @@ public static class VolumeRepair
         }
 
         var fsRoot = new TreeWriter(blocks, scratch, super.Seq);
-        var inodes = new InodeWriter(context, records, names, fsRoot, super.Seq, super.FormatVersion);
+        var inodes = new InodeWriter(context, records, names, fsRoot, super.Seq, super.FormatVersion)
+        {
+            IsDataUnverified = damage.IsUnverified,
+        };
         await inodes.RunAsync();
         super.FsRoot = await fsRoot.FinishAsync();
         super.SrchRoot = await new SrchWriter(blocks, scratch).WriteAsync(inodes.SrchEntries);
@@ -168,10 +196,29 @@ public static class VolumeRepair
         return (super, fsRoot.Items);
     }
 
-    // Without the current super block, the volume may have grown to the end of the device.
-    private static ulong DataBlocksOf(RepairDevices devices, SourceVolume source) => source.Survey.IsGuessed
-        ? (ulong)(devices.Data.SizeBytes / FormatConstants.SmallBlockBytes)
-        : devices.Super.TotalDataBlocks.Value;
+    private static void DescribeSource(RepairContext context, RepairDevices devices, SourceVolume source)
+    {
+        if (devices.IsMetaOverwritten)
+        {
+            context.Gap(
+                $"The start of {devices.Meta.Name} was overwritten or is unreadable. Changes that were recorded only "
+                + "there are lost without a trace. Compare the time of the newest change with your last use of the "
+                + "volume.");
+        }
+
+        if (source.Blocks.OtherFsid is { } other && context.Options.Fsid is null)
+        {
+            context.Note(
+                $"{devices.Meta.Name} also has blocks of volume {other:x16}. If mkfs was run by mistake, keep the "
+                + "device, and see --list-volumes and --fsid.");
+        }
+
+        // The data device's stamp cannot date metadata whose newest superblock may be lost.
+        context.Note(
+            "A repair cannot detect an outdated copy of the metadata device. If this is a copy and the volume was "
+            + "written after it was taken, later changes are lost, and files that are not listed may hold the data of "
+            + "other files. In that case, repair the original before you mount.");
+    }
 
     private static ulong NextGroupOf(ulong ino) => (ino | (FormatConstants.LockGroupSize - 1)) + 1;
 
@@ -194,7 +241,13 @@ public static class VolumeRepair
         super.VolumeOptions.SetBits = old.VolumeOptions.SetBits & (1UL << Zones);
         if (super.VolumeOptions.SetBits != 0)
             super.VolumeOptions.Values[Zones] = old.VolumeOptions.Values[Zones];
-        if (!devices.HasRoots)
+        if (devices.AreSupersLost)
+        {
+            context.Note(
+                $"Both super blocks of volume {old.Header.Fsid.Value:x16} are lost. Its format version is taken to be "
+                + $"{old.FormatVersion}. Review the quorum slots, volume options and sizes with \"scoutfs print\".");
+        }
+        else if (!devices.HasRoots)
         {
             context.Note(
                 "The super block is lost. Quorum slots, volume options and the data size are those that the data "

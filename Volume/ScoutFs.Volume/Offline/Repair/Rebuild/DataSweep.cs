@@ -15,6 +15,9 @@ internal enum ClaimKind : byte
     /// <summary>An allocator lists the blocks as free.</summary>
     Free,
 
+    /// <summary>Their data is lost, or they are beyond the end of the device.</summary>
+    Lost,
+
     /// <summary>A file had them once, or they were free once (inode 0). Any earlier owner has lost them.</summary>
     Former,
 
@@ -63,17 +66,24 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
 
     /// <summary>Resolves all claims.</summary>
     /// <param name="source">Provides the free extents.</param>
+    /// <param name="damage">Provides the lost blocks.</param>
     /// <param name="recordedBlocks">The size of the volume's data according to a super block.</param>
-    /// <param name="deviceBlocks">The size to use if files lie beyond that.</param>
-    public async ValueTask RunAsync(SourceVolume source, ulong recordedBlocks, ulong deviceBlocks)
+    /// <param name="deviceBlocks">The size to use if that is too large, or files lie beyond it.</param>
+    public async ValueTask RunAsync(SourceVolume source, DataDamage damage, ulong recordedBlocks, ulong deviceBlocks)
     {
+        foreach (var (first, end) in damage.Lost)
+        {
+            records.Claims.AddStruct(DataClaim.KeyOf(first), new DataClaim(first, end - first, ClaimKind.Lost));
+            await records.Claims.SpillAsync();
+        }
+
         foreach (var root in source.Survey.FreeDataTrees)
         {
             var cursor = new LeafCursor(source.Blocks, root);
             while (await cursor.MoveNextAsync())
             {
                 if (cursor.IsAtLeaf)
-                    AddFreeClaims(cursor.Block, deviceBlocks);
+                    AddFreeClaims(cursor.Block, Math.Max(recordedBlocks, deviceBlocks));
                 await records.Claims.SpillAsync();
             }
         }
@@ -85,17 +95,17 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
         _isTrial = false;
         using (records.Claims)
             await SweepAsync();
-        TotalBlocks = _usedEnd > recordedBlocks ? deviceBlocks : recordedBlocks;
+        TotalBlocks = _usedEnd > recordedBlocks ? deviceBlocks : Math.Min(recordedBlocks, deviceBlocks);
         Use(TotalBlocks, TotalBlocks);
     }
 
-    private void AddFreeClaims(BtreeBlock leaf, ulong deviceBlocks)
+    private void AddFreeClaims(BtreeBlock leaf, ulong dataBlocks)
     {
         for (int at = leaf.First(); at != 0 && leaf.Item(at).Key.Zone == KeyZone.FreeByLocation; at = leaf.Next(at))
         {
             (ulong last, ulong count) = (leaf.Item(at).Key.First, leaf.Item(at).Key.Second);
             ulong first = last - count + 1;
-            if (last < deviceBlocks && count > 0 && count <= last)
+            if (last < dataBlocks && count > 0 && count <= last)
                 records.Claims.AddStruct(DataClaim.KeyOf(first), new DataClaim(first, count, ClaimKind.Free));
         }
     }
@@ -151,9 +161,11 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
     {
         var active = CollectionsMarshal.AsSpan(_active);
         int owner = -1;
+        bool isLost = false;
         for (int i = 0; i < active.Length; i++)
         {
             end = Math.Min(end, active[i].Blkno + active[i].Count);
+            isLost |= active[i].Kind == ClaimKind.Lost;
             if (active[i].Kind >= ClaimKind.Unverified && (owner < 0 || Outranks(active[i], active[owner])))
                 owner = i;
         }
@@ -172,8 +184,9 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
             bool isUnverified = active[i].Kind == ClaimKind.Unverified;
             if (_isTrial && isUnverified && i != owner && active[i].Flags == 0)
                 _ = _changed.Add(active[i].Ino);
+            bool isKept = i == owner && !isLost && !(isUnverified && _changed.Contains(active[i].Ino));
             if (!_isTrial && active[i].Kind >= ClaimKind.Unverified)
-                Emit(active[i], start, end, i == owner && !(isUnverified && _changed.Contains(active[i].Ino)));
+                Emit(active[i], start, end, isKept);
             if (active[i].Blkno + active[i].Count > end)
                 active[kept++] = active[i];
         }
@@ -192,7 +205,7 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
         {
             var other = active[i];
             bool isSameMapping = other.Ino == owner.Ino && other.Blkno - other.First == owner.Blkno - owner.First;
-            if (i != index && (other.Kind is ClaimKind.Free or ClaimKind.Certain
+            if (i != index && other.Kind != ClaimKind.Lost && (other.Kind is ClaimKind.Free or ClaimKind.Certain
                 || (owner.Kind != ClaimKind.Certain && other.Seq >= owner.Seq && !isSameMapping)))
             {
                 return true;

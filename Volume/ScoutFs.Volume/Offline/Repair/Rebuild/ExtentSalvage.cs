@@ -19,7 +19,8 @@ internal readonly record struct ExtentEvidence(
 /// <summary>Decides which extents of a file are kept; docs/internals/repair.md has the rules.</summary>
 /// <remarks>An extent that was freed may hold another file's data, and that file may be lost too. So it is not enough
 /// that nothing else claims the blocks, which <see cref="DataSweep"/> checks later.</remarks>
-internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bool keepsUnproven) : IExtentHistory
+internal sealed class ExtentSalvage(RebuildRecords records, DataDamage damage, ulong dataBlocks, bool keepsUnproven)
+    : IExtentHistory
 {
     private const ulong MaxLastBlock = (1UL << 52) - 1;
     private const byte Offline = DataExtentItem.FlagOffline;
@@ -38,7 +39,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     /// <summary>Whether all extents that wait are certain.</summary>
     public bool AreAllCertain => _extents.TrueForAll(static extent => extent.Version.IsCertain);
 
-    /// <summary>Whether an extent was kept that is not certain.</summary>
+    /// <summary>Whether an extent was kept that is not certain, or has lost blocks.</summary>
     public bool HasDoubtful { get; private set; }
 
     /// <summary>Whether data was kept that may be newer than the inode, so that no archived copy fits it.</summary>
@@ -231,7 +232,7 @@ internal sealed class ExtentSalvage(RebuildRecords records, ulong dataBlocks, bo
     {
         file.Blocks.Add(extent.First, extent.Count, extent.Flags, file.Inode.Size);
         bool isCertain = extent.Version.IsCertain && extent.Version.IsCommitted && file.Inode.Nlink > 0;
-        HasDoubtful |= !isCertain;
+        HasDoubtful |= !isCertain || (extent.Blkno != 0 && damage.HasLost(extent.Blkno, extent.Count));
         if (extent.Blkno != 0)
         {
             Claim(_ino, extent, isCertain ? ClaimKind.Certain : _doubt);

@@ -16,7 +16,6 @@ internal sealed class InodeSalvage
 {
     private const int MaxWaitingExtents = 1024;
     private const int MetaSeqOffset = 8;
-    private const int DaySec = 86_400;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
     private readonly RepairContext _context;
@@ -44,16 +43,22 @@ internal sealed class InodeSalvage
     /// <param name="source">The corrupt device.</param>
     /// <param name="records">Receives the results.</param>
     /// <param name="formatVersion">The volume's format version.</param>
+    /// <param name="damage">What the data device has lost.</param>
     /// <param name="dataBlocks">No extent lies beyond this block.</param>
     public InodeSalvage(
-        RepairContext context, SourceVolume source, RebuildRecords records, ulong formatVersion, ulong dataBlocks)
+        RepairContext context,
+        SourceVolume source,
+        RebuildRecords records,
+        ulong formatVersion,
+        DataDamage damage,
+        ulong dataBlocks)
     {
         (_context, _source, _records, _formatVersion) = (context, source, records, formatVersion);
         (_gaps, _isDamaged) = (source.Survey.Gaps, source.IsDamaged);
         _index = new IndexEvidence(records.Scratch, _gaps);
         _witnesses = new LeafWitnesses(records.Scratch);
         _xattrs = new XattrSalvage(records.Attached);
-        _extents = new ExtentSalvage(records, dataBlocks, context.Options.KeepUnproven);
+        _extents = new ExtentSalvage(records, damage, dataBlocks, context.Options.KeepUnproven);
     }
 
     /// <summary>Whether inodes and the index disagree where nothing seemed to be lost.</summary>
@@ -217,9 +222,7 @@ internal sealed class InodeSalvage
         inode.Flags &= InodeItem.FlagTruncate | (_formatVersion >= 2 ? InodeItem.FlagRetention : 0);
         if (_ino == FormatConstants.RootIno && !_file.IsDirectory)
             _file = default;
-
-        // An archive agent can set any ctime.
-        if (inode.Ctime.Sec > _newestSec && inode.Ctime.Sec <= _context.Options.Now.ToUnixTimeSeconds() + DaySec)
+        if (inode.Ctime.Sec > _newestSec && _context.IsPlausible(inode.Ctime))
             _newestSec = inode.Ctime.Sec;
         _seen.InodeSeq = version.Seq;
         _seen.IsRecovered = !version.IsCertain;

@@ -38,6 +38,9 @@ internal sealed class InodeWriter(
     /// <summary>The srch entries, with hash, inode and ID as the parts of their keys.</summary>
     public RecordSorter SrchEntries { get; } = new(records.Scratch);
 
+    /// <summary>Whether any block of the data device may have wrong data.</summary>
+    public bool IsDataUnverified { get; init; }
+
     /// <summary>The number of inodes written.</summary>
     public long Inodes { get; private set; }
 
@@ -223,6 +226,8 @@ internal sealed class InodeWriter(
             _file.Damage |= FileDamage.Unverified;
         }
 
+        if (IsDataUnverified && blocks.Online > 0)
+            _file.Damage |= FileDamage.DataUnverified;
         (inode.OnlineBlocks, inode.OfflineBlocks) = (blocks.Online, blocks.Offline);
         if ((_file.Damage & DamageMark.Kinds) == 0)
             return;

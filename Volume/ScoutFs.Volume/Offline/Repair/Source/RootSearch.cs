@@ -48,16 +48,15 @@ internal sealed class RootSearch : IDisposable
     /// <param name="context">The repair.</param>
     /// <param name="blocks">The device.</param>
     /// <param name="scratch">Where to sort. Nothing is left in it.</param>
-    /// <param name="firstSeq">Blocks with lower seqs are from before the last repair.</param>
-    /// <param name="isInUse">Whether the volume may have crashed during a commit.</param>
+    /// <param name="devices">The devices of the repair.</param>
     public static async ValueTask<FoundRoots> RunAsync(
-        RepairContext context, SourceBlocks blocks, ScratchSpace scratch, ulong firstSeq, bool isInUse)
+        RepairContext context, SourceBlocks blocks, ScratchSpace scratch, RepairDevices devices)
     {
-        using var search = new RootSearch(blocks, scratch, firstSeq);
+        using var search = new RootSearch(blocks, scratch, devices.FirstSeq);
         await blocks.ScanAsync(
             null, search.Visit, [search._sums.Leaves, search._sums.Edges, search._logVersions, search._freedRoots]);
         await search._sums.VisitAsync(context, search.ConsiderAsync);
-        return await search.ChooseAsync(isInUse);
+        return await search.ChooseAsync(devices);
     }
 
     /// <inheritdoc/>
@@ -194,7 +193,7 @@ internal sealed class RootSearch : IDisposable
         return (children, items);
     }
 
-    private async ValueTask<FoundRoots> ChooseAsync(bool isInUse)
+    private async ValueTask<FoundRoots> ChooseAsync(RepairDevices devices)
     {
         ulong mergedSeq = _fs?.Sum.Items.MaxSeq ?? 0;
 
@@ -219,10 +218,11 @@ internal sealed class RootSearch : IDisposable
 
         bool isSuperseded = areLogsWhole ? await HasItemsBetweenAsync(mergedSeq, logged) : hasUnlisted;
         ulong knownSeq = logs.Select(static log => log.MaxItemSeq.Value).Append(mergedSeq).Max();
+        ulong? finalSeq = logs.TrueForAll(static log => log.IsFinalized) ? _logsRoot?.Sum.LogSeq ?? 0 : null;
         return new FoundRoots(
             isSuperseded ? null : _fs?.Root,
             logs,
-            isInUse || !isListWhole || _maxItemSeq > knownSeq,
+            !devices.IsLastCommit(finalSeq) || !isListWhole || _maxItemSeq > knownSeq,
             _maxItemSeq == 0 ? 0 : Math.Max(_maxItemSeq, _logsRoot?.Sum.LogSeq ?? 0));
     }
 

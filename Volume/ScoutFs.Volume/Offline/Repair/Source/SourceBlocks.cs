@@ -32,6 +32,9 @@ internal delegate void BlockVisitor(ulong location, ReadOnlySpan<byte> block, Bl
 /// <summary>Reads the large blocks of the corrupt device. It never writes.</summary>
 internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, ulong fsid)
 {
+    /// <summary>In place of an fsid, accepts the blocks of all volumes that are at their own locations.</summary>
+    public const ulong AnyFsid = 0;
+
     private const int BlockBytes = FormatConstants.LargeBlockBytes;
     private const int SectorBytes = FormatConstants.SmallBlockBytes;
     private const int ScanBlocks = 16;
@@ -52,6 +55,9 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
 
     /// <summary>The number of referenced blocks that were not valid.</summary>
     public int DamagedBlocks => _damaged.Count;
+
+    /// <summary>The fsid of another volume of which a valid block was met; null if none was.</summary>
+    public ulong? OtherFsid { get; private set; }
 
     /// <summary>Whether a block that was lost has turned up at another location.</summary>
     public bool HasFoundMissing => _missing.Any(_misplaced.ContainsKey);
@@ -165,12 +171,17 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
     private BlockState Verify(Span<byte> block, ulong location)
     {
         ref var header = ref Disk.Ref<BlockHeader>(block);
-        if (header.Fsid != fsid && header.Blkno != location)
+        if ((header.Fsid != fsid || fsid == AnyFsid) && header.Blkno != location)
             return BlockState.Lost;
         var state = header.Crc == Crc32C.Compute(block[4..]) ? BlockState.Valid
             : BitCorrection.TryCorrect(block) ? BlockState.Corrected
             : BlockState.Lost;
-        if (state == BlockState.Lost || header.Fsid != fsid
+        if (state == BlockState.Valid && header.Fsid != fsid)
+            OtherFsid ??= header.Fsid;
+
+        // A false correction would make up a volume.
+        bool isWanted = fsid == AnyFsid ? state == BlockState.Valid : header.Fsid == fsid;
+        if (state == BlockState.Lost || !isWanted
             || BtreeShape.Verify((BlockMagic)header.Magic.Value, block).IsFound)
         {
             return BlockState.Lost;

@@ -52,7 +52,7 @@ internal sealed record SourceVolume(SourceBlocks Blocks, VolumeSurvey Survey, Le
             return new SourceVolume(blocks, survey, search, Math.Max(maxSeq, search.MaxItemSeq));
         }
 
-        var roots = await RootSearch.RunAsync(context, blocks, scratch, devices.FirstSeq, devices.IsInUse);
+        var roots = await RootSearch.RunAsync(context, blocks, scratch, devices);
         context.Note("The roots were found by a scan. A commit that left no readable block cannot be noticed.");
         var guessed = await VolumeSurvey.RunAsync(context, blocks, roots);
         var found = guessed.Gaps.IsEmpty || roots.MaxSeq == 0

@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
@@ -32,12 +33,13 @@ internal static class AllocatorWriter
         const ulong OwnBlocks = 3;
         ulong firstAvail = blocks.NextBlkno + OwnBlocks;
         ulong firstFree = firstAvail + TargetBlocks.AvailBlocks;
-        ulong middle = firstFree + ((blocks.TotalBlocks - firstFree + 1) / 2);
+        ulong middle = firstFree + ((blocks.TotalBlocks - firstFree + blocks.MarginBlocks + 1) / 2);
+        var margin = (FormatConstants.FirstMetaBlkno, FormatConstants.FirstMetaBlkno + blocks.MarginBlocks);
         super.ServerMetaAvail[0] = WriteList(blocks, firstAvail);
         await blocks.DrainAsync();
-        super.MetaAlloc[0] = WriteExtent(blocks, firstFree, middle);
+        super.MetaAlloc[0] = WriteExtents(blocks, [(firstFree, middle)]);
         await blocks.DrainAsync();
-        super.MetaAlloc[1] = WriteExtent(blocks, middle, blocks.TotalBlocks);
+        super.MetaAlloc[1] = WriteExtents(blocks, [margin, (middle, blocks.TotalBlocks)]);
         await blocks.WriteAsync();
         super.TotalMetaBlocks = blocks.TotalBlocks;
         return super;
@@ -60,12 +62,18 @@ internal static class AllocatorWriter
         };
     }
 
-    private static AllocRoot WriteExtent(TargetBlocks blocks, ulong first, ulong end)
+    private static AllocRoot WriteExtents(TargetBlocks blocks, (ulong First, ulong End)[] extents)
     {
         var builder = new BtreeBlockBuilder(blocks.Allocate(out var reference), level: 0);
-        Invariant.Require(builder.TryAdd(Keys.FreeByLocation(end - 1, end - first), 0, 0, default));
-        Invariant.Require(builder.TryAdd(Keys.FreeBySize(end - 1, end - first), 0, 0, default));
+        var keys = extents.SelectMany(static free => (ItemKey[])
+        [
+            Keys.FreeByLocation(free.End - 1, free.End - free.First),
+            Keys.FreeBySize(free.End - 1, free.End - free.First),
+        ]);
+        foreach (var key in keys.Order())
+            Invariant.Require(builder.TryAdd(key, 0, 0, default));
         builder.Finish(blocks.Fsid, reference.Blkno, reference.Seq);
-        return new AllocRoot { TotalLen = end - first, Root = new BtreeRoot { Ref = reference, Height = 1 } };
+        ulong total = extents.Aggregate(0UL, static (sum, free) => sum + free.End - free.First);
+        return new AllocRoot { TotalLen = total, Root = new BtreeRoot { Ref = reference, Height = 1 } };
     }
 }

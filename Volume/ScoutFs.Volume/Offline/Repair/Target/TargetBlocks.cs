@@ -8,8 +8,9 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Repair.Target;
 
-/// <summary>Writes the large blocks of the new device consecutively from its start. Scratch data grows from its
-/// end.</summary>
+/// <summary>Writes the large blocks of the new device consecutively. Scratch data grows from its end.</summary>
+/// <remarks>Accidents overwrite the ends of a disk, and the new blocks have no older versions. They therefore start
+/// after a margin, and the reserve keeps them from the end.</remarks>
 /// <param name="context">The repair.</param>
 /// <param name="device">The new device; null if there is none.</param>
 /// <param name="isWritten">False only counts the blocks.</param>
@@ -21,10 +22,13 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
 
     private const int BlockBytes = FormatConstants.LargeBlockBytes;
     private const int BatchBlocks = 16;
+    private const ulong MinMarginBlocks = 1024;
+    private const ulong MaxMarginBlocks = 16_384;
 
     private readonly Memory<byte> _batch = AlignedBuffer.Create(BatchBlocks * BlockBytes);
     private readonly Prng _random = new Prng(context.Options.Seed).Fork("blocks");
     private int _batched;
+    private ulong _allocated;
     private ulong _scratchBlocks;
 
     /// <summary>The volume.</summary>
@@ -33,8 +37,14 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
     /// <summary>The size of the device in blocks; enough for any volume if there is none.</summary>
     public ulong TotalBlocks { get; } = (ulong)((device?.SizeBytes ?? long.MaxValue) / BlockBytes);
 
-    /// <summary>The first block that is not in use.</summary>
-    public ulong NextBlkno { get; private set; } = FormatConstants.FirstMetaBlkno;
+    /// <summary>The free blocks before the first that is written. They are less than half of the reserve.</summary>
+    public ulong MarginBlocks => Math.Clamp(TotalBlocks / 16, MinMarginBlocks, MaxMarginBlocks);
+
+    /// <summary>The number of blocks that are not free.</summary>
+    public ulong UsedBlocks => FormatConstants.FirstMetaBlkno + _allocated;
+
+    /// <summary>The block after the last that is in use.</summary>
+    public ulong NextBlkno => MarginBlocks + UsedBlocks;
 
     /// <summary>The size in blocks of the smallest device on which a volume with so many used blocks can create
     /// files.</summary>
@@ -67,7 +77,8 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
     /// <returns>Its bytes, which are undefined.</returns>
     public Span<byte> Allocate(out BlockRef reference)
     {
-        reference = new BlockRef(NextBlkno++, _random.NextUInt64());
+        reference = new BlockRef(NextBlkno, _random.NextUInt64());
+        _allocated++;
         RequireGap();
         return _batch.Span.Slice(_batched++ * BlockBytes, BlockBytes);
     }
@@ -98,6 +109,17 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
         _batched = 0;
     }
 
+    /// <summary>Writes a <see cref="SpareSuper"/>, after all other blocks. The caller flushes the device.</summary>
+    public async ValueTask WriteSpareAsync(SuperBlock super)
+    {
+        var reference = new BlockRef(TotalBlocks - MinMarginBlocks, super.Seq);
+        var block = _batch[..BlockBytes];
+        SpareSuper.Fill(block.Span, super);
+        Seal(block.Span, SpareSuper.Magic, reference);
+        long offsetBytes = (long)reference.Blkno.Value * BlockBytes;
+        context.Require(await device!.Blocking.WriteAsync(offsetBytes, block, context.Cancellation), device, "write");
+    }
+
     /// <summary>Lets a thinly provisioned device release the scratch data. A failure does no harm.</summary>
     public async ValueTask DiscardScratchAsync()
     {
@@ -116,7 +138,7 @@ internal sealed class TargetBlocks(RepairContext context, IBlockDevice? device, 
     {
         if (NextBlkno + _scratchBlocks <= TotalBlocks)
             return;
-        throw _scratchBlocks == 0 ? TooSmall(NextBlkno) : new VolumeException(
+        throw _scratchBlocks == 0 ? TooSmall(UsedBlocks) : new VolumeException(
             FsError.TooSmall,
             $"{device!.Name} is too small for both the metadata and the scratch data. Use a larger device, "
             + "or give the repair other scratch space (--scratch).");
