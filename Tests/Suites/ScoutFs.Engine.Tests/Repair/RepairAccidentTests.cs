@@ -256,14 +256,15 @@ public sealed class RepairAccidentTests
         Assert.That(run.Report.Gaps, Has.Count.EqualTo(1));
     }
 
-    // Mounts a volume, adds files, and unmounts it.
+    // Mounts a volume, adds files, merges its log, and unmounts it.
     private static void Use(VolumeEditor volume, string[] names)
     {
         var scheduler = new SimScheduler();
         scheduler.Run(async () =>
         {
+            var time = new SimTime(scheduler);
             var node = await TestNode.StartAsync(
-                volume.Meta, volume.Data, volume.Super.Seq, null, new SimTime(scheduler), stampsDisks: true);
+                volume.Meta, volume.Data, volume.Super.Seq, null, time, stampsDisks: true);
             foreach (string name in names)
             {
                 var creator = new Creator(0, 0, node.Fs.Now);
@@ -280,6 +281,8 @@ public sealed class RepairAccidentTests
                 Assert.That(await node.Fs.SyncAsync(None), Is.Default);
             }
 
+            node.ForceMerge();
+            await Task.Delay(TimeSpan.FromSeconds(25), time);
             await node.UnmountAsync();
         });
     }
