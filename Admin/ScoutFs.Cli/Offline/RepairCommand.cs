@@ -333,7 +333,9 @@ internal static class RepairCommand
     {
         // The super block may be lost because it cannot be read.
         var found = (await DeviceProbe.FindAsync(data, cancellationToken)).Found;
-        var foreign = found.Where(static signature => signature.OffsetBytes < ReservedDataBytes).ToList();
+        var foreign = found
+            .Where(static signature => signature.OffsetBytes < ReservedDataBytes && !CliSignatures.IsScoutFs(signature))
+            .ToList();
         if (found.Any(CliSignatures.IsScoutFs))
         {
             // A partition table leaves the super block intact. But mkfs also leaves signatures that are older.
