@@ -40,7 +40,7 @@ internal sealed class CliRepairAccidentTests
         Assert.That((await CliRun.RunAsync(repair)).Expect(2).Error, Does.Contain(fsid).And.Contain("--fsid"));
         var run = (await CliRun.RunAsync([.. repair, "--fsid", fsid])).Expect(1);
 
-        Assert.That(run.Output, Does.StartWith("No file is known").And.Contain("gap: The start of"));
+        Assert.That(run.Output, Does.Contain("gap: The start of").And.Not.Contain("unverified"));
         Assert.That((await CliRun.RunAsync("volume", "cat", target, images.Data, "/file")).Output, Is.EqualTo("data"));
     }
 
@@ -87,6 +87,7 @@ internal sealed class CliRepairAccidentTests
         var run = (await CliRun.RunAsync(dry)).Expect(1);
 
         Assert.That(JsonNode.Parse(run.Output)!["gaps"]!.ToJsonString(), Does.Contain("XFS filesystem"));
+        Assert.That((await CliRun.RunAsync(dry[..^1])).Output, Does.StartWith("No file is known to be affected"));
         _ = (await CliRun.RunAsync([.. dry, "--bad-range", "0-256K"])).Expect(0);
     }
 
