@@ -265,7 +265,7 @@ internal sealed class CatalogueRepairTests
     private async Task<string[]> ListAsync() => [.. await CatalogueReader.ListAsync(Disk, Fsid, None)];
 
     private async Task<string> FindPartAsync(ulong ino) => await (await ListAsync()).ToAsyncEnumerable().SingleAsync(
-        async (part, _) => await CatalogueReader.ReadAsync(Disk, [part], None).AnyAsync(record => record.Ino == ino));
+        (part, end) => CatalogueReader.ReadAsync(Disk, [part], end).AnyAsync(record => record.Ino == ino, end));
 
     private async Task HarmAsync(string part, Harm harm)
     {
