@@ -79,7 +79,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
                 .Take(ArchiveStatus.MaxMarked)
                 .CountAsync(cancellationToken),
             Times = await MaintenanceTimes.ReadAsync(store, life.Number, cancellationToken),
-            HasLaterEpoch = life.Number != space.Fsid,
+            HasLaterEpoch = life.Number != space.Fsid && life.Earlier is null,
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
             IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken),
             Stores = await StoreHealth.ReadAsync(StoreSet.Of(store), life.Number, time, cancellationToken),
