@@ -214,6 +214,71 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Approve-ScoutFsFile</command:name>
+      <maml:description>
+        <maml:para>Accepts files that a repair has marked as damaged, as they are.</maml:para>
+      </maml:description>
+      <command:verb>Approve</command:verb>
+      <command:noun>ScoutFsFile</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Accepts files that a repair has marked as damaged, as they are. It returns their number. With an archive, first run Compare-ScoutFsFile, which removes the marks of files that are intact.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Approve-ScoutFsFile</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>A file of a mounted volume. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.UInt64</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Remove the marks on a whole volume</maml:title>
+        <dev:code>Approve-ScoutFsFile S:\</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Backup-ScoutFsFile</command:name>
       <maml:description>
         <maml:para>Copies files to the archive now.</maml:para>
@@ -491,6 +556,150 @@
       <command:example>
         <maml:title>Example 1: Preview turning an offline range into a hole</maml:title>
         <dev:code>Get-ScoutFsFile S:\film.mov | Clear-ScoutFsOfflineRange -Offset 4096 -Length 8192 -WhatIf</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Compare-ScoutFsFile</command:name>
+      <maml:description>
+        <maml:para>Compares the online data of files with the archive's SHA-256.</maml:para>
+      </maml:description>
+      <command:verb>Compare</command:verb>
+      <command:noun>ScoutFsFile</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Compares the online data of files with the archive's SHA-256. A corrupt file is an error, and is marked as damaged. A marked file that matches loses its mark.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Compare-ScoutFsFile</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Restore</maml:name>
+        </command:parameter>
+        <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Compare-ScoutFsFile</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Marked</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Restore</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Compare-ScoutFsFile</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Restore</maml:name>
+        </command:parameter>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Marked</maml:name>
+        <maml:description>
+          <maml:para>Compare all files that are marked as damaged.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files of the archived volume, with wildcards. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Restore</maml:name>
+        <maml:description>
+          <maml:para>Replace corrupt data with the archived data of the same version.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiverResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Find corrupt files in a tree</maml:title>
+        <dev:code>Compare-ScoutFsFile S:\</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>Example 2: After a repair, clear or restore the marked files</maml:title>
+        <dev:code>Compare-ScoutFsFile -Marked -Restore</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
