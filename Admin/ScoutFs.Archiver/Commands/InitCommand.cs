@@ -155,8 +155,9 @@ internal static class InitCommand
             Console.WriteLine($"Took the volume over. Files that are offline now still need the archive {owner}.");
         foreach (string name in setup.Removed)
         {
+            string which = settings.Stores.Any(store => store.Name == name) ? "store that used to be" : "store";
             Console.WriteLine(NameText.Escape(
-                $"The store \"{name}\" is no longer part of the archive. It may have the only copy of offline files: "
+                $"The {which} \"{name}\" is no longer part of the archive. It may have the only copy of offline files: "
                 + "keep its data until \"scoutfs-archiver verify\" finds no fault."));
         }
 

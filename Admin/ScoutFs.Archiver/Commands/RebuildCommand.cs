@@ -85,8 +85,8 @@ internal static class RebuildCommand
         if (store.Fault is { } fault)
         {
             await Console.Error.WriteLineAsync(NameText.Escape(
-                $"{fault} The rebuild did not need that. Until the archiver of the new volume can write to the "
-                + "archive, do not let the old volume clean it."));
+                "The rebuild is noted only on the new volume. Until its archiver can write to the archive, do not let "
+                + $"the old volume clean it. {fault}"));
         }
 
         if (await session.Stores.First.CheckAsync(end) is { } refusal)

@@ -108,8 +108,8 @@ internal sealed class RestoreCommand(
             if (leases.HasDeferred && guard.HasBorrowed)
             {
                 output.Report.Say(
-                    $"{fault ?? leases.Fault} The restored files get copies of their own when the archiver can write "
-                    + "to the first store.");
+                    "The restored files get copies of their own when the archiver can write to the first store. "
+                    + (fault ?? leases.Fault));
             }
 
             // A skipped record may have been a newer version, or a file of the tree.
