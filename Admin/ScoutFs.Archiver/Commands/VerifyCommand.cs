@@ -3,8 +3,8 @@ using System.CommandLine;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -20,8 +20,9 @@ internal static class VerifyCommand
         var quick = new Option<bool>("--quick") { Description = "Check only the existence and length of each copy." };
         var command = new Command(
             "verify",
-            "Compares the volume with the catalogue, and each file's newest copy in every store with its checksum. "
-            + "Repairs from another store or the volume where it can. Exits with status 1 when it found a fault.")
+            "Compares the volume with the catalogue, and online data and each file's newest copy in every store with "
+            + "their checksum. Repairs copies from another store or the volume where it can. Exits with status 1 when "
+            + "it found a fault.")
         {
             config, quick,
         };
@@ -34,44 +35,46 @@ internal static class VerifyCommand
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
-        ulong number = (await session.BeginEpochAsync(cancellationToken)).Number;
+        var epoch = await session.BeginEpochAsync(cancellationToken);
+        ulong number = epoch.Number;
         var (positions, _) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
         ArchiveCheck? check = null;
-        await ProgressLine.RunAsync(() => Describe(check), async report =>
+        CatalogueRepair? repair = null;
+        await ProgressLine.RunAsync(() => Describe(check, repair), async report =>
         {
-            using var replicator = session.MakeReplicator(number, message => report(NameText.Escape(message)));
+            using var replicator = session.MakeReplicator(number, Say);
+            repair = new CatalogueRepair(session.Volume, session.Store, number, replicator, Say, TimeProvider.System)
+            {
+                Claim = epoch.ClaimAsync,
+            };
+            _ = await repair.RunAsync(readsParts: true, cancellationToken);
             check = new ArchiveCheck(
-                session.Volume,
-                session.Store,
-                number,
-                session.Settings.Archive,
-                message => report(NameText.Escape(message)),
-                TimeProvider.System)
+                session.Volume, session.Store, number, session.Settings.Archive, Say, TimeProvider.System)
             {
                 IsQuick = isQuick,
                 Replicator = replicator,
             };
             await check.RunAsync(positions, cancellationToken);
+            await check.NoteTimeAsync(cancellationToken);
             if (replicator.ObjectCount > 0)
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
+
+            void Say(string message) => report(NameText.Escape(message));
         });
 
-        // What the scrub could not repair has been repaired since, or is of an earlier version.
-        var scrub = await ScrubState.ReadAsync(session.Store, number, cancellationToken);
-        if (!isQuick && check!.FaultCount == check.RepairedCount && scrub.Unrepaired > 0)
-            await (scrub with { Unrepaired = 0 }).WriteAsync(session.Store, number, cancellationToken);
-        if (!isQuick && scrub.HasLostFiles && !check!.HasLostFiles)
-            await ScrubState.SetLostFilesAsync(session.Store, number, hasLostFiles: false, cancellationToken);
-        Console.WriteLine(Describe(check));
-        return check!.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        if (check!.OnlineCount > 0)
+            await Console.Error.WriteLineAsync($"The data of {check.OnlineCount} online files was compared, too.");
+        Console.WriteLine(Describe(check, repair));
+        return check.FaultCount + repair!.RepairedCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    private static string Describe(ArchiveCheck? check) => check is null
+    private static string Describe(ArchiveCheck? check, CatalogueRepair? repair) => check is null || repair is null
         ? "Reading the catalogue"
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{check.CountCopies} copies compared ({ByteText.Of(check.Bytes)}), {check.FaultCount} wrong")
-        + (check.RepairedCount == 0
-            ? ""
-            : string.Create(CultureInfo.InvariantCulture, $", {check.RepairedCount} repaired"));
+            $"{check.CountCopies} copies compared ({ByteText.Of(check.Bytes)}), "
+            + $"{check.FaultCount + repair.RepairedCount} wrong")
+        + (check.RepairedCount + repair.RepairedCount is > 0 and var repaired
+            ? string.Create(CultureInfo.InvariantCulture, $", {repaired} repaired")
+            : "");
 }

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -137,14 +138,14 @@ internal sealed class PartTransfer(
         HashSet<(ulong Ino, CopyRecord Copy)> lost,
         CancellationToken cancellationToken)
     {
-        return ArchiveKeys.LevelOf(part) == 0
+        return PartName.Of(part).Level == 0
             ? Task.FromResult<List<(ulong Ino, CopyRecord Copy)>>([])
-            : CatalogueReader.UsePartsAsync(source, fsid, CompareAsync, cancellationToken);
+            : CatalogueReader.UsePartsAsync(source, fsid, (parts, _) => CompareAsync(parts), cancellationToken);
 
         async Task<List<(ulong Ino, CopyRecord Copy)>> CompareAsync(IReadOnlyList<string> parts)
         {
             var expired = new List<(ulong Ino, CopyRecord Copy)>();
-            var cleanings = parts.Where(one => one != part && ArchiveKeys.LevelOf(one) == CatalogueCleaner.WholeLevel);
+            var cleanings = parts.Where(one => one != part && PartName.Of(one).Level == PartName.WholeLevel);
             foreach (string cleaning in cleanings)
             {
                 var inodes = CatalogueReplicas.CompareAsync(source, part, source, [cleaning], cancellationToken);
@@ -213,6 +214,8 @@ internal sealed class PartTransfer(
             report(isRepaired ? $"{fault} It is copied again." : fault + advice);
             if (!isRepaired)
                 _ = Interlocked.Increment(ref _lostCount);
+            if (!isRepaired && isOwn)
+                await KnownLosses.NoteBadCopyAsync(contents.Store, ownFsid, cancellationToken);
         }
     }
 }

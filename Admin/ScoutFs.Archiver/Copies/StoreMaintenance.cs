@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 
@@ -127,6 +128,10 @@ internal sealed class StoreMaintenance(
         var replicator = _joined!.Replicator;
         IsIncomplete = !Report(await replicator.SyncAsync(cancellationToken)) || replicator.LostCount > 0;
     }
+
+    /// <summary>Creates a repair of the catalogue: see <see cref="CatalogueRepair.Claim"/>.</summary>
+    public CatalogueRepair MakeCatalogueRepair(Func<CancellationToken, Task> claim) =>
+        new(volume, contents.Store, _joined!.Fsid, _joined.Replicator, report.Say, time) { Claim = claim };
 
     /// <summary>Copies back what the first store has lost.</summary>
     /// <returns>False: an available store still has records that the first one lacks.</returns>

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Commands;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
@@ -31,7 +31,7 @@ internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, 
             var inode = file.Inode;
             string place = inode.OfflineBlocks == 0 ? "Online" : inode.OnlineBlocks == 0 ? "Offline" : "Partly offline";
             var plan = file.IsDamaged
-                ? FilePlan.ForDamaged
+                ? FilePlan.ForMarked(file)
                 : FilePlan.ForArchiving(inode, file.Tag, await excluded.CoversAsync(volume, file, cancellationToken));
             string pin = kept.ContainsKey(inode.Ino) ? ", always kept online" : "";
             string text = $"{place}{pin}, {ByteText.Of((long)inode.Size)}. {plan.Reason}";
@@ -49,7 +49,7 @@ internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, 
         string rows = string.Concat(history.Versions.Where(version => version.Record.Copy is not null).Select(
             version => string.Create(
                 CultureInfo.InvariantCulture,
-                $"\nVersion {version.Id} of {HistorySearch.TextOf(version.Time)}, {version.Record.Size} bytes")));
+                $"\nVersion {version.Id} of {ClockLog.TextOf(version.Time)}, {version.Record.Size} bytes")));
         return (rows.Length == 0 ? "\nThe archive has no versions of it." : rows)
             + (catalogue.Damage.Count == 0 ? "" : "\nThe catalogue is damaged, so versions may be missing.");
     }

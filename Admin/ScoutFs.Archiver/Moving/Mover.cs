@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -28,8 +29,8 @@ internal sealed class Mover : IDisposable
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxWaitForSpace = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan BetweenMerges = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxReviewDelay = TimeSpan.FromDays(1);
+    private static readonly TimeSpan RetryMaintenance = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryFailed = TimeSpan.FromMinutes(10);
 
     private readonly IArchiveVolume _volume;
@@ -44,9 +45,7 @@ internal sealed class Mover : IDisposable
     private ChangePositions _positions = new();
     private VolumeEpoch? _life;
     private MoverGroup? _group;
-
-    // When the last cleaning began. Used only by the cleaning task.
-    private long _cleaned;
+    private CatalogueUpkeep? _catalogue;
 
     // Replaced as a whole.
     private volatile IReadOnlySet<int> _shares = new HashSet<int>();
@@ -60,7 +59,7 @@ internal sealed class Mover : IDisposable
         _settings = settings;
         _report = report;
         _time = time;
-        _cleaned = time.GetTimestamp();
+        Health = new HealthMonitor(volume, store, settings, time);
         _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
         _recalls = new RecallServer(volume, settings.Recall, _contents, report, time) { OnCopiesLost = NoteLossAsync };
         Copies = new StoreMaintenance(volume, _contents, settings, report, time);
@@ -69,8 +68,14 @@ internal sealed class Mover : IDisposable
     /// <summary>Replication, scrub and the health of the stores.</summary>
     public StoreMaintenance Copies { get; }
 
+    /// <summary>The verdict of <c>status</c>. It is kept current only if there is a metrics address.</summary>
+    public HealthMonitor Health { get; }
+
     /// <summary>The numbers of queued and running recalls.</summary>
     public (int Waiting, int Running) Recalls => _recalls.Count;
+
+    /// <summary><see cref="RunOnceAsync"/> could not repair the catalogue.</summary>
+    public bool HasGaps { get; private set; }
 
     /// <summary>Files that could not be archived.</summary>
     public int FailedCount => _positions.ListCauses().Count;
@@ -91,6 +96,7 @@ internal sealed class Mover : IDisposable
             await Task.WhenAll(
                 KeepAsync(_recalls.RunAsync, mount),
                 KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
+                _settings.MetricsAddress is null ? Task.CompletedTask : KeepAsync(Health.RunAsync, mount),
                 ShareWorkAsync(mount));
         }
 
@@ -104,6 +110,7 @@ internal sealed class Mover : IDisposable
         var began = _time.GetUtcNow();
         await JoinAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
+        HasGaps = !await _catalogue!.RepairAsync(cancellationToken);
         _ = await BeginReviewAsync(cancellationToken);
         var archiver = MakeArchiver();
         ulong reached = await SettleAsync(archiver, cancellationToken);
@@ -113,6 +120,8 @@ internal sealed class Mover : IDisposable
         // The release index shows the new copies only after a sync, or some seconds later.
         await _volume.SyncAsync(cancellationToken);
         await Copies.SyncAsync(cancellationToken);
+        if (await IsUncheckedAsync(cancellationToken))
+            await CheckEpochAsync(cancellationToken);
         if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
         {
             _ = await SettleAsync(archiver, cancellationToken);
@@ -210,7 +219,8 @@ internal sealed class Mover : IDisposable
             KeepAsync(ArchiveAsync, mount),
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
             KeepAsync(ReleaseAsync, mount),
-            KeepAsync(CleanAsync, mount),
+            KeepAsync(token => _catalogue!.RunAsync(IsLeader, token), mount),
+            KeepAsync(AwaitEpochCheckAsync, mount, endsWhenDone: true),
             KeepAsync(Copies.RepairAsync, mount, endsWhenDone: true),
             KeepAsync(token => Copies.ScrubAsync(LeadsReplication, token), mount, endsWhenDone: true),
             Task.WhenAll(StoreSet.Of(_store).All.Skip(1).Select(
@@ -255,8 +265,12 @@ internal sealed class Mover : IDisposable
         // Anything that the previous mount had not committed is lost, including tags.
         _positions.Lose();
         await WriteVolumeRecordAsync(cancellationToken);
+        await MaintenanceTimes.NoteBeganAsync(_store, life.Number, _time, cancellationToken);
+        _group.MountId = _volume.MountId;
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
+        _catalogue = new CatalogueUpkeep(_volume, _store, life, Copies, _settings.Clean, _report, _time);
+        await _catalogue.NoteClockAsync(cancellationToken);
     }
 
     private async Task LeaveAsync()
@@ -368,14 +382,36 @@ internal sealed class Mover : IDisposable
             RecordedSeq = markSeq,
         };
         await check.RunAsync(_positions, cancellationToken);
-
-        // A quick check does not see damage, so it never clears the mark.
-        if (check.HasLostFiles)
-            await NoteLossAsync(cancellationToken);
         await WriteVolumeRecordAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
         await _life.ConfirmAsync(markSeq, cancellationToken);
         _report.Say($"After the rollback {check.FaultCount} faults were found, and {check.RepairedCount} repaired.");
+    }
+
+    // After a rollback of the volume, its offline files may name copies that have expired.
+    private async Task<bool> IsUncheckedAsync(CancellationToken cancellationToken) =>
+        _life!.Number != (await _volume.GetSpaceAsync(cancellationToken)).Fsid
+        && (await MaintenanceTimes.ReadAsync(_store, _life.Number, cancellationToken)).Checked is null;
+
+    private async Task CheckEpochAsync(CancellationToken cancellationToken)
+    {
+        var check = new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Say, _time)
+        {
+            IsQuick = true,
+        };
+        await check.RunAsync(new ChangePositions(), cancellationToken);
+        await check.NoteTimeAsync(cancellationToken);
+    }
+
+    private async Task AwaitEpochCheckAsync(CancellationToken cancellationToken)
+    {
+        while (await IsUncheckedAsync(cancellationToken))
+        {
+            bool isLeader = IsLeader();
+            if (isLeader)
+                await CheckEpochAsync(cancellationToken);
+            await Task.Delay(isLeader ? RetryMaintenance : PollInterval, _time, cancellationToken);
+        }
     }
 
     // For "status". Recalls may run before this mover has joined.
@@ -429,31 +465,6 @@ internal sealed class Mover : IDisposable
         _time.GetElapsedTime(stuckSince) < _settings.Archive.Quiet + MaxWaitForSpace
         && (_shares.Count < ShardAssignment.Count
             || await releaser.HasFutureCandidateAsync(_positions.FirstOpen(_shares), cancellationToken));
-
-    private async Task CleanAsync(CancellationToken cancellationToken)
-    {
-        var cleaner = new CatalogueCleaner(_volume, _store, _settings.Clean, _time);
-        while (true)
-        {
-            await Task.Delay(BetweenMerges, _time, cancellationToken);
-            if (!IsLeader())
-                continue;
-            _ = await cleaner.MergeAsync(_life!.Number, cancellationToken);
-            foreach (string damage in cleaner.Damage)
-                _report.Say(damage);
-            if (_settings.Clean.Every == TimeSpan.Zero || _time.GetElapsedTime(_cleaned) < _settings.Clean.Every)
-                continue;
-
-            // Data whose records are still being copied back would look unused.
-            if (!await Copies.FillFirstAsync(cancellationToken))
-                continue;
-            await _life.ClaimAsync(cancellationToken);
-            await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
-            _cleaned = _time.GetTimestamp();
-            if ((await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken)).IsPostponed)
-                _report.Say(CleanResult.PostponedMessage);
-        }
-    }
 
     // Retries a task while the mount lasts. A lost mount or an unexpected exception cancels all tasks of the mount.
     private async Task KeepAsync(

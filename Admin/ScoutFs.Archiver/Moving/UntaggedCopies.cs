@@ -45,7 +45,7 @@ internal sealed class UntaggedCopies(IArchiveVolume volume, IObjectStore store)
         {
             bool isCurrent = epoch == number;
             _ = await CatalogueReader.UsePartsAsync(
-                store, epoch, parts => SearchAllAsync(parts, isCurrent), cancellationToken);
+                store, epoch, (parts, _) => SearchAllAsync(parts, isCurrent), cancellationToken);
             if (isCurrent)
                 return found;
         }
@@ -78,6 +78,10 @@ internal sealed class UntaggedCopies(IArchiveVolume volume, IObjectStore store)
                 _ = found.TryAdd(record.Ino, null);
                 bool isSame = (copy.Version, copy.Size, record.Crtime) == (inode.DataVersion, inode.Size, inode.Crtime)
                     && (isCurrent || record.Mtime == inode.Mtime) && !ArchiveKeys.IsBusyContents(copy.Key);
+
+                // The tags of the first release have no data_seq, so the record has to show that a file has only grown.
+                isSame |= isCurrent && (record.Size, record.Crtime) == (copy.Size, inode.Crtime)
+                    && OfflineCopy.HasOnlyGrown(inode, copy, record.Seq) && !ArchiveKeys.IsBusyContents(copy.Key);
 
                 // A later copy of the same version replaces a bad one.
                 if (isSame && record.Time >= times.GetValueOrDefault(record.Ino))

@@ -40,7 +40,7 @@ internal sealed class SimulatedSite
     /// <summary>What "init" is given with --abandon.</summary>
     public string[] Abandoned { get; set; } = [];
 
-    public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+    public FakeTimeProvider Time { get; set; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public List<string> Said { get; } = [];
 
@@ -54,11 +54,23 @@ internal sealed class SimulatedSite
     public ContentsArchive Contents =>
         new(Volume, new StoreSet(_archiveId, Settings, Open, TimeProvider.System).First, readsBack: true);
 
+    public ArchiverSettings MoverSettings => new()
+    {
+        Volume = "/mnt",
+        Name = "one",
+        Store = Settings[0],
+        Archive = Archive,
+        Release = Release with { StartPercent = 100 },
+        Recall = new RecallSettings(1, 1, [], []),
+        Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
+    };
+
     private StoreSettings[] Settings =>
         [.. Names.Select(name => new StoreSettings($"/{name}", Bucket, "", "") { Name = $"{name}" })];
 
     /// <summary>Makes a site that requires a copy in each store, with the files 10, 11 and 12 in all of them.</summary>
-    public static async Task<SimulatedSite> BeginAsync(string names, bool hasContainers)
+    public static async Task<SimulatedSite> BeginAsync(
+        string names, bool hasContainers, int format = StoreMark.CurrentFormat)
     {
         var site = new SimulatedSite { Names = names };
         foreach (char name in names)
@@ -66,6 +78,8 @@ internal sealed class SimulatedSite
         site.Archive = site.Archive with { SmallFileSize = hasContainers ? 1UL << 20 : 0 };
         site.Release = site.Release with { Copies = names.Length };
         _ = await site.InitAsync();
+        foreach (var disk in site.Disks.Values)
+            await new StoreMark { Format = format, Id = site._archiveId }.WriteAsync(disk, None);
         for (ulong ino = 10; ino < 13; ino++)
             site.Write(ino);
         _ = await site.RunOnceAsync();
@@ -88,21 +102,8 @@ internal sealed class SimulatedSite
     }
 
     /// <summary>Makes an archiver that releases nothing.</summary>
-    public Mover MakeMover(TimeProvider time, SimulatedVolume? clone = null) => new(
-        clone ?? Volume,
-        Contents.Store,
-        new ArchiverSettings
-        {
-            Volume = "/mnt",
-            Name = "one",
-            Store = Settings[0],
-            Archive = Archive,
-            Release = Release with { StartPercent = 100 },
-            Recall = new RecallSettings(1, 1, [], []),
-            Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
-        },
-        Report,
-        time);
+    public Mover MakeMover(TimeProvider time, SimulatedVolume? clone = null) =>
+        new(clone ?? Volume, Contents.Store, MoverSettings, Report, time);
 
     /// <summary>Does what "run --once" does, and returns whether all stores are complete.</summary>
     public Task<bool> RunOnceAsync() => RunOnceOnAsync(Volume);
