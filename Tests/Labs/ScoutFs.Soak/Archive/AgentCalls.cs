@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 
 namespace ScoutFs.Soak.Archive;
@@ -36,6 +37,29 @@ internal static unsafe class AgentCalls
         Span<long> fields = stackalloc long[7];
         var outcome = caller.Control(Act.StatMore, number, file, 0x8038e805, fields);
         state = new InodeState(fields[0], fields[1], fields[2], fields[3], fields[4]);
+        return outcome;
+    }
+
+    /// <summary>Compares st_blocks with a state that was just read, unless the file changes in between.</summary>
+    /// <remarks>It may exceed the online and offline blocks only by the current preallocation past EOF.</remarks>
+    public static Outcome CheckSectors(this Caller caller, int number, int file, InodeState state, out string? fault)
+    {
+        long fresh = 0;
+        InodeState after = default;
+        fault = null;
+        var outcome = caller.StatSectors(number, file, isCached: true, out long cached);
+        if (outcome.IsOk)
+            outcome = caller.StatSectors(number, file, isCached: false, out fresh);
+        if (outcome.IsOk)
+            outcome = caller.StatMore(number, file, out after);
+        if (outcome.IsOk && after == state && (cached < 8 * (state.CountOnline + state.CountOffline) || cached > fresh))
+        {
+            fault = string.Create(
+                CultureInfo.InvariantCulture,
+                $"st_blocks is {cached}, and {fresh} after a refresh, for {state.CountOnline} online and "
+                + $"{state.CountOffline} offline blocks of 8 sectors.");
+        }
+
         return outcome;
     }
 

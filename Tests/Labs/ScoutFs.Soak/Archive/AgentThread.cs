@@ -145,6 +145,10 @@ internal sealed unsafe class AgentThread(Board board, string directory, CopyStor
         {
             _ = Require(file, Act.Release, outcome);
             board.Add(Count.Releases);
+
+            // The check commits the release, and kills must also meet releases that are not committed.
+            if (prng.NextInt32(2) == 0)
+                RequireSectors(file, number);
         }
 
         Close(file, number);
@@ -350,6 +354,17 @@ internal sealed unsafe class AgentThread(Board board, string directory, CopyStor
             CultureInfo.InvariantCulture,
             $"{state.CountOffline} blocks of inode {ino} are offline, but version {state.Version} was never copied. "
             + $"There are copies of {string.Join(", ", store.Versions(ino))}."));
+
+    // Applications are running, so only a file without online blocks is sure to have no writeback in flight.
+    private void RequireSectors(FileModel file, int number)
+    {
+        _ = Require(file, Act.StatMore, _caller.StatMore(number, file.Index, out var state));
+        if (state.CountOnline != 0)
+            return;
+        _ = Require(file, Act.Stat, _caller.CheckSectors(number, file.Index, state, out string? fault));
+        if (fault is not null)
+            throw Fail(file, fault);
+    }
 
     private StoppedException Fail(FileModel? file, string text)
     {

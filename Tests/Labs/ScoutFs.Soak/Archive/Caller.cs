@@ -60,12 +60,12 @@ internal sealed unsafe class Caller : IDisposable
     }
 
     /// <summary>Asks for st_blocks alone, so that no other stale attribute makes the kernel refresh it.</summary>
-    public Outcome StatSectors(int number, int file, out long sectors)
+    public Outcome StatSectors(int number, int file, bool isCached, out long sectors)
     {
-        const int EmptyPath = 0x1000, Blocks = 0x400;
+        const int EmptyPath = 0x1000, ForceSync = 0x2000, Blocks = 0x400;
         byte* status = stackalloc byte[256];
         Begin(Act.Stat, file, 0, 0);
-        var outcome = End(Libc.Status(number, "", EmptyPath, Blocks, status));
+        var outcome = End(Libc.Status(number, "", EmptyPath | (isCached ? 0 : ForceSync), Blocks, status));
         sectors = BinaryPrimitives.ReadInt64LittleEndian(new ReadOnlySpan<byte>(status + 48, 8));
         return outcome;
     }

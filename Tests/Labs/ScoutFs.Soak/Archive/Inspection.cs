@@ -121,21 +121,11 @@ internal sealed class Inspection(Board board, string directory, string? archive)
         return (ino, state);
     }
 
-    // st_blocks may also include preallocation past EOF, which a file without online blocks does not have. The agent
-    // may release the file at any time, and that adds the preallocated blocks inside it.
-    private void RequireSectors(FileModel file, int number, InodeState before)
+    private void RequireSectors(FileModel file, int number, InodeState state)
     {
-        Require(file, Act.Stat, _caller.StatSectors(number, file.Index, out long sectors));
-        Require(file, Act.StatMore, _caller.StatMore(number, file.Index, out var after));
-        bool isOffline = before is { CountOnline: 0, CountOffline: > 0 } && after == before;
-        long least = 8 * (before.CountOnline + before.CountOffline);
-        if (sectors < least || (isOffline && sectors != least))
-        {
-            throw Fail(file, string.Create(
-                CultureInfo.InvariantCulture,
-                $"st_blocks is {sectors}, but it has {before.CountOnline} online and {before.CountOffline} offline "
-                + $"blocks of 8 sectors."));
-        }
+        Require(file, Act.Stat, _caller.CheckSectors(number, file.Index, state, out string? fault));
+        if (fault is not null)
+            throw Fail(file, fault);
     }
 
     // The agent has heard of the last change, and has a copy of what it left.
