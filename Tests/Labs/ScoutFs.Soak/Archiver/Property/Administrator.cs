@@ -151,7 +151,7 @@ internal sealed class Administrator(
             model.ForgetDeleted();
         }
 
-        string fsid = $"{site.Probe.Fsid:x16}";
+        string fsid = site.ArchivedFsid;
         site.ReplaceVolume();
         bool losesStore = prng.OneIn(2) && site.Stores.Count > 1;
         if (losesStore)

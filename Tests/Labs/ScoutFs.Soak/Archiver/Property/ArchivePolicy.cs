@@ -23,14 +23,14 @@ internal sealed record ArchivePolicy
 
     public int MinSize { get; init; } = 1;
 
+    public int KeepDays { get; init; }
+
     /// <summary>A directory policy forbids releases in <see cref="ExcludedDirectory"/>.</summary>
     private bool KeepsDirectory { get; init; }
 
     private string? SmallFileSize { get; init; }
 
     private int Parallel { get; init; } = 4;
-
-    private int KeepDays { get; init; }
 
     private bool ReadsBack { get; init; } = true;
 

@@ -16,6 +16,7 @@ namespace ScoutFs.Soak.Archiver.Property;
 internal sealed class ArchiveSite : IDisposable
 {
     private const string FirstStore = "primary";
+    private const int ServicePollMs = 500;
 
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
 
@@ -23,7 +24,8 @@ internal sealed class ArchiveSite : IDisposable
     private readonly string _place;
     private readonly string _scoutfs;
     private readonly string _archiver;
-    private readonly string _configuration;
+    private readonly ConcurrentQueue<SoakVolume> _volumes = [];
+    private readonly Dictionary<SoakVolume, ulong> _rollbacks = [];
     private readonly ConcurrentQueue<LoggedProcess> _started = [];
     private readonly Timer _watchdog;
     private readonly PosixSignalRegistration[] _signals;
@@ -31,7 +33,6 @@ internal sealed class ArchiveSite : IDisposable
     private volatile LoggedProcess? _service;
     private volatile string? _verdict;
     private VolumeProbe? _probe;
-    private int _countVolumes;
     private int _countAddedStores;
 
     public ArchiveSite(PropertySoakOptions options, string place)
@@ -39,7 +40,6 @@ internal sealed class ArchiveSite : IDisposable
         (_options, _place) = (options, place);
         _scoutfs = options.Program ?? Programs.Find("ScoutFs.Cli", "scoutfs");
         _archiver = options.Archiver ?? Programs.Find("ScoutFs.Archiver", "scoutfs-archiver");
-        _configuration = Path.Combine(place, "archiver.json");
         _ = Directory.CreateDirectory(Path.Combine(place, "logs"));
         Log = new StepLog(Path.Combine(place, "steps.log"));
         Stores = [new FaultyStore(Path.Combine(place, FirstStore))];
@@ -53,6 +53,20 @@ internal sealed class ArchiveSite : IDisposable
     /// <summary>The stores, in the order of the next configuration.</summary>
     public List<FaultyStore> Stores { get; }
 
+    /// <summary>The devices of the current volume, to which all members refer.</summary>
+    public SoakVolume Volume
+    {
+        get => _volume!;
+        set
+        {
+            Disconnect();
+            _volume = value;
+        }
+    }
+
+    /// <summary>The current volume's FSID in the archive, which each rollback increments.</summary>
+    public string ArchivedFsid => $"{unchecked(Probe.Fsid + _rollbacks.GetValueOrDefault(Volume)):x16}";
+
     /// <summary>The current volume.</summary>
     public MountedTree Tree => new(_volume!.MountPoint);
 
@@ -61,6 +75,8 @@ internal sealed class ArchiveSite : IDisposable
 
     /// <summary>Why the watchdog has killed everything; null if it has not.</summary>
     public string? Verdict => _verdict;
+
+    private string Configuration => Path.Combine(Path.GetDirectoryName(Volume.Meta)!, "archiver.json");
 
     /// <summary>Destroys the current volume, if there is one, and mounts an empty one at another path.</summary>
     public void ReplaceVolume()
@@ -74,10 +90,25 @@ internal sealed class ArchiveSite : IDisposable
             File.Delete(lost.Data);
         }
 
-        _volume = new SoakVolume(Path.Combine(_place, $"volume{++_countVolumes}"), program: _scoutfs);
-        _volume.Create();
-        _volume.Mount();
+        Volume = AddVolume();
+        Volume.Create();
+        Volume.Mount();
     }
+
+    /// <summary>Makes the directory and mount point for another volume.</summary>
+    public SoakVolume AddVolume()
+    {
+        var volume = new SoakVolume(Path.Combine(_place, $"volume{_volumes.Count + 1}"), program: _scoutfs);
+        _ = Directory.CreateDirectory(volume.MountPoint);
+        _volumes.Enqueue(volume);
+        return volume;
+    }
+
+    /// <summary>A path for other files of the test.</summary>
+    public string PathOf(string name) => Path.Combine(_place, name);
+
+    /// <summary>Notes that both devices were rolled back.</summary>
+    public void CountRollback() => _rollbacks[Volume] = _rollbacks.GetValueOrDefault(Volume) + 1;
 
     /// <summary>Makes an empty store, which the next configuration names last.</summary>
     public void AddStore() => Stores.Add(new FaultyStore(Path.Combine(_place, $"added{++_countAddedStores}")));
@@ -98,20 +129,38 @@ internal sealed class ArchiveSite : IDisposable
             json["stores"] = new JsonArray([.. stores]);
         }
 
-        File.WriteAllText(_configuration, json.ToJsonString());
+        File.WriteAllText(Configuration, json.ToJsonString());
         if (OperatingSystem.IsLinux())
-            File.SetUnixFileMode(_configuration, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            File.SetUnixFileMode(Configuration, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
     /// <summary>Starts a command of scoutfs-archiver.</summary>
     public LoggedProcess Archiver(string command, params string[] arguments) =>
-        Start(_archiver, [command, "--config", ByteStrings.Of(_configuration), .. arguments]);
+        Start(_archiver, [command, "--config", ByteStrings.Of(Configuration), .. arguments]);
+
+    /// <summary>Starts a command of scoutfs-archiver with more environment variables.</summary>
+    public LoggedProcess ArchiverWith(string[] variables, string command, params string[] arguments) => Start(
+        "env",
+        [.. variables, ByteStrings.Of(_archiver), command, "--config", ByteStrings.Of(Configuration), .. arguments],
+        command);
 
     /// <summary>Starts a command of scoutfs.</summary>
     public LoggedProcess Scoutfs(params string[] arguments) => Start(_scoutfs, arguments);
 
+    /// <summary>Starts a command of scoutfs with more environment variables.</summary>
+    public LoggedProcess ScoutfsWith(string[] variables, string[] arguments) =>
+        Start("env", [.. variables, ByteStrings.Of(_scoutfs), .. arguments], arguments[0]);
+
     /// <summary>Starts <c>scoutfs-archiver run</c>, which must keep running.</summary>
     public void StartService() => _service = Archiver("run");
+
+    /// <summary>Waits until the service has logged something and a condition is true.</summary>
+    public void WaitForService(Func<bool> condition)
+    {
+        Log.Note("wait for the service");
+        var service = _service!;
+        service.WaitUntil(() => service.Output.Length > 0 && condition(), ServicePollMs);
+    }
 
     public void StopService(bool isKilled)
     {
@@ -134,7 +183,14 @@ internal sealed class ArchiveSite : IDisposable
         _volume!.KillNode();
     }
 
-    /// <summary>Mounts the volume after <see cref="KillNode"/>.</summary>
+    public void Unmount()
+    {
+        Log.Note("unmount");
+        Disconnect();
+        _volume!.Unmount();
+    }
+
+    /// <summary>Mounts the volume after <see cref="KillNode"/> or <see cref="Unmount"/>.</summary>
     public void Remount()
     {
         Log.Note("mount again");
@@ -150,9 +206,9 @@ internal sealed class ArchiveSite : IDisposable
         KillAll();
     }
 
-    private LoggedProcess Start(string program, string[] arguments)
+    private LoggedProcess Start(string program, string[] arguments, string? name = null)
     {
-        string log = Path.Combine(_place, "logs", $"{_started.Count:d3}-{arguments[0]}.log");
+        string log = Path.Combine(_place, "logs", $"{_started.Count:d3}-{name ?? arguments[0]}.log");
         var process = new LoggedProcess(log, program, arguments);
         _started.Enqueue(process);
         Log.Note($"{Path.GetFileName(log)}: {process.Command.Replace(_place + "/", "", StringComparison.Ordinal)}");
@@ -179,6 +235,7 @@ internal sealed class ArchiveSite : IDisposable
     {
         foreach (var process in _started)
             process.Kill();
-        _volume?.Abandon();
+        foreach (var volume in _volumes.Where(static volume => File.Exists(volume.Meta)))
+            volume.Abandon();
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using ScoutFs.Soak.Mounted;
@@ -14,6 +15,7 @@ internal sealed class FaultyStore
     private const uint Exchange = 2;
 
     private readonly string _other;
+    private readonly HashSet<string> _strays = [];
 
     public FaultyStore(string root)
     {
@@ -25,6 +27,46 @@ internal sealed class FaultyStore
 
     /// <summary>Its name in the configuration.</summary>
     public string Name => Path.GetFileName(Root);
+
+    /// <summary>The keys of all objects, which are the relative paths of all files but the strays.</summary>
+    public List<string> ListKeys() =>
+    [
+        .. Directory.EnumerateFiles(Root, "*", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(Root, path))
+            .Where(key => !_strays.Contains(key))
+            .Order(StringComparer.Ordinal),
+    ];
+
+    public string PathOf(string key) => Path.Combine(Root, key);
+
+    /// <summary>Writes a file that is no part of the archive.</summary>
+    public void AddStray(string key, byte[] bytes)
+    {
+        _ = Directory.CreateDirectory(Path.GetDirectoryName(PathOf(key))!);
+        File.WriteAllBytes(PathOf(key), bytes);
+        _ = _strays.Add(key);
+    }
+
+    /// <summary>Whether an object has all the data of a small file without holes. An archiver may be running.
+    /// </summary>
+    public bool Holds(ModelContents contents)
+    {
+        byte[] data = new byte[contents.Size];
+        contents.Fill(data, 0);
+        var objects = ListKeys().Select(key => new FileInfo(PathOf(key)));
+        return objects.OrderByDescending(static found => found.LastWriteTimeUtc).Any(found =>
+        {
+            try
+            {
+                return found.Length >= data.Length && File.ReadAllBytes(found.FullName).AsSpan().IndexOf(data) >= 0;
+            }
+            catch (IOException)
+            {
+                // It is being written, or was renamed.
+                return false;
+            }
+        });
+    }
 
     /// <summary>Deletes all of it, as when its disk is replaced.</summary>
     public void Erase()

@@ -35,4 +35,25 @@ internal enum Features
 
     /// <summary>The commands for single files.</summary>
     Commands = 256,
+
+    /// <summary>Lost, emptied and truncated objects of any kind.</summary>
+    Losses = 512,
+
+    /// <summary>Files of other programs in the stores.</summary>
+    Strays = 1024,
+
+    /// <summary>Archivers with a wrong clock.</summary>
+    Clocks = 2048,
+
+    /// <summary>Clones of the volume that use the same stores.</summary>
+    Clones = 4096,
+
+    /// <summary>Rollbacks of either device, or both.</summary>
+    Rollbacks = 8192,
+
+    /// <summary>Overwritten starts of the devices.</summary>
+    Overwrites = 16384,
+
+    /// <summary>Restores of directories with hard links.</summary>
+    Links = 32768,
 }

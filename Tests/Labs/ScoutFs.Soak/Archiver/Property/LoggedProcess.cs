@@ -49,14 +49,22 @@ internal sealed class LoggedProcess : IDisposable
             : output;
     }
 
+    /// <summary>Waits for the end of a command that may fail, though not crash.</summary>
+    /// <param name="statuses">The exit statuses that are allowed beside 0 and 1.</param>
+    public CommandResult Conclude(params int[] statuses)
+    {
+        string output = Finish([0, 1, .. statuses]);
+        return new CommandResult(_process.ExitCode, output, DescribeExit());
+    }
+
     /// <summary>The exit status and last output of a program that has exited.</summary>
     public string DescribeExit() => $"{Command} exited with status {_process.ExitCode}:\n"
         + string.Join('\n', Output.Replace('\x1b', '?').TrimEnd().Split('\n').TakeLast(TailLines));
 
     /// <summary>Waits until a condition is true or the program has exited.</summary>
-    public void WaitUntil(Func<bool> condition)
+    public void WaitUntil(Func<bool> condition, int pollMs = PollMs)
     {
-        while (!condition() && !_process.WaitForExit(PollMs))
+        while (!condition() && !_process.WaitForExit(pollMs))
         {
         }
     }

@@ -50,6 +50,23 @@ internal sealed class ModelInode(InodeKind kind)
     public bool IsWithin(ModelInode directory) =>
         this == directory || Links.Any(link => link.Directory.IsWithin(directory));
 
+    /// <summary>Returns an action that brings back its present state.</summary>
+    public Action Save()
+    {
+        var values = (Ino, Contents, Attributes, Atime, IsRetained, IsPinned, ProjectId);
+        var (links, history, entries) = (Links.ToList(), History.ToList(), Entries.ToList());
+        return () =>
+        {
+            (Ino, Contents, Attributes, Atime, IsRetained, IsPinned, ProjectId) = values;
+            Links.Clear();
+            Links.AddRange(links);
+            History.Clear();
+            History.AddRange(history);
+            Entries.Clear();
+            entries.ForEach(entry => Entries.Add(entry.Key, entry.Value));
+        };
+    }
+
     /// <inheritdoc/>
     public override string ToString() => $"inode {Ino} ({ByteStrings.Quote(Path)})";
 }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -50,4 +51,19 @@ internal sealed class ModelTree
 
     /// <summary>Notes a cleaning: a rebuild must not return what was deleted until now.</summary>
     public void ForgetDeleted() => _deleted.Clear();
+
+    /// <summary>Returns an action that brings back the present state, as often as it is called.</summary>
+    public Action Save()
+    {
+        var (inodes, deleted) = (_inodes.ToList(), _deleted.ToList());
+        var states = inodes.ConvertAll(static inode => inode.Save());
+        return () =>
+        {
+            states.ForEach(static restore => restore());
+            _inodes.Clear();
+            _inodes.AddRange(inodes);
+            _deleted.Clear();
+            _deleted.UnionWith(deleted);
+        };
+    }
 }

@@ -2,14 +2,16 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
+using ScoutFs.Soak.Archiver.Property.Disasters;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Soak.Archiver.Property;
 
 /// <summary>The life of one archive, drawn from a seed.</summary>
-/// <remarks>In each round users work beside the archiver service and through incidents; then the administrator stops
-/// the service and does a chore. Every few rounds the volume is lost, and work continues on the rebuilt one.</remarks>
+/// <remarks>Each round begins with a disaster. Then users work beside the archiver service and through incidents, and
+/// the administrator stops the service and does a chore. Every few rounds the volume is lost, and work continues on the
+/// rebuilt one.</remarks>
 internal sealed class Scenario
 {
     private const int MaxRounds = 12;
@@ -25,6 +27,7 @@ internal sealed class Scenario
     private readonly Administrator _administrator;
     private readonly IEnumerator<Action> _incidents;
     private readonly IEnumerator<Action> _chores;
+    private readonly IEnumerator<Action> _disasters;
 
     public Scenario(PropertySoakOptions options, ArchiveSite site, ulong seed)
     {
@@ -50,10 +53,27 @@ internal sealed class Scenario
             (Features.Kills, _administrator.InterruptArchiving),
             (Features.Damage, _administrator.DamageCopies),
             (Features.Stores, _administrator.ChangeStores));
+        var drill = new Drill(site, _model, _oracle, editor, _administrator, _prng.Fork("drills"));
+        _disasters = Deal(
+            "disasters",
+            (Features.Losses, () => new ObjectLoss(drill).LoseVolumeToo()),
+            (Features.Losses, () => new ObjectLoss(drill).KeepWorking()),
+            (Features.Losses, () => new ObjectLoss(drill).KeepWorking()),
+            (Features.Strays, () => StrayFiles.Run(drill)),
+            (Features.Clocks, () => ClockJump.Run(drill)),
+            (Features.Clones, () => new VolumeClone(drill).Run()),
+            (Features.Rollbacks, () => new DeviceAccident(drill).RollBackBoth()),
+            (Features.Rollbacks, () => new DeviceAccident(drill).RollBackOne()),
+            (Features.Overwrites, () => new DeviceAccident(drill).OverwriteStarts()),
+            (Features.Links, () => LinkedTree.Restore(drill)));
 
         IEnumerator<Action> Deal(string name, params (Features Needs, Action Step)[] steps) => _prng.Fork(name)
-            .Deal([.. steps.Where(step => options.Has(step.Needs)).Select(static step => step.Step)])
+            .Deal([.. steps.Where(one => options.Has(one.Needs)).Select(static one => one.Step).DefaultIfEmpty(Skip)])
             .GetEnumerator();
+
+        static void Skip()
+        {
+        }
     }
 
     /// <summary>Sampled while users work.</summary>
@@ -70,6 +90,7 @@ internal sealed class Scenario
         _users.Populate();
         do
         {
+            _disasters.Next()();
             _administrator.ArchiveAndRelease();
             Work();
             _chores.Next()();

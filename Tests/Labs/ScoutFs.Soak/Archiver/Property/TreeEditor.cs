@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using ScoutFs.Client;
+using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Archiver.Property;
 
@@ -26,6 +27,21 @@ internal sealed class TreeEditor(ArchiveSite site, ModelTree model, TreeOracle o
         inode.Ino = site.Tree.Stat(path).Ino;
         inode.ProjectId = site.Probe.Get(inode.Ino).ProjectId;
         oracle.Observe(inode);
+        return inode;
+    }
+
+    /// <summary>Takes an inode that a restore has created into the model.</summary>
+    public ModelInode Adopt(ModelInode directory, string name, InodeKind kind, ModelContents? contents = null)
+    {
+        var inode = new ModelInode(kind) { Contents = contents ?? ModelContents.Empty };
+        var status = site.Tree.Stat(directory.PathOf(name));
+        if (contents is not null && (long)status.Size != contents.Size)
+            throw new SoakFailure($"The restored {name} has {status.Size} bytes, not {contents.Size}.");
+        model.Link(directory, name, inode);
+        inode.Ino = status.Ino;
+        inode.ProjectId = site.Probe.Get(inode.Ino).ProjectId;
+        oracle.Observe(inode);
+        oracle.Observe(directory);
         return inode;
     }
 
@@ -89,6 +105,20 @@ internal sealed class TreeEditor(ArchiveSite site, ModelTree model, TreeOracle o
             site.Tree.Remove(inode.Path, inode.Kind == InodeKind.Directory);
             model.Unlink(directory, name);
         });
+    }
+
+    /// <summary>Removes the first name of an inode, and everything below it.</summary>
+    public void RemoveTree(ModelInode inode)
+    {
+        foreach (var (name, entry) in inode.Entries.ToList())
+        {
+            // Its first name is the one that is removed.
+            _ = entry.Links.Remove((inode, name));
+            entry.Links.Insert(0, (inode, name));
+            RemoveTree(entry);
+        }
+
+        Remove(inode);
     }
 
     public void SetTimes(ModelInode inode, (long, long) atime, (long, long) mtime) =>

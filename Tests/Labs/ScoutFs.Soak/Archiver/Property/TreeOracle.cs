@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Client;
@@ -35,26 +36,33 @@ internal sealed class TreeOracle(ArchiveSite site, ModelTree model)
     /// <remarks>Files that were deleted since the last cleaning may have come back. They are deleted again.</remarks>
     public void CheckRebuilt()
     {
-        site.Log.Note("compare names and attributes");
-        var extra = new List<(ModelInode Directory, string Name)>();
-        foreach (var directory in model.Directories)
+        if (ListDifferences() is [var first, ..])
+            throw new SoakFailure($"The rebuilt volume differs from the model. {first.Text}");
+        foreach (var (directory, name) in model.Directories.SelectMany(ListExtraNames).ToList())
         {
-            var names = site.Tree.List(directory.Path);
-            if (directory.Entries.Keys.Except(names).FirstOrDefault() is { } missing)
-                throw new SoakFailure($"The rebuilt volume lacks {ByteStrings.Quote(directory.PathOf(missing))}.");
-            extra.AddRange(names.Except(directory.Entries.Keys).Select(name => (directory, name)));
-        }
-
-        foreach (var inode in model.Inodes)
-            CheckRebuilt(inode);
-        foreach (var (directory, name) in extra)
-        {
-            string path = directory.PathOf(name);
-            if (!(path == LostAndFound ? model.HasDeletions : model.WasDeleted(directory, name)))
-                throw new SoakFailure($"The rebuilt volume has {ByteStrings.Quote(path)}, which the model lacks.");
-            DeleteTree(path);
+            DeleteTree(directory.PathOf(name));
             Observe(directory);
         }
+    }
+
+    /// <summary>Compares all names and attributes, and takes the volume's inode numbers into the model.</summary>
+    public List<Difference> ListDifferences()
+    {
+        site.Log.Note("compare names and attributes");
+        var differences = new List<Difference>();
+        foreach (var inode in model.Inodes)
+        {
+            try
+            {
+                CheckInode(inode);
+            }
+            catch (Exception failure) when (failure is SoakFailure or ProgramFailure)
+            {
+                differences.Add(new Difference(inode, failure.Message) { IsMissing = failure is ProgramFailure });
+            }
+        }
+
+        return differences;
     }
 
     /// <summary>Checks that nothing was released against the policy, and finds what should have been released.
@@ -89,7 +97,7 @@ internal sealed class TreeOracle(ArchiveSite site, ModelTree model)
             throw new SoakFailure($"Wrong {what} of {inode}:\n  {found}, not\n  {expected}");
     }
 
-    private void CheckRebuilt(ModelInode inode)
+    private void CheckInode(ModelInode inode)
     {
         inode.Ino = site.Tree.Stat(inode.Path).Ino;
         foreach (string path in inode.Paths.Skip(1))
@@ -98,7 +106,16 @@ internal sealed class TreeOracle(ArchiveSite site, ModelTree model)
         var state = site.Probe.Get(inode.Ino);
         Require(inode, "retention", inode.IsRetained, state.IsRetained);
         Require(inode, "project ID", inode.ProjectId, state.ProjectId);
+        foreach (var (_, name) in inode.Kind == InodeKind.Directory ? ListExtraNames(inode) : [])
+        {
+            string path = inode.PathOf(name);
+            if (!(path == LostAndFound ? model.HasDeletions : model.WasDeleted(inode, name)))
+                throw new SoakFailure($"The volume has {ByteStrings.Quote(path)}, which the model lacks.");
+        }
     }
+
+    private IEnumerable<(ModelInode Directory, string Name)> ListExtraNames(ModelInode directory) =>
+        site.Tree.List(directory.Path).Except(directory.Entries.Keys).Select(name => (directory, name));
 
     private void DeleteTree(string path)
     {

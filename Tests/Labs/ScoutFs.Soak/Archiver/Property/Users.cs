@@ -175,20 +175,7 @@ internal sealed class Users(
         var inode = PickChangeable();
         var below = model.Inodes.Where(other => other.IsWithin(inode)).ToList();
         if (inode != model.Root && below.Count < 10 && !below.Exists(static other => other.IsRetained))
-            RemoveTree(inode);
-    }
-
-    private void RemoveTree(ModelInode inode)
-    {
-        foreach (var (name, entry) in inode.Entries.ToList())
-        {
-            // Its first name is the one that is removed.
-            _ = entry.Links.Remove((inode, name));
-            entry.Links.Insert(0, (inode, name));
-            RemoveTree(entry);
-        }
-
-        editor.Remove(inode);
+            editor.RemoveTree(inode);
     }
 
     private void ChangeAttributes()
