@@ -116,7 +116,8 @@ internal static class Program
           --seconds    start no round later than this; a last rebuild follows; default 3600
           --timeout    seconds after which a step counts as hung; default 180
           --without    leave out holes, xattrs, times, kills, damage, exclusions, containers, stores, commands,
-                       losses, strays, clocks (which needs faketime), clones, rollbacks, overwrites or links
+                       losses, strays, clocks (which needs faketime), clones, rollbacks, overwrites or links;
+                       "work" leaves only the disasters
           --dir        where volumes, stores and logs are kept; default: the temporary directory
           --program    the scoutfs to test; default: the one built with this program
           --archiver   the same for scoutfs-archiver

@@ -56,4 +56,7 @@ internal enum Features
 
     /// <summary>Restores of directories with hard links.</summary>
     Links = 32768,
+
+    /// <summary>The work of users and the administrator between disasters.</summary>
+    Work = 65536,
 }

@@ -39,7 +39,7 @@ internal static class PropertySoak
             Console.WriteLine($"{clock.Elapsed.TotalSeconds:f0} s: seed {seed}: {scenario.CountRounds} rounds, "
                 + $"{scenario.CountRebuilds} rebuilds, {site.Log.Count} steps, "
                 + $"{scenario.Offline.Percent:f0} % of the files offline on average");
-            return scenario.Offline.Percent > MinOfflinePercent
+            return scenario.Offline.Percent > MinOfflinePercent || !options.Has(Features.Work)
                 ? true
                 : throw new SoakFailure("Most files were online, so the run says little about the archive.");
         }

@@ -21,6 +21,7 @@ internal sealed class Scenario
 
     private readonly ArchiveSite _site;
     private readonly Prng _prng;
+    private readonly bool _hasWork;
     private readonly ModelTree _model = new();
     private readonly TreeOracle _oracle;
     private readonly Users _users;
@@ -31,7 +32,7 @@ internal sealed class Scenario
 
     public Scenario(PropertySoakOptions options, ArchiveSite site, ulong seed)
     {
-        (_site, _prng) = (site, new Prng(seed));
+        (_site, _prng, _hasWork) = (site, new Prng(seed), options.Has(Features.Work));
         _oracle = new TreeOracle(site, _model);
         var editor = new TreeEditor(site, _model, _oracle);
         _users = new Users(options, site, _model, _oracle, editor, _prng.Fork("users"));
@@ -91,9 +92,13 @@ internal sealed class Scenario
         do
         {
             _disasters.Next()();
-            _administrator.ArchiveAndRelease();
-            Work();
-            _chores.Next()();
+            if (_hasWork)
+            {
+                _administrator.ArchiveAndRelease();
+                Work();
+                _chores.Next()();
+            }
+
             if (++CountRounds % RoundsOfVolume == 0 && CountRounds < MaxRounds && hasTime())
                 LoseVolume(readsOneIn: 4);
         }

@@ -17,6 +17,7 @@ internal sealed class Drill(
 
     private const int RetentionDays = 30;
 
+    private readonly Prng _root = root;
     private int _count;
 
     public ArchiveSite Site => site;
@@ -36,7 +37,7 @@ internal sealed class Drill(
     public string Begin(string disaster)
     {
         site.Log.Note($"disaster: {disaster}");
-        Prng = root.Fork($"{++_count}");
+        Prng = _root.Fork($"{++_count}");
         return $"disaster-{_count}";
     }
 
