@@ -11,6 +11,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Integration.Tests.Devices;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Integration.Tests.Archive.Earlier;
 
@@ -65,8 +66,11 @@ internal sealed class EarlierArchiveTests
         _images.Dispose();
     }
 
-    [Test]
-    public async Task Archive_OfAnEarlierRelease_ServesEveryCommand([Values(1, 2)] int format, [Values] bool upgrades)
+    [TestCase(1, true)]
+    [TestCase(2, false)]
+    [FullSizeCase(1, false)]
+    [FullSizeCase(2, true)]
+    public async Task Archive_OfAnEarlierRelease_ServesEveryCommand(int format, bool upgrades)
     {
         string volume = await UnpackAsync(format);
         if (upgrades)
@@ -201,6 +205,9 @@ internal sealed class EarlierArchiveTests
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+
+            // Most of the CPU time of such short runs is JIT compilation.
+            Environment = { ["DOTNET_TieredPGO"] = "0", ["DOTNET_TC_CallCountThreshold"] = "800" },
         };
         using var process = Process.Start(start)!;
         await using var killer = cancellationToken.Register(process.Kill);
