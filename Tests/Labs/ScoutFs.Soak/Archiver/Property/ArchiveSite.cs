@@ -24,6 +24,7 @@ internal sealed class ArchiveSite : IDisposable
     private readonly string _place;
     private readonly string _scoutfs;
     private readonly string _archiver;
+    private readonly string _configuration;
     private readonly ConcurrentQueue<SoakVolume> _volumes = [];
     private readonly Dictionary<SoakVolume, ulong> _rollbacks = [];
     private readonly ConcurrentQueue<LoggedProcess> _started = [];
@@ -40,6 +41,7 @@ internal sealed class ArchiveSite : IDisposable
         (_options, _place) = (options, place);
         _scoutfs = options.Program ?? Programs.Find("ScoutFs.Cli", "scoutfs");
         _archiver = options.Archiver ?? Programs.Find("ScoutFs.Archiver", "scoutfs-archiver");
+        _configuration = Path.Combine(place, "archiver.json");
         _ = Directory.CreateDirectory(Path.Combine(place, "logs"));
         Log = new StepLog(Path.Combine(place, "steps.log"));
         Stores = [new FaultyStore(Path.Combine(place, FirstStore))];
@@ -75,8 +77,6 @@ internal sealed class ArchiveSite : IDisposable
 
     /// <summary>Why the watchdog has killed everything; null if it has not.</summary>
     public string? Verdict => _verdict;
-
-    private string Configuration => Path.Combine(Path.GetDirectoryName(Volume.Meta)!, "archiver.json");
 
     /// <summary>Destroys the current volume, if there is one, and mounts an empty one at another path.</summary>
     public void ReplaceVolume()
@@ -129,19 +129,19 @@ internal sealed class ArchiveSite : IDisposable
             json["stores"] = new JsonArray([.. stores]);
         }
 
-        File.WriteAllText(Configuration, json.ToJsonString());
+        File.WriteAllText(_configuration, json.ToJsonString());
         if (OperatingSystem.IsLinux())
-            File.SetUnixFileMode(Configuration, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            File.SetUnixFileMode(_configuration, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
     /// <summary>Starts a command of scoutfs-archiver.</summary>
     public LoggedProcess Archiver(string command, params string[] arguments) =>
-        Start(_archiver, [command, "--config", ByteStrings.Of(Configuration), .. arguments]);
+        Start(_archiver, [command, "--config", ByteStrings.Of(_configuration), .. arguments]);
 
     /// <summary>Starts a command of scoutfs-archiver with more environment variables.</summary>
     public LoggedProcess ArchiverWith(string[] variables, string command, params string[] arguments) => Start(
         "env",
-        [.. variables, ByteStrings.Of(_archiver), command, "--config", ByteStrings.Of(Configuration), .. arguments],
+        [.. variables, ByteStrings.Of(_archiver), command, "--config", ByteStrings.Of(_configuration), .. arguments],
         command);
 
     /// <summary>Starts a command of scoutfs.</summary>
