@@ -18,6 +18,9 @@ internal sealed partial class DeviceAccident
     private readonly ModelInode[] _witnesses;
     private readonly Checkpoint _checkpoint;
 
+    // After a rollback of the metadata: the data that files had last. To recover all of that is right, too.
+    private Dictionary<ModelInode, ModelContents> _lastData = [];
+
     /// <summary>Leaves some files online and some offline, and takes a snapshot.</summary>
     public DeviceAccident(Drill drill)
     {
@@ -63,7 +66,11 @@ internal sealed partial class DeviceAccident
         byte[] head = ReadHead(isMeta ? _checkpoint.Data : volume.Data);
         RollBack(isMeta ? _checkpoint.Meta : _checkpoint.Data, isMeta ? volume.Meta : volume.Data);
         if (isMeta)
+        {
+            _lastData = _witnesses.ToDictionary(static file => file, static file => file.Contents);
             _checkpoint.RestoreModel();
+        }
+
         if (isHidden)
         {
             Overwrite(volume.Data, head);
@@ -160,7 +167,7 @@ internal sealed partial class DeviceAccident
 
         _drill.Configure(releases: _drill.Prng.OneIn(2));
         _ = _site.Archiver("run", "--once").Conclude();
-        Restore(files, mayFail: losesMetadata);
+        Restore(files, mayFail: losesMetadata || _lastData.Count > 0);
     }
 
     private void FindCorruptFiles()
@@ -186,7 +193,9 @@ internal sealed partial class DeviceAccident
     {
         var compare = _site.Archiver("compare", "--marked", "--restore").Conclude();
         var recall = _site.Archiver("recall", _site.Tree.Full("")).Conclude();
-        foreach (var wrong in ListWrong(files))
+        var others = ListWrong(files).ConvertAll(static wrong => wrong.Inode);
+        others.ForEach(file => file.Contents = _lastData.GetValueOrDefault(file, file.Contents));
+        foreach (var wrong in ListWrong(others))
             Require(mayFail && compare.Reports(wrong.Inode), wrong, compare);
         foreach (var file in files.Except(_drill.ListOnline(files)))
             Require(mayFail && recall.Reports(file), new Difference(file, $"{file} is still offline."), recall);
