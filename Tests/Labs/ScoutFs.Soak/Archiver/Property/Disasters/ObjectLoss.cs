@@ -86,12 +86,16 @@ internal sealed partial class ObjectLoss
         var victim = prng.Pick(_site.Stores);
         var stores = prng.OneIn(2) ? _site.Stores : [victim];
         var all = victim.ListKeys();
+        var recent = all.Except(before).ToList();
+
+        // Compressed objects hold records, so the loss of one affects many files.
+        var records = recent.FindAll(key => File.ReadAllBytes(victim.PathOf(key)) is [0x1f, 0x8b, ..]);
 
         // A store that lacks all of its newest objects looks like an older, complete one, so only a few are damaged.
         var keys = new List<string>();
         for (int count = stores.Count > 1 ? 1 : 1 + prng.NextInt32(2); count > 0; count--)
         {
-            var candidates = prng.OneIn(3) ? all : all.Except(before);
+            var candidates = prng.Pick([all, recent, recent, records, records]);
             keys.Add(prng.Pick(prng.Pick(candidates.GroupBy(key => Number().Replace(key, "")).ToList()).ToList()));
         }
 
