@@ -17,6 +17,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
+using static ScoutFs.Archiver.Volumes.ClientCalls;
 using Session = ScoutFs.Cluster.Grpc.Admin.Session;
 
 namespace ScoutFs.Archiver.Volumes;
@@ -776,71 +777,6 @@ internal sealed class MountedVolume : IArchiveVolume
         IsRetained = file.IsRetained,
         Project = file.ProjectId,
     };
-
-    private static VolumeCallException Failure(ScoutFsException exception)
-    {
-        var fault = exception.Error switch
-        {
-            ScoutFsError.NotFound => VolumeFault.Gone,
-
-            // Offline: another mover has released the file since it was checked.
-            ScoutFsError.ContentsChanged or ScoutFsError.Offline => VolumeFault.Changed,
-            ScoutFsError.NotMounted or ScoutFsError.Unavailable or ScoutFsError.NodeTooOld => VolumeFault.Lost,
-            _ => VolumeFault.Refused,
-        };
-        return new VolumeCallException(fault, exception.Message, exception)
-        {
-            IsNoSpace = exception.Error == ScoutFsError.NoSpace,
-        };
-    }
-
-    private static async Task<T> RunAsync<T>(Task<T> call)
-    {
-        try
-        {
-            return await call;
-        }
-        catch (ScoutFsException exception)
-        {
-            throw Failure(exception);
-        }
-        catch (EndOfStreamException exception)
-        {
-            throw new VolumeCallException(VolumeFault.Changed, "The file has become shorter.", exception);
-        }
-    }
-
-    private static async Task RunAsync(Task call)
-    {
-        try
-        {
-            await call;
-        }
-        catch (ScoutFsException exception)
-        {
-            throw Failure(exception);
-        }
-    }
-
-    // The node handles the files of one call sequentially, and waits for the kernel or the device for each.
-    private static async Task<IEnumerable<TResult>> InParallelAsync<T, TResult>(
-        IEnumerable<T> files, Func<T[], IAsyncEnumerable<TResult>> call)
-    {
-        const int CallCount = 4;
-        const int MinFiles = 32;
-        var all = files.ToList();
-        var calls = all.Chunk(Math.Max(MinFiles, (all.Count / CallCount) + 1))
-            .Select(some => RunAsync(call(some).ToListAsync().AsTask()));
-        return (await Task.WhenAll(calls)).SelectMany(results => results);
-    }
-
-    private static async IAsyncEnumerable<T> ListAsync<T>(
-        IAsyncEnumerable<T> entries, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await using var enumerator = entries.GetAsyncEnumerator(cancellationToken);
-        while (await RunAsync(enumerator.MoveNextAsync().AsTask()))
-            yield return enumerator.Current;
-    }
 
     private sealed record CachedNames(VolumeNames Names, long Time);
 }

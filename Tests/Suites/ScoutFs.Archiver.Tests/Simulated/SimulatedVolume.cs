@@ -9,6 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
+using Inode = ScoutFs.Archiver.Tests.Simulated.SimulatedInode;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 
@@ -794,54 +795,5 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return version is null || inode.Version == version
             ? inode
             : throw new VolumeCallException(VolumeFault.Changed, "It has another version.");
-    }
-
-    private sealed record Inode
-    {
-        public required ulong Ino { get; init; }
-
-        public required string Name { get; init; }
-
-        public ulong Seq { get; init; }
-
-        public ulong Version { get; init; }
-
-        public ulong DataSeq { get; init; }
-
-        public long Mtime { get; init; }
-
-        public long Atime { get; init; }
-
-        public uint Mode { get; init; } = 0x81a4;
-
-        public byte[] Contents { get; init; } = [];
-
-        public HashSet<int> Offline { get; init; } = [];
-
-        public byte[]? Tag { get; init; }
-
-        public bool IsPinned { get; init; }
-
-        public string[] Notes { get; init; } = [];
-
-        public string[] Index { get; init; } = [];
-
-        public CopyRecord[] Released { get; init; } = [];
-
-        public int CountBlocks => (Contents.Length + Block - 1) / Block;
-
-        public InodeState ToState() => new()
-        {
-            Ino = Ino,
-            Mode = Mode,
-            Size = (ulong)Contents.Length,
-            MetaSeq = Seq,
-            DataSeq = DataSeq,
-            DataVersion = Version,
-            OnlineBlocks = (ulong)(CountBlocks - Offline.Count),
-            OfflineBlocks = (ulong)Offline.Count,
-            Mtime = new RecordTime(Mtime, 0),
-            Atime = new RecordTime(Atime, 0),
-        };
     }
 }

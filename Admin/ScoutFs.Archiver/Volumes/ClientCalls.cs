@@ -1,0 +1,85 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Client;
+
+namespace ScoutFs.Archiver.Volumes;
+
+/// <summary>Runs calls of the client library, and turns their failures into <see cref="VolumeCallException"/>.
+/// </summary>
+internal static class ClientCalls
+{
+    /// <summary>The fault that an error of the client library stands for.</summary>
+    public static VolumeCallException Failure(ScoutFsException exception)
+    {
+        var fault = exception.Error switch
+        {
+            ScoutFsError.NotFound => VolumeFault.Gone,
+
+            // Offline: another mover has released the file since it was checked.
+            ScoutFsError.ContentsChanged or ScoutFsError.Offline => VolumeFault.Changed,
+            ScoutFsError.NotMounted or ScoutFsError.Unavailable or ScoutFsError.NodeTooOld => VolumeFault.Lost,
+            _ => VolumeFault.Refused,
+        };
+        return new VolumeCallException(fault, exception.Message, exception)
+        {
+            IsNoSpace = exception.Error == ScoutFsError.NoSpace,
+        };
+    }
+
+    /// <summary>Awaits a call.</summary>
+    public static async Task<T> RunAsync<T>(Task<T> call)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (ScoutFsException exception)
+        {
+            throw Failure(exception);
+        }
+        catch (EndOfStreamException exception)
+        {
+            throw new VolumeCallException(VolumeFault.Changed, "The file has become shorter.", exception);
+        }
+    }
+
+    /// <summary>Awaits a call without a result.</summary>
+    public static async Task RunAsync(Task call)
+    {
+        try
+        {
+            await call;
+        }
+        catch (ScoutFsException exception)
+        {
+            throw Failure(exception);
+        }
+    }
+
+    /// <summary>Splits a batch into concurrent calls. The node handles the files of one call sequentially, and waits
+    /// for the kernel or the device for each.</summary>
+    public static async Task<IEnumerable<TResult>> InParallelAsync<T, TResult>(
+        IEnumerable<T> files, Func<T[], IAsyncEnumerable<TResult>> call)
+    {
+        const int CallCount = 4;
+        const int MinFiles = 32;
+        var all = files.ToList();
+        var calls = all.Chunk(Math.Max(MinFiles, (all.Count / CallCount) + 1))
+            .Select(some => RunAsync(call(some).ToListAsync().AsTask()));
+        return (await Task.WhenAll(calls)).SelectMany(results => results);
+    }
+
+    /// <summary>Enumerates a list.</summary>
+    public static async IAsyncEnumerable<T> ListAsync<T>(
+        IAsyncEnumerable<T> entries, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using var enumerator = entries.GetAsyncEnumerator(cancellationToken);
+        while (await RunAsync(enumerator.MoveNextAsync().AsTask()))
+            yield return enumerator.Current;
+    }
+}
