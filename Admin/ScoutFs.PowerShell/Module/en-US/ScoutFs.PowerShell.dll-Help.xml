@@ -4970,6 +4970,21 @@
           <maml:name>Force</maml:name>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>ListVolumes</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Fsid</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>BadRange</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>BadMapPath</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>FromReplaced</maml:name>
         </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
@@ -4992,6 +5007,20 @@
       </command:syntaxItem>
     </command:syntax>
     <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>BadMapPath</maml:name>
+        <maml:description>
+          <maml:para>A ddrescue mapfile of the data device. The data that was not rescued is lost.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>BadRange</maml:name>
+        <maml:description>
+          <maml:para>Ranges of the data device whose data is lost, as START-END in bytes, such as '0-2M'.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
         <maml:name>Confirm</maml:name>
         <maml:description>
@@ -5021,7 +5050,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Overwrite other data on the new device, and accept a data device without a super block.</maml:para>
+          <maml:para>Overwrite other data on the new device, and accept a data device that is too short or has lost its super block.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
@@ -5031,9 +5060,22 @@
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Fsid</maml:name>
+        <maml:description>
+          <maml:para>Repair this volume, whatever the super blocks say, for example after a mistaken mkfs.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>KeepUnproven</maml:name>
         <maml:description>
           <maml:para>Keep file data that cannot be proven current. Such a file may then show data of another, lost file.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>ListVolumes</maml:name>
+        <maml:description>
+          <maml:para>Only list the volumes of which the metadata device has blocks. It is read completely.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
@@ -5081,6 +5123,11 @@
       <command:returnValue>
         <dev:type>
           <maml:name>ScoutFs.PowerShell.Offline.RepairResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Offline.FoundVolume</maml:name>
         </dev:type>
       </command:returnValue>
     </command:returnValues>
