@@ -72,13 +72,19 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
         IReadOnlyList<CatalogueGap> gaps, CancellationToken cancellationToken)
     {
         var newest = new Dictionary<ulong, ulong>();
+        var ambiguous = new HashSet<(ulong Ino, ulong Version)>();
         await foreach (var found in store.ListAsync(ArchiveKeys.OfVolume(fsid) + "contents/", cancellationToken))
         {
-            if (found.Key[(found.Key.LastIndexOf('/') + 1)..].Split('.') is [var first, var second]
+            if (found.Key[(found.Key.LastIndexOf('/') + 1)..].Split('.') is [var first, var second, .. var rest]
                 && ulong.TryParse(first, NumberStyles.AllowHexSpecifier, provider: null, out ulong ino)
                 && ulong.TryParse(second, NumberStyles.AllowHexSpecifier, provider: null, out ulong version)
-                && found.Key == ArchiveKeys.OfContents(fsid, ino, version) && gaps.Any(gap => gap.Range.Contains(ino)))
+                && found.Key.StartsWith(ArchiveKeys.OfContents(fsid, ino, version), StringComparison.Ordinal)
+                && rest is not ["map"] && gaps.Any(gap => gap.Range.Contains(ino)))
+            {
                 newest[ino] = Math.Max(version, newest.GetValueOrDefault(ino));
+                if (rest.Length > 0)
+                    _ = ambiguous.Add((ino, version));
+            }
         }
 
         var known = new Dictionary<ulong, IReadOnlyList<InodeRecord>>();
@@ -95,6 +101,13 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
         var salvaged = new List<InodeRecord>();
         foreach (var (ino, version) in newest)
         {
+            if (ambiguous.Contains((ino, version)))
+            {
+                report($"{ArchiveKeys.OfContents(fsid, ino, version)}* has no record, and is left out: it was copied "
+                    + "while it changed, or has several copies that differ.");
+                continue;
+            }
+
             if (await TryDescribeAsync(ino, version, cancellationToken) is not { } copy)
                 continue;
             var records = known.GetValueOrDefault(ino, []);
