@@ -114,7 +114,11 @@ internal sealed partial class ObjectLoss
             file.SetLength(long.Max(rest.Value, 0));
         }
 
-        string names = string.Join('|', keys.Select(static key => Regex.Escape(Path.GetFileName(key))));
+        // An object at the top identifies the store, so a message may name the store instead.
+        var words = keys.Select(static key => Path.GetFileName(key)).ToList();
+        if (keys.Exists(words.Contains))
+            words.AddRange(stores.Select(static store => store.Root));
+        string names = string.Join('|', words.Select(Regex.Escape));
         return stores.Count < _site.Stores.Count
             ? null
             : new Regex($"{names}|catalogue.*({Incomplete})|({Incomplete}).*catalogue", RegexOptions.IgnoreCase);
