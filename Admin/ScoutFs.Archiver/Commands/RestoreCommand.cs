@@ -114,7 +114,8 @@ internal sealed class RestoreCommand(
 
             // A skipped record may have been a newer version, or a file of the tree.
             var catalogue = search.Catalogue;
-            foreach (string damage in wanted.Version is null ? catalogue.ListDoubts(wanted.At) : catalogue.Damage)
+            bool isExact = wanted.Version is not null && output.FailedCount == 0;
+            foreach (string damage in isExact ? catalogue.Damage : catalogue.ListDoubts(wanted.At))
                 restore.Fail(session.Store.Name, damage);
             if (restore._hasArchived)
                 await FileCommands.ReplicateAsync(session, output, cancellationToken);
