@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ScoutFs.Archiver.Moving;
 
 namespace ScoutFs.Archiver.Catalogue;
 
@@ -10,5 +11,6 @@ namespace ScoutFs.Archiver.Catalogue;
 [JsonSerializable(typeof(MemberRecord))]
 [JsonSerializable(typeof(MoverRecord))]
 [JsonSerializable(typeof(StoreMark))]
+[JsonSerializable(typeof(UnarchivedFiles))]
 [JsonSerializable(typeof(VolumeRecord))]
 internal sealed partial class CatalogueJson : JsonSerializerContext;

@@ -19,8 +19,8 @@ namespace ScoutFs.Archiver.Catalogue;
 /// </remarks>
 internal static class CatalogueProof
 {
-    /// <summary>The number of the last batch. It may be too low, but never too high.</summary>
-    public static async Task<ulong> ReadHeadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    /// <summary>The number of the last batch, which may be too low; null: the head is missing or damaged.</summary>
+    public static async Task<ulong?> FindHeadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
     {
         string? text = await store.ReadTextAsync(ArchiveKeys.Head(fsid), cancellationToken);
 
@@ -28,7 +28,19 @@ internal static class CatalogueProof
         return text?.Split(' ') is [var first, var second] && second == first + "\n"
             && ulong.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out ulong number)
                 ? number
-                : LastOf(await CatalogueReader.ListOnceAsync(store, fsid, cancellationToken));
+                : null;
+    }
+
+    /// <summary>The same, but a lost head stands for one batch more than the parts have, because later ones may have
+    /// been lost with it.</summary>
+    public static async Task<ulong> ReadHeadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    {
+        if (await FindHeadAsync(store, fsid, cancellationToken) is { } head)
+            return head;
+
+        // The first head is written before the first part.
+        ulong last = LastOf(await CatalogueReader.ListOnceAsync(store, fsid, cancellationToken));
+        return last == 0 ? 0 : await FindHeadAsync(store, fsid, cancellationToken) ?? last + 1;
     }
 
     /// <summary>Records the number of a batch whose part is durable.</summary>

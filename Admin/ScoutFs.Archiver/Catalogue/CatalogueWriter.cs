@@ -53,6 +53,8 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
 
         bool hasProof = await StoreMark.HasProofAsync(store, cancellationToken);
         ulong number = hasProof ? await CatalogueProof.ReadHeadAsync(store, fsid, cancellationToken) + 1 : 0;
+        if (number == 1)
+            await CatalogueProof.WriteHeadAsync(store, fsid, 0, cancellationToken);
 
         // Another process may have merged a missing part already. Readers ignore duplicate records.
         for (bool wasMissing = false; ; wasMissing = true)
@@ -129,9 +131,18 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
     /// <summary>Deletes the parts that the completed ones replace.</summary>
     public async Task ReplaceAsync(IReadOnlyCollection<string> sources, CancellationToken cancellationToken)
     {
-        bool hasProof = await StoreMark.HasProofAsync(store, cancellationToken);
+        await MoveReceiptsAsync(sources, cancellationToken);
+        foreach (string source in sources)
+            await store.DeleteAsync(source, cancellationToken);
+    }
+
+    /// <summary>Writes the receipts of the completed parts, and deletes those of the parts that they replace.</summary>
+    public async Task MoveReceiptsAsync(IReadOnlyCollection<string> sources, CancellationToken cancellationToken)
+    {
+        if (!await StoreMark.HasProofAsync(store, cancellationToken))
+            return;
         var ranges = sources.Select(source => (Key: source, PartName.Of(source).Range)).ToList();
-        foreach (string part in _parts.Where(_ => hasProof))
+        foreach (string part in _parts)
         {
             var own = PartName.Of(part).Range;
             var replaced = ranges.Where(source => source.Range.SharesInodes(own)).Select(source => source.Key);
@@ -142,11 +153,7 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
 
         await store.FlushAsync(cancellationToken);
         foreach (string source in sources)
-        {
-            if (hasProof)
-                await store.DiscardAsync(ArchiveKeys.ReceiptOf(source), cancellationToken);
-            await store.DeleteAsync(source, cancellationToken);
-        }
+            await store.DiscardAsync(ArchiveKeys.ReceiptOf(source), cancellationToken);
     }
 
     /// <inheritdoc/>

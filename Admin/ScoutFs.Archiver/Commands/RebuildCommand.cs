@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Rebuilding;
@@ -77,7 +78,27 @@ internal static class RebuildCommand
         });
         Console.WriteLine(Describe(rebuild!.Result));
         await AdviseAsync(session, store, cancellationToken);
-        return rebuild.Result is { FaultCount: 0, OutdatedCount: 0 } ? ExitCodes.Success : ExitCodes.Failed;
+        bool isWhole = await HasHadFullPassAsync(store, fsid, cancellationToken);
+        return isWhole && rebuild.Result is { FaultCount: 0, OutdatedCount: 0 } ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    // Archivers of earlier formats did not record their progress in every store.
+    private static async Task<bool> HasHadFullPassAsync(DeferredObjects store, ulong fsid, CancellationToken end)
+    {
+        long until = await ArchivedUntil.ReadAsync(store, fsid, end);
+        if (until > 0)
+        {
+            await Console.Error.WriteLineAsync($"Changes after {ClockLog.TextOf(until)} may not have been archived.");
+        }
+        else if (await StoreMark.HasProofAsync(store, end))
+        {
+            await Console.Error.WriteLineAsync(
+                "Any number of files may be missing: the archive does not show that an archiver has gone through all "
+                + $"of volume {fsid:x16}. If that was a rollback, clone or rebuild, its origin has the older files.");
+            return false;
+        }
+
+        return true;
     }
 
     private static async Task AdviseAsync(ArchiverSession session, DeferredObjects store, CancellationToken end)

@@ -31,8 +31,10 @@ internal static class ArchivedUntil
         ArchiveStore replica, ulong fsid, Func<Task<bool>> replicate, CancellationToken cancellationToken)
     {
         long until = await ReadAsync(replica.Set.First, fsid, cancellationToken);
+        var unarchived = await UnarchivedFiles.ReadAsync(replica.Set.First, fsid, cancellationToken);
         if (!await replicate())
             return false;
+        await unarchived.CopyToAsync(replica, fsid, cancellationToken);
         string text = until.ToString(CultureInfo.InvariantCulture);
         if (until > 0 && await replica.ReadTextAsync(KeyOf(fsid), cancellationToken) != text)
             await replica.WriteTextAsync(KeyOf(fsid), text, cancellationToken);

@@ -96,12 +96,9 @@ internal static class CatalogueReplicas
                 await ((IObjectStore)replica).DiscardAsync(receipt, cancellationToken);
         }
 
-        if (!theirs.IsSupersetOf(parts))
-        {
-            ulong last = parts.Max(part => PartName.Of(part).Range.Last);
+        ulong last = parts.Select(part => PartName.Of(part).Range.Last).DefaultIfEmpty().Max();
+        if (await CatalogueProof.FindHeadAsync(replica, fsid, cancellationToken) != last)
             await CatalogueProof.WriteHeadAsync(replica, fsid, last, cancellationToken);
-        }
-
         await replica.FlushAsync(cancellationToken);
     }
 

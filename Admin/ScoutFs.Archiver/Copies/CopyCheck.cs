@@ -146,6 +146,16 @@ internal sealed class CopyCheck
         };
     }
 
+    /// <summary>Turns the finding of a cold copy into a fault if that copy was found bad before.</summary>
+    public async Task<CopyFinding> RecallDamageAsync(CopyFinding found, CopyRecord copy, CancellationToken end) =>
+        found.State == CopyState.Cold
+        && await UnverifiedCopies.WasBadAsync(found.Store, await FindKeyAsync(found.Store, copy, end), end)
+            ? new CopyFinding(
+                found.Store,
+                CopyState.Unavailable,
+                $"{copy.Key} in {found.Store.Name} was found damaged, and is cold now. Restore it to have it checked.")
+            : found;
+
     /// <summary>Replaces a bad copy from the other stores, durably.</summary>
     /// <returns><see cref="CopyState.Bad"/> when no store has a good one.</returns>
     public async Task<CopyFinding> RepairAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
@@ -205,7 +215,7 @@ internal sealed class CopyCheck
             if (store.MayBeCold && await _contents.ForStore(store).IsThereAsync(copy, cancellationToken))
             {
                 string key = await FindKeyAsync(store, copy, cancellationToken);
-                await UnverifiedCopies.AddAsync(store, key, cancellationToken);
+                await UnverifiedCopies.AddBadAsync(store, key, cancellationToken);
             }
         }
         catch (StoreException)

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Settings;
@@ -100,6 +101,8 @@ internal sealed class StoreMaintenance(
                 var (faults, _) = await repair.RepairAsync(check, ino, copy, findings, cancellationToken);
                 foreach (var (message, _) in faults)
                     report.Say($"{await volume.NameAsync(ino, cancellationToken)}: {message}");
+                if (faults.Any(fault => !fault.IsRepaired))
+                    await KnownLosses.NoteBadCopyAsync(contents.Store, _joined.Fsid, cancellationToken);
             }
         }
     }

@@ -39,6 +39,9 @@ internal static class StoreNotes
                 await target.WriteTextAsync(key, text, cancellationToken);
         }
 
+        if (target.IsFirst && await CatalogueProof.FindHeadAsync(source, fsid, cancellationToken) is { } head
+            && await CatalogueProof.FindHeadAsync(target, fsid, cancellationToken) is null)
+            await CatalogueProof.WriteHeadAsync(target, fsid, head, cancellationToken);
         await CopyReachedAsync(source, target, fsid, cancellationToken);
         await target.FlushAsync(cancellationToken);
     }

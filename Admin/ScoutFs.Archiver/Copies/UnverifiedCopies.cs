@@ -11,11 +11,21 @@ namespace ScoutFs.Archiver.Copies;
 /// cold have notes. They are outside contents/, and stay as long as their object.</remarks>
 internal static class UnverifiedCopies
 {
+    private const string Bad = "bad\n";
+
     /// <summary>Writes the note of an object. It is durable after the next flush.</summary>
     public static Task AddAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
         store is ArchiveStore { MayBeCold: true }
             ? store.WriteTextAsync(KeyOf(key), "unverified\n", cancellationToken)
             : Task.CompletedTask;
+
+    /// <summary>Writes the note of an object that was found bad.</summary>
+    public static Task AddBadAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        store.WriteTextAsync(KeyOf(key), Bad, cancellationToken);
+
+    /// <summary>Whether an object was found bad. It may have been repaired since.</summary>
+    public static async Task<bool> WasBadAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        await store.ReadTextAsync(KeyOf(key), cancellationToken) == Bad;
 
     /// <summary>Whether an object has a note.</summary>
     public static async Task<bool> ContainsAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>

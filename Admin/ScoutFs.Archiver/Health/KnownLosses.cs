@@ -40,6 +40,12 @@ internal static class KnownLosses
             "Copies are missing or damaged, and could not be repaired. \"scoutfs-archiver verify\" names them.",
             cancellationToken);
 
+    /// <summary>Whether any loss is on record.</summary>
+    public static async Task<bool> HasAnyAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        await ScrubState.ReadAsync(store, fsid, cancellationToken)
+            is not { HasLostFiles: false, Unrepaired: 0, EarlierUnrepaired: 0 }
+        || (await StandingProblems.ListAsync(store, fsid, cancellationToken)).ContainsKey(BadCopies);
+
     /// <summary>Clears what <see cref="NoteBadCopyAsync"/> and the scrub have recorded.</summary>
     public static async Task ClearBadCopiesAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
     {

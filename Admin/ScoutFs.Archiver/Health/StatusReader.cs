@@ -50,7 +50,8 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             .Where(file => !positions.IsDone(file.Ino, file.Seq))
             .DistinctBy(file => file.Ino))
         {
-            if (await FindPathAsync(file.Ino, cancellationToken) is not { } path)
+            if (await FindPathAsync(file.Ino, cancellationToken) is not { } path
+                || (file.IsDamaged && await IsUnmarkedAsync(file.Ino, cancellationToken)))
                 continue;
             failed.Add((file.Ino, path, file.Cause));
             times.Add(await volume.FindChangeTimeAsync(file.Ino, cancellationToken) ?? long.MaxValue);
@@ -108,6 +109,10 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             .ToListAsync(cancellationToken);
         return (open.Count, open.FirstOrDefault().Ino);
     }
+
+    // It was restored or accepted since the archiver's last attempt.
+    private async Task<bool> IsUnmarkedAsync(ulong ino, CancellationToken cancellationToken) =>
+        await volume.PeekEachAsync([ino], (_, _) => Task.CompletedTask, cancellationToken) is [{ IsDamaged: false }];
 
     // Null when the file was deleted.
     private async Task<string?> FindPathAsync(ulong ino, CancellationToken cancellationToken)

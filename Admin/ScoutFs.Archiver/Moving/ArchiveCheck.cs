@@ -39,6 +39,7 @@ internal sealed class ArchiveCheck
 
     // Set when the run begins.
     private CopyCheck? _copies;
+    private bool _hasKnownLosses;
 
     // Interlocked.
     private long _copyCount;
@@ -106,6 +107,7 @@ internal sealed class ArchiveCheck
         _copies = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
         foreach (var (message, isRepaired) in await CatalogueReplicas.RepairAsync(_copies, _fsid, cancellationToken))
             Report(message, isRepaired);
+        _hasKnownLosses = await KnownLosses.HasAnyAsync(_store, _fsid, cancellationToken);
         _committedSeq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
         await using var snapshot = await CatalogueSnapshot.TakeAsync(_store, _fsid, cancellationToken);
         await using var catalogue = snapshot.ReadInodesAsync(damage => Report(damage.Message), cancellationToken)
@@ -352,7 +354,11 @@ internal sealed class ArchiveCheck
             : [await _copies!.InspectAsync(_copies.Stores.First, copy, IsQuick, cancellationToken)];
         _ = Interlocked.Add(ref _copyCount, findings.Count);
         _ = Interlocked.Add(ref _bytes, findings.Count * (long)copy.Bytes);
-        return findings;
+
+        // A cold copy is not read, which must not pass for the end of a known loss.
+        return _hasKnownLosses
+            ? await Task.WhenAll(findings.Select(found => _copies.RecallDamageAsync(found, copy, cancellationToken)))
+            : findings;
     }
 
     private async Task<(CopyRecord Copy, bool IsLost)> RepairAsync(

@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
+using System.Text;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
@@ -15,6 +17,7 @@ namespace ScoutFs.Archiver.Moving;
 internal sealed class ExpiredCopies(IObjectStore store, ulong fsid)
 {
     private const string Ending = ".jsonl";
+    private const int LinesOfWrite = 1000;
 
     private readonly Dictionary<string, (ulong Ino, CopyRecord Copy)> _copies = new(StringComparer.Ordinal);
     private readonly HashSet<string> _inherited = new(StringComparer.Ordinal);
@@ -36,11 +39,20 @@ internal sealed class ExpiredCopies(IObjectStore store, ulong fsid)
                 || !Guid.TryParseExact(key[folder.Length..^Ending.Length], "n", out _))
                 continue;
             _lists.Add(key);
-            foreach (string line in (await store.ReadTextAsync(key, cancellationToken) ?? "").Split('\n'))
+            try
             {
-                if (TryParse(line) is { Copy: { } copy } record && IsOwn(copy)
-                    && _copies.TryAdd(copy.Key, (record.Ino, copy)))
-                    _ = _inherited.Add(copy.Key);
+                using var lines = new StreamReader(await store.OpenAsync(key, 0, null, cancellationToken));
+                while (await lines.ReadLineAsync(cancellationToken) is { } line)
+                {
+                    if (TryParse(line) is { Copy: { } copy } record && IsOwn(copy)
+                        && _copies.TryAdd(copy.Key, (record.Ino, copy)))
+                        _ = _inherited.Add(copy.Key);
+                }
+            }
+            catch (Exception exception) when (exception is IOException or StoreException { IsMissing: true })
+            {
+                // Another cleaning has replaced it. If not, the next one reads it.
+                _ = _lists.Remove(key);
             }
         }
     }
@@ -69,7 +81,10 @@ internal sealed class ExpiredCopies(IObjectStore store, ulong fsid)
             _lists.Add($"{ArchiveKeys.Expired(fsid)}{Guid.NewGuid():n}{Ending}");
             var lines = _copies.Values.Select(file => JsonSerializer.Serialize(
                 new InodeRecord { Ino = file.Ino, Time = 1, Copy = file.Copy }, CatalogueJson.Default.InodeRecord));
-            await store.WriteTextAsync(_lists[0], string.Join('\n', lines) + "\n", cancellationToken);
+            await using var writer = store.Create(_lists[0], 0);
+            foreach (string[] some in lines.Chunk(LinesOfWrite))
+                await writer.WriteAsync(Encoding.UTF8.GetBytes(string.Join('\n', some) + "\n"), cancellationToken);
+            await writer.CompleteAsync(cancellationToken);
             await store.FlushAsync(cancellationToken);
         }
 

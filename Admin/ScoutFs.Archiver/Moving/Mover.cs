@@ -117,6 +117,10 @@ internal sealed class Mover : IDisposable
         var pending = await ListPendingAsync(reached, cancellationToken);
         _ = await archiver.ArchiveBusyAsync(_life!.Number, _positions, pending, MarkAsync, cancellationToken);
 
+        // Before the replication, which passes the progress and the failures on.
+        _group!.ArchivedUntil = began.ToUnixTimeSeconds();
+        await _group.BeatAsync(_positions, cancellationToken);
+
         // The release index shows the new copies only after a sync, or some seconds later.
         await _volume.SyncAsync(cancellationToken);
         await Copies.SyncAsync(cancellationToken);
@@ -128,7 +132,6 @@ internal sealed class Mover : IDisposable
             await Copies.SyncAsync(cancellationToken);
         }
 
-        _group!.ArchivedUntil = began.ToUnixTimeSeconds();
         await LeaveAsync();
     }
 

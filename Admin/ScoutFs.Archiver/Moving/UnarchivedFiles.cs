@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
@@ -20,10 +21,22 @@ internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int Unl
         IObjectStore store, ulong number, CancellationToken cancellationToken)
     {
         var (positions, movers) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
+        if (movers.Count == 0)
+            return await ReadCopyAsync(store, number, cancellationToken);
         var listed = movers.Values.SelectMany(record => record.Failed ?? [])
             .Where(file => !positions.IsDone(file.Ino, file.Seq))
             .DistinctBy(file => file.Ino);
         return new([.. listed], movers.Values.Sum(record => record.FailedCount - (record.Failed?.Count ?? 0)));
+    }
+
+    /// <summary>Writes them to a further store, which has no records of archivers.</summary>
+    public async Task CopyToAsync(IObjectStore replica, ulong number, CancellationToken cancellationToken)
+    {
+        string text = Listed.Count + UnlistedCount == 0
+            ? ""
+            : JsonSerializer.Serialize(this, CatalogueJson.Default.UnarchivedFiles);
+        if ((await replica.ReadTextAsync(KeyOf(number), cancellationToken) ?? "") != text)
+            await replica.WriteTextAsync(KeyOf(number), text, cancellationToken);
     }
 
     /// <summary>A message for each file at or below a path, and for the files whose paths are unknown.</summary>
@@ -52,6 +65,23 @@ internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int Unl
                     CultureInfo.InvariantCulture,
                     $"The last changes of {UnlistedCount} more files of the volume were not archived."),
                 false);
+        }
+    }
+
+    private static string KeyOf(ulong number) => ArchiveKeys.OfVolume(number) + "unarchived.json";
+
+    private static async Task<UnarchivedFiles> ReadCopyAsync(IObjectStore store, ulong number, CancellationToken end)
+    {
+        if (await store.ReadTextAsync(KeyOf(number), end) is not { Length: > 0 } text)
+            return new([], 0);
+        try
+        {
+            return JsonSerializer.Deserialize(text, CatalogueJson.Default.UnarchivedFiles) ?? new([], 1);
+        }
+        catch (JsonException)
+        {
+            // It had at least one.
+            return new([], 1);
         }
     }
 }

@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Stores;
@@ -31,6 +32,7 @@ internal sealed class VolumeRebuild
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
     private readonly InodeRestorer _restorer;
+    private readonly CopyPresence _presence;
     private readonly Action<string> _report;
 
     // Keyed by inode number on the lost volume: the directory's record, and its new inode number.
@@ -42,6 +44,9 @@ internal sealed class VolumeRebuild
     // Something failed that another run may complete.
     private volatile bool _isRepeatable;
 
+    // Interlocked.
+    private bool _hasLostFiles;
+
     /// <summary>Creates a rebuild into the given volume.</summary>
     /// <param name="volume">The new volume.</param>
     /// <param name="store">The archive.</param>
@@ -50,7 +55,8 @@ internal sealed class VolumeRebuild
     {
         _volume = volume;
         _store = store;
-        _restorer = new InodeRestorer(volume, new ContentsArchive(volume, store, readsBack: false));
+        var contents = new ContentsArchive(volume, store, readsBack: false);
+        (_restorer, _presence) = (new InodeRestorer(volume, contents), new CopyPresence(contents));
         _twins = new CaseTwins(volume);
         _report = report;
     }
@@ -172,23 +178,25 @@ internal sealed class VolumeRebuild
         ulong fsid, CatalogueSnapshot catalogue, Action<CatalogueGap> skip, CancellationToken cancellationToken)
     {
         var gaps = await catalogue.FindGapsAsync(cancellationToken);
-        if (gaps.Count == 0 && await StoreMark.HasProofAsync(_store, cancellationToken))
+        if (gaps.Count == 0 && catalogue.Parts.Count > 0 && await StoreMark.HasProofAsync(_store, cancellationToken))
             return;
         var salvage = new CopySalvage(_store, fsid, catalogue, _report);
         var members = await salvage.FindMembersAsync(gaps, cancellationToken);
-        if (gaps.Count == 0 && members.Count == 0)
+        if (gaps.Count == 0 && members.Count == 0 && catalogue.Parts.Count > 0)
         {
             _report("An archive of format 1 or 2 cannot prove that no catalogue part is missing.");
             return;
         }
 
         gaps = [.. gaps.DefaultIfEmpty(new CatalogueGap(
-            null, PartRange.Unnumbered, "No record names the files of some containers. A catalogue part is missing."))];
-        foreach (var gap in gaps)
-            skip(gap);
+            null, PartRange.Unnumbered, "The archive has copies that no record names. A catalogue part is missing."))];
         catalogue.Add(members);
         var objects = await salvage.FindObjectsAsync(gaps, cancellationToken);
         catalogue.Add(objects);
+        if (catalogue.Parts.Count + catalogue.Missing.Count + members.Count + objects.Count == 0)
+            return;
+        foreach (var gap in gaps)
+            skip(gap);
         _report(string.Create(
             CultureInfo.InvariantCulture,
             $"Without those records, files may be missing or outdated. {members.Count + objects.Count} records are "
@@ -314,6 +322,14 @@ internal sealed class VolumeRebuild
         {
             Result.CountEmpty();
             _report($"{path} has no copy, so it is restored empty.");
+        }
+
+        if (record.Copy is { } copy && !await _presence.IsThereAsync(copy, cancellationToken))
+        {
+            Result.Fail();
+            _report($"{path} cannot be read: {copy.Key} is missing or truncated. Restore that object from a backup.");
+            if (!Interlocked.Exchange(ref _hasLostFiles, true))
+                await KnownLosses.TryNoteLostFileAsync(_volume, _store, cancellationToken);
         }
 
         if (progress == RestoreProgress.Done)

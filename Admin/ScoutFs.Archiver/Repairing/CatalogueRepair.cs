@@ -90,11 +90,22 @@ internal sealed class CatalogueRepair(
             return null;
         }
 
-        // An unavailable store may have the part, with all its history.
-        if (faults.FirstOrDefault(fault => fault.Key.Fault is not null) is ({ } away, var why))
-            return $"It is repaired when the store \"{away.Label.Name}\" is available: {why}";
+        // Another store may have the part, with all its history.
+        foreach (var (other, why) in faults)
+        {
+            if (other.Fault is not null)
+                return $"It is repaired when the store \"{other.Label.Name}\" is available: {why}";
+            foreach (var gap in gaps)
+            {
+                if (gap.Part is null || await GzipObjects.IsIntactAsync(other, gap.Part, cancellationToken))
+                    return $"It is repaired when the part can be copied from the store \"{other.Label.Name}\": {why}";
+            }
+        }
+
         if (!await StoreMark.HasProofAsync(store, cancellationToken))
             return "Run \"scoutfs-archiver upgrade\" to have it repaired, or run \"verify\" and then delete the part.";
+        if (gaps.Any(gap => !gap.IsMissing) && !await MayDeleteAsync(cancellationToken))
+            return "Its repair deletes the part. Run \"scoutfs-archiver verify\" with credentials that may delete.";
 
         await Claim(cancellationToken);
         await RefillAsync(gaps, cancellationToken);
@@ -102,6 +113,19 @@ internal sealed class CatalogueRepair(
             "The catalogue was repaired from the volume and the containers' indexes. Earlier versions and deleted "
             + "files that only the lost part had may be missing.");
         return null;
+    }
+
+    private async Task<bool> MayDeleteAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await store.DeleteAsync(ArchiveKeys.Probe(fsid), cancellationToken);
+            return true;
+        }
+        catch (StoreException exception) when (exception.IsDenied)
+        {
+            return false;
+        }
     }
 
     private async Task RefillAsync(IReadOnlyList<CatalogueGap> gaps, CancellationToken cancellationToken)
@@ -116,7 +140,10 @@ internal sealed class CatalogueRepair(
         var records = new List<InodeRecord>();
         await using (var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken))
         {
-            var salvage = new CopySalvage(store, fsid, catalogue, report);
+            var salvage = new CopySalvage(store, fsid, catalogue, report)
+            {
+                IsCurrent = async ino => await volume.FindInodeAsync(ino, cancellationToken) is not null,
+            };
             foreach (var inode in (await salvage.FindMembersAsync(gaps, cancellationToken)).GroupBy(one => one.Ino))
             {
                 records.AddRange(inode);
@@ -129,12 +156,20 @@ internal sealed class CatalogueRepair(
         records.Add(new InodeRecord { Ino = 0, Seq = seq, Time = now, Loss = gaps[0].Message });
         await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
 
+        // Replication would try forever to copy a part back that is damaged in the other stores too.
+        foreach (string part in gaps.Select(gap => gap.Part).OfType<string>())
+        {
+            if (await StoreSet.Of(store).All.Skip(1).ToAsyncEnumerable().AnyAsync(
+                async (other, end) => await other.FindLengthAsync(part, end) is not null, cancellationToken))
+                await Tombstones.WriteAsync(store, part, cancellationToken);
+        }
+
         // An empty part takes the place of each lost one.
         foreach (var gap in gaps)
         {
             await using var filler = new CatalogueWriter(store, fsid, PartName.WholeLevel, gap.Range, time.GetUtcNow());
             await filler.CompleteAsync(cancellationToken);
-            await filler.ReplaceAsync(gap.Part is null ? [] : [gap.Part], cancellationToken);
+            await filler.MoveReceiptsAsync(gap.Part is null ? [] : [gap.Part], cancellationToken);
         }
     }
 

@@ -29,6 +29,10 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
 
     private readonly HashSet<ulong> _unrecorded = [];
 
+    /// <summary>Whether the last record of an inode is known to be current, so that no copy may come after it.
+    /// </summary>
+    public Func<ulong, Task<bool>> IsCurrent { get; init; } = _ => Task.FromResult(false);
+
     /// <summary>Whether the catalogue has no record at all of a salvaged inode.</summary>
     public bool IsUnrecorded(ulong ino) => _unrecorded.Contains(ino);
 
@@ -54,11 +58,15 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
         foreach (var same in members)
         {
             var records = known.GetValueOrDefault(same.Key, []);
-            salvaged.AddRange(Fit(
+            var fitted = Fit(
                 same.Select(member => records.Count > 0
                     ? member.Record
                     : member.Record with { Links = [paths.LinkOf(member.Path, member.Record)] }),
-                records));
+                records);
+            ulong maxSeq = fitted.Count > 0 && records is [.., var last] && await IsCurrent(same.Key)
+                ? Math.Max(last.Seq, 1) - 1
+                : ulong.MaxValue;
+            salvaged.AddRange(fitted.Select(record => record with { Seq = Math.Min(record.Seq, maxSeq) }));
         }
 
         _unrecorded.UnionWith(paths.Created.Select(directory => directory.Ino));

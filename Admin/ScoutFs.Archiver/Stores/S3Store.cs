@@ -161,7 +161,11 @@ internal sealed class S3Store : IObjectStore
     {
         var request = new DeleteObjectRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
         var done = await CallAsync("delete", key, end => _client.DeleteObjectAsync(request, end), cancellationToken);
-        if (string.Equals(done.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase))
+
+        // An earlier version of a damaged catalogue part may be intact.
+        if (string.Equals(done.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase)
+            && (ArchiveKeys.DamagedOf(key) == key
+                || await FindLengthAsync(ArchiveKeys.DamagedOf(key), cancellationToken) is null))
             await _versions.PurgeAsync(key, cancellationToken);
     }
 

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Volume.Offline.Repair;
@@ -27,8 +26,7 @@ internal sealed record InodeDescription(
     public bool IsDamaged => Inode.IsFile && Xattrs.ContainsKey(DamagedXattr);
 
     /// <summary>A comparison has found that its current data differs from the archive's checksum.</summary>
-    public bool IsCorrupt =>
-        IsDamaged && Xattrs[DamagedXattr].AsSpan().SequenceEqual(DamageMark.ValueFor(Inode.DataVersion));
+    public bool IsCorrupt => IsDamaged && DamageMark.SaysCorrupt(Xattrs[DamagedXattr], Inode.DataVersion);
 
     /// <summary>It is a file whose data_version has no copy, so a relaxed read does not describe it reliably.</summary>
     public bool HasNewVersion => Inode.IsFile && Tag?.Copy?.Version != Inode.DataVersion;

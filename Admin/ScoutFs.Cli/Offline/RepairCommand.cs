@@ -177,7 +177,7 @@ internal static class RepairCommand
 
         await using var devices = await OpenVolumeAsync(console, request, options, cancellationToken);
         var (meta, data) = devices;
-        options = options with { BadRanges = BadRangesOf(console, request, options.BadRanges, data) };
+        options = options with { BadRanges = BadRangesOf(request, options.BadRanges, data) };
         options = options with { Gaps = await FindOtherUseAsync(data, options, cancellationToken) };
 
         // A repair pairs its result with the data device, after which no mount would notice a mismatch.
@@ -224,7 +224,7 @@ internal static class RepairCommand
     }
 
     private static IReadOnlyList<ByteRange> BadRangesOf(
-        CliConsole console, Request request, IReadOnlyList<ByteRange> given, RawBlockDevice data)
+        Request request, IReadOnlyList<ByteRange> given, RawBlockDevice data)
     {
         if (given.FirstOrDefault(range => range.Start >= (ulong)data.SizeBytes) is { End: > 0 } beyond)
         {
@@ -239,9 +239,11 @@ internal static class RepairCommand
         var (bad, coveredBytes) = BadRanges.ReadMap(request.Map);
         if (coveredBytes < (ulong)data.SizeBytes)
         {
-            console.Note(
-                $"{request.Map} describes only {coveredBytes} of the {data.SizeBytes} bytes of {data.Name}, and the "
-                + "rest counts as good. Make sure that it is the map of the data device.");
+            throw new VolumeException(
+                FsError.Invalid,
+                $"{request.Map} describes only {coveredBytes} of the {data.SizeBytes} bytes of {data.Name}. Give the "
+                + "whole map of the data device. If the rest is known to be good, append the line "
+                + $"\"0x{coveredBytes:X} 0x{(ulong)data.SizeBytes - coveredBytes:X} +\".");
         }
 
         return [.. given, .. bad];

@@ -67,6 +67,8 @@ internal sealed class CliRepairAccidentTests
         await RefusedAsync(2, "line 1 is too long", "--bad-map", images.InDirectory("data.img"));
         await File.WriteAllTextAsync(map, Map.Replace("  -  ", "  x  ", StringComparison.Ordinal));
         await RefusedAsync(2, "line 6", "--bad-map", map);
+        await File.WriteAllTextAsync(map, Map[..Map.IndexOf("0x00040400", StringComparison.Ordinal)]);
+        await RefusedAsync(2, "describes only", "--bad-map", map);
         await File.WriteAllTextAsync(map, "# nothing\n");
         await RefusedAsync(2, "no area", "--bad-map", map);
 

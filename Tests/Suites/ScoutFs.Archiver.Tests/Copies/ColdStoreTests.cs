@@ -79,6 +79,18 @@ internal sealed class ColdStoreTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Verify_OfALostFileWhoseCopyHasGoneCold_KeepsTheLossOnRecord()
+    {
+        var site = await BeginAsync("a");
+        _ = await site.ReleaseAsync();
+        await site.DamageAsync('a', 10);
+        Assert.That((await site.VerifyAsync()).Faults, Is.Positive);
+        Freeze(site.Disks['a']);
+        Assert.That((await site.VerifyAsync()).Faults, Is.Positive);
+        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], SimulatedVolume.Fsid, None)).HasLostFiles);
+    }
+
+    [Test]
     public async Task Copies_InATierThatReadsWouldWarm_AreReadOnlyByVerify()
     {
         var site = await BeginAsync("a");

@@ -167,6 +167,90 @@ internal sealed class CatalogueRepairTests
     }
 
     [Test]
+    public async Task Part_ThatCannotBeCopiedBackYet_StaysInTheOtherStore()
+    {
+        await BeginAsync("ab", isCleaned: false);
+        string part = await FindPartAsync(13);
+        await HarmAsync(part, Harm.Deleted);
+        Disk.Accepts = key => key != part;
+        Assert.That(await RepairAsync(readsParts: false), Is.False);
+        Disk.Accepts = _ => true;
+        Assert.That(await _site.ReplicateAsync());
+        Assert.That(await ListAsync(), Has.Member(part));
+    }
+
+    [Test]
+    public async Task Part_ThatIsLostInAllStores_IsRepairedInAll([Values] Harm other)
+    {
+        await BeginAsync("ab", isCleaned: false);
+        string part = await FindPartAsync(13);
+        await HarmAsync(part, Harm.Deleted);
+        await HarmAsync(part, other, _site.Disks['b']);
+        Assert.That(await RepairAsync(readsParts: false));
+        Assert.That(await _site.ReplicateAsync());
+        Assert.That((await RebuildAsync(_site.Disks['b'])).Result.FaultCount, Is.Zero);
+    }
+
+    [Test]
+    public async Task Part_WithoutPermissionToDelete_IsRepairedOnlyIfMissing([Values(Harm.Deleted, Harm.Cut)] Harm harm)
+    {
+        await BeginAsync("a", isCleaned: false);
+        await HarmAsync(await FindPartAsync(13), harm);
+        Disk.DeniesDeleting = true;
+        Assert.That(await RepairAsync(readsParts: false), Is.EqualTo(harm == Harm.Deleted));
+        Assert.That(await ListProblemsAsync(), harm == Harm.Deleted ? Is.Empty : Has.One.Contain("may delete"));
+    }
+
+    [Test]
+    public async Task SalvagedCopy_OfAFileThatWasEmptiedSince_DoesNotBecomeCurrent()
+    {
+        await BeginAsync("a", isCleaned: false);
+        string part = await FindPartAsync(13);
+        _site.Volume.Write(13, "file13", []);
+        _ = await _site.RunOnceAsync();
+        await HarmAsync(part, Harm.Deleted);
+        Assert.That(await RepairAsync(readsParts: false));
+        Assert.That((await RebuildAsync(Disk)).Files["file13"], Is.Empty);
+    }
+
+    [Test]
+    public async Task Rebuild_FromAFurtherStore_CountsTheFilesThatWereNotArchived()
+    {
+        await BeginAsync("ab", isCleaned: false);
+        _site.Write(20);
+        _site.Volume.Oversized = 20;
+        _ = await _site.RunOnceAsync();
+        Assert.That((await RebuildAsync(_site.Disks['b'])).Result.OutdatedCount, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Head_LostWithTheNewestOrAllParts_FailsARebuildThatSalvagesAllData([Values] bool areAllLost)
+    {
+        await BeginAsync("a", isCleaned: false);
+        ulong first = areAllLost ? 0 : PartName.Of(await FindPartAsync(13)).Range.First;
+        foreach (string part in (await ListAsync()).Where(part => PartName.Of(part).Range.First >= first))
+            await HarmAsync(part, Harm.DeletedWithReceipt);
+        await Disk.WriteTextAsync(ArchiveKeys.Head(Fsid), "", None);
+        var (result, files) = await RebuildAsync(Disk);
+        Assert.That(result.FaultCount, Is.EqualTo(1));
+        Assert.That(files, Has.Count.EqualTo(Names.Length));
+    }
+
+    [Test]
+    public async Task Rebuild_WithMissingAndTruncatedCopies_NamesTheirFiles()
+    {
+        await BeginAsync("a", isCleaned: false);
+        await Disk.DeleteAsync((await _site.CopyOfAsync(15)).Key, None);
+        await Disk.WriteTextAsync((await _site.CopyOfAsync(13)).Key, "cut", None);
+        var (volume, said) = (new SimulatedVolume(), new List<string>());
+        volume.TouchRoot();
+        var rebuild = new VolumeRebuild(volume, Disk, said.Add) { Time = _site.Time };
+        await rebuild.RunAsync(Fsid, 7, long.MaxValue, parallelCount: 1, None);
+        Assert.That(rebuild.Result.FaultCount, Is.EqualTo(3));
+        Assert.That(said.Select(message => message.Split(' ')[0]), Is.EquivalentTo(Names[3..]));
+    }
+
+    [Test]
     public async Task Loss_AfterTheRetentionPeriod_IsNoLongerReported()
     {
         await BeginAsync("a", isCleaned: false);
@@ -267,16 +351,17 @@ internal sealed class CatalogueRepairTests
     private async Task<string> FindPartAsync(ulong ino) => await (await ListAsync()).ToAsyncEnumerable().SingleAsync(
         (part, end) => CatalogueReader.ReadAsync(Disk, [part], end).AnyAsync(record => record.Ino == ino, end));
 
-    private async Task HarmAsync(string part, Harm harm)
+    private async Task HarmAsync(string part, Harm harm, SimulatedStore? disk = null)
     {
-        byte[] bytes = [.. Disk.Objects[part]];
-        await Disk.DeleteAsync(part, None);
+        disk ??= Disk;
+        byte[] bytes = [.. disk.Objects[part]];
+        await disk.DeleteAsync(part, None);
         if (harm == Harm.DeletedWithReceipt)
-            await Disk.DeleteAsync(ArchiveKeys.ReceiptOf(part), None);
+            await disk.DeleteAsync(ArchiveKeys.ReceiptOf(part), None);
         if (harm <= Harm.DeletedWithReceipt)
             return;
         bytes[^5] ^= 1;
-        await using var writer = Disk.Create(part, 0);
+        await using var writer = disk.Create(part, 0);
         int length = harm switch { Harm.Emptied => 0, Harm.Cut => bytes.Length * 3 / 4, _ => bytes.Length };
         await writer.WriteAsync(bytes.AsMemory(0, length), None);
         await writer.CompleteAsync(None);

@@ -148,7 +148,7 @@ internal sealed class ReleaseExtentsTests : MountedFixture
         Assert.That(await Fs.ReleaseAsync(ino, 0, Block, await VersionAsync(ino), None), Is.EqualTo(FsError.None));
         Assert.That(await Fs.SyncAsync(None), Is.EqualTo(FsError.None));
         var before = await InodeAsync(ino);
-        await TruncateAsync(ino, Block);
+        Assert.That((await Fs.TruncateAsync(ino, Block, None)).Error, Is.EqualTo(FsError.None));
         var after = await InodeAsync(ino);
         Assert.That(after.MetaSeq.Value, Is.GreaterThan(before.MetaSeq.Value));
         Assert.That(after.DataSeq, Is.EqualTo(before.DataSeq));

@@ -23,6 +23,12 @@ public static class DamageMark
     public static byte[] ValueFor(ulong corruptVersion) =>
         Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"corrupt {corruptVersion}"));
 
+    /// <summary>Whether a value says that the data of a data_version is corrupt, also after later repairs.</summary>
+    public static bool SaysCorrupt(ReadOnlySpan<byte> value, ulong version) =>
+        value.StartsWith("corrupt "u8)
+        && ulong.TryParse(value["corrupt "u8.Length..], CultureInfo.InvariantCulture, out ulong corrupt)
+        && IsSameVersion(version, corrupt);
+
     /// <summary>Whether only repairs have raised a data_version since it was that of a copy.</summary>
     public static bool IsSameVersion(ulong version, ulong copied) =>
         version >= copied && (version - copied) % VersionStep == 0;
