@@ -26,6 +26,7 @@ internal sealed class ArchiveCheck
     private readonly ulong _fsid;
     private readonly ContentsArchive _contents;
     private readonly CopyRepair _repair;
+    private readonly InheritedCopies _inherited;
     private readonly ExcludedPaths _excluded;
     private readonly int _countParallel;
     private readonly Action<string> _report;
@@ -65,6 +66,7 @@ internal sealed class ArchiveCheck
         (_volume, _store, _fsid, _report, _time) = (volume, store, fsid, report, time);
         _contents = new ContentsArchive(volume, store, settings.ReadsBack);
         _repair = new CopyRepair(volume, fsid, _contents);
+        _inherited = new InheritedCopies(store, fsid);
         _excluded = new ExcludedPaths(settings.Exclude);
         _countParallel = settings.ParallelCount;
     }
@@ -223,6 +225,7 @@ internal sealed class ArchiveCheck
         var copy = inode.OfflineBlocks > 0 ? OfflineCopy.Of(file)
             : plan.Step == FileStep.Record && inode.IsFile && inode.Size > 0 ? tag?.Copy
             : null;
+        await _inherited.ProtectAsync(tag is { IsBorrowed: true } ? null : copy, cancellationToken);
         bool hasOther = false;
         if (last?.Copy is { } other && other.Key != copy?.Key)
         {

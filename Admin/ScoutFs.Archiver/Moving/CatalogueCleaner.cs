@@ -153,6 +153,7 @@ internal sealed class CatalogueCleaner
         result.IsPostponed = borrowed.IsRestoring;
         var containers = new ContainerCleaner(_volume, fsid, limit, borrowed, _time) { IsDry = isDry };
         _damagedContainers = containers.Damage;
+        var inherited = new InheritedCopies(_store, fsid);
         var census = new InodeCensus(_volume);
         var replaced = new ReplacedNames(_volume, _store, fsid, catalogue);
         await using var writer = MakeWriter(fsid, PartName.WholeLevel, parts);
@@ -161,6 +162,7 @@ internal sealed class CatalogueCleaner
         {
             result.InodeCount++;
             progress?.Invoke(result.InodeCount);
+            await inherited.ProtectAsync(isDry ? null : records[^1].Copy, cancellationToken);
             await WriteAsync(await SelectAsync(records));
         }
 

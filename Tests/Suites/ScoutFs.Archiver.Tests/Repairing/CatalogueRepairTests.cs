@@ -147,7 +147,7 @@ internal sealed class CatalogueRepairTests
     }
 
     [Test]
-    public async Task Format2_WithoutAPart_IsSalvagedByARebuild_AndProvedAfterAnUpgrade()
+    public async Task Format2_WithoutAPart_IsSalvagedAndProvedAfterAnUpgrade()
     {
         await BeginAsync("a", isCleaned: false, format: 2);
         Assert.That(Disk.Objects.Keys, Has.None.Match("/(receipts/|head)"));
@@ -248,6 +248,23 @@ internal sealed class CatalogueRepairTests
         await rebuild.RunAsync(Fsid, 7, long.MaxValue, parallelCount: 1, None);
         Assert.That(rebuild.Result.FaultCount, Is.EqualTo(3));
         Assert.That(said.Select(message => message.Split(' ')[0]), Is.EquivalentTo(Names[3..]));
+    }
+
+    [Test]
+    public async Task HeirMark_ThatTheStoreHasLost_IsWrittenAgain([Values] bool isCleaned)
+    {
+        const ulong Heir = 7;
+        await BeginAsync("a", isCleaned: false);
+        var volume = new SimulatedVolume { CommitsByItself = true };
+        volume.TouchRoot();
+        await new VolumeRebuild(volume, Disk, _ => { }).RunAsync(Fsid, Heir, long.MaxValue, parallelCount: 1, None);
+        var record = new InodeRecord { Ino = 100, Time = 1, Copy = await _site.CopyOfAsync(10) };
+        await CatalogueWriter.AppendAsync(Disk, Heir, [record], default, None);
+        await Disk.DeleteAsync(VolumeRecord.KeyOfHeir(Fsid, Heir), None);
+        await (isCleaned
+            ? new CatalogueCleaner(volume, Disk, new(default, default), _site.Time).CleanAsync(Heir, false, null, None)
+            : new ArchiveCheck(volume, Disk, Heir, _site.Archive, _ => { }, _site.Time).RunAsync(new(), None));
+        Assert.That(await VolumeRecord.IsHeirAsync(Disk, Fsid, Heir, None));
     }
 
     [Test]
