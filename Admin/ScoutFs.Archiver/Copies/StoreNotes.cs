@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Copies;
@@ -42,6 +43,8 @@ internal static class StoreNotes
         if (target.IsFirst && await CatalogueProof.FindHeadAsync(source, fsid, cancellationToken) is { } head
             && await CatalogueProof.FindHeadAsync(target, fsid, cancellationToken) is null)
             await CatalogueProof.WriteHeadAsync(target, fsid, head, cancellationToken);
+        if (source.IsFirst)
+            await VolumeClaims.CopyAsync(source, target, fsid, cancellationToken);
         await CopyReachedAsync(source, target, fsid, cancellationToken);
         await target.FlushAsync(cancellationToken);
     }

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -26,9 +27,46 @@ namespace ScoutFs.Archiver.Moving;
 internal sealed class VolumeClaims(IArchiveVolume volume, IObjectStore store, ulong number, ulong life)
 {
     private const string NoteWord = "claim";
+    private const string Text = "The volume has this claim.\n";
     private const int MaxAttempts = 8;
 
-    private readonly string _folder = ArchiveKeys.OfVolume(number) + "claims/";
+    private readonly string _folder = FolderOf(number);
+
+    /// <summary>Gives a further store the newest claims of the first, before it gets what was recorded under them.
+    /// </summary>
+    public static async Task CopyAsync(IObjectStore first, IObjectStore replica, ulong number, CancellationToken end)
+    {
+        var ours = await ListAsync(first, number, 0, end);
+        var theirs = await ListAsync(replica, number, 0, end);
+        ulong head = HeadOf(ours);
+        if (head <= HeadOf(theirs))
+            return;
+        foreach (var claim in ours.Where(claim => claim.Step == head))
+            await replica.WriteTextAsync(FolderOf(number) + claim.Name, Text, end);
+        foreach (var old in theirs.OrderByDescending(claim => claim.Step).Take(MaxAttempts))
+            await replica.DiscardAsync(FolderOf(number) + old.Name, end);
+    }
+
+    /// <summary>Whether an available further store has a claim that the volume should have, but lacks. Then the volume
+    /// and the first store were rolled back together.</summary>
+    public async Task<bool> IsTakenElsewhereAsync(CancellationToken cancellationToken)
+    {
+        foreach (var other in StoreSet.Of(store).All.Skip(1))
+        {
+            try
+            {
+                if (await other.CheckAsync(cancellationToken) is null
+                    && await new VolumeClaims(volume, other, number, life).IsTakenAsync(cancellationToken))
+                    return true;
+            }
+            catch (StoreException)
+            {
+                // Archiving continues without it.
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Whether the number belongs to a clone, or to the state before a rollback.</summary>
     public async Task<bool> IsTakenAsync(CancellationToken cancellationToken) =>
@@ -49,7 +87,7 @@ internal sealed class VolumeClaims(IArchiveVolume volume, IObjectStore store, ul
             var claim = new Claim(life, step, Guid.NewGuid());
             var outdated = held.Where(other => other.Life < life || (other.Life == life && other.Step + 1 < step));
             await volume.ChangeNotesAsync(claim.Note, outdated.Select(other => other.Note), cancellationToken);
-            await store.WriteTextAsync(_folder + claim.Name, "The volume has this claim.\n", cancellationToken);
+            await store.WriteTextAsync(_folder + claim.Name, Text, cancellationToken);
             await store.FlushAsync(cancellationToken);
             var rivals = (await ListStoredAsync(cancellationToken)).Where(other => other.Step + 1 >= step);
             if (!(await ListHeldAsync(cancellationToken)).IsSupersetOf(rivals))
@@ -76,8 +114,8 @@ internal sealed class VolumeClaims(IArchiveVolume volume, IObjectStore store, ul
         while (true)
         {
             var held = await ListHeldAsync(cancellationToken);
-            ulong head = stored.Select(claim => claim.Step).DefaultIfEmpty().Max();
-            ulong own = held.Where(claim => claim.Life == life).Select(claim => claim.Step).DefaultIfEmpty().Max();
+            ulong head = HeadOf(stored);
+            ulong own = HeadOf(held.Where(claim => claim.Life == life));
 
             // The store was rolled back, or was not the first one until now.
             if (own > head + 1)
@@ -93,9 +131,17 @@ internal sealed class VolumeClaims(IArchiveVolume volume, IObjectStore store, ul
         }
     }
 
-    private async Task<HashSet<Claim>> ListStoredAsync(CancellationToken cancellationToken) =>
-        await store.ListAsync(_folder, cancellationToken)
-            .Select(found => Claim.TryParse(life, found.Key[_folder.Length..]))
+    private static string FolderOf(ulong number) => ArchiveKeys.OfVolume(number) + "claims/";
+
+    private static ulong HeadOf(IEnumerable<Claim> claims) => claims.Select(claim => claim.Step).DefaultIfEmpty().Max();
+
+    private Task<HashSet<Claim>> ListStoredAsync(CancellationToken cancellationToken) =>
+        ListAsync(store, number, life, cancellationToken);
+
+    private static async Task<HashSet<Claim>> ListAsync(
+        IObjectStore store, ulong number, ulong life, CancellationToken cancellationToken) =>
+        await store.ListAsync(FolderOf(number), cancellationToken)
+            .Select(found => Claim.TryParse(life, found.Key[FolderOf(number).Length..]))
             .OfType<Claim>()
             .ToHashSetAsync(cancellationToken: cancellationToken);
 

@@ -63,7 +63,8 @@ internal sealed class VolumeEpoch
         for (ulong life = 0; ; life++)
         {
             var epoch = new VolumeEpoch(volume, store, fsid, life);
-            if (await epoch.InspectAsync(cancellationToken) is not var (reached, mark))
+            if (await epoch.InspectAsync(cancellationToken) is not var (reached, mark)
+                || await epoch._claims.IsTakenElsewhereAsync(cancellationToken))
                 continue;
             (epoch._reached, epoch.Earlier) = (reached, mark.Life < life ? unchecked(fsid + mark.Life) : null);
             return epoch;

@@ -268,6 +268,22 @@ internal sealed class CatalogueRepairTests
     }
 
     [Test]
+    public async Task VolumeAndFirstStore_RolledBackTogether_LeaveTheOtherStoresCopiesAlone()
+    {
+        await BeginAsync("ab", isCleaned: false);
+        Action[] rollbacks = [_site.Volume.TakeSnapshot(), Disk.TakeBackup()];
+        _site.Write(20);
+        _ = await _site.RunOnceAsync();
+        Array.ForEach(rollbacks, rollback => rollback());
+
+        _site.Volume.Write(20, "other", new byte[DataOf(20).Length]);
+        Assert.That(await _site.RunOnceAsync());
+        Assert.That((await VolumeEpoch.FindAsync(_site.Volume, Disk, None)).Number, Is.EqualTo(Fsid + 1));
+        foreach (var disk in _site.Disks.Values)
+            Assert.That((await RebuildAsync(disk)).Files["file20"], Is.EqualTo(DataOf(20)));
+    }
+
+    [Test]
     public async Task Loss_AfterTheRetentionPeriod_IsNoLongerReported()
     {
         await BeginAsync("a", isCleaned: false);
