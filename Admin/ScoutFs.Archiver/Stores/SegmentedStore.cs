@@ -184,22 +184,25 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
         await inner.FlushAsync(cancellationToken);
         if (await SumSegmentsAsync(key, manifest.Id, cancellationToken) != manifest.Bytes)
             throw new StoreException($"{Name} acknowledged the segments of {key}, but does not have them all.");
-        if (!mayReplace)
+        if (!mayReplace
+            && await inner.TryWriteNewTextAsync(SegmentManifest.KeyOf(key), manifest.ToText(), cancellationToken))
         {
-            if (!await inner.TryWriteNewTextAsync(SegmentManifest.KeyOf(key), manifest.ToText(), cancellationToken))
-                return false;
             await inner.FlushAsync(cancellationToken);
             await inner.DiscardAsync($"{Notes}{manifest.Id:n}", cancellationToken);
             return true;
         }
 
+        // An unreadable manifest leads to no copy, so it may always be replaced. Its segments stay.
         var old = await FindManifestAsync(key, cancellationToken);
+        if (old is not null && !mayReplace)
+            return false;
         if (old is not null)
             await WriteNoteAsync(key, old.Id, cancellationToken);
         await inner.WriteTextAsync(SegmentManifest.KeyOf(key), manifest.ToText(), cancellationToken);
         await inner.FlushAsync(cancellationToken);
         await inner.DiscardAsync($"{Notes}{manifest.Id:n}", cancellationToken);
-        await inner.DiscardAsync(key, cancellationToken);
+        if (mayReplace)
+            await inner.DiscardAsync(key, cancellationToken);
         if (old is not null && await FindManifestAsync(key, cancellationToken) == manifest)
             await DropSegmentsAsync(key, old.Id, cancellationToken);
         return true;
@@ -293,7 +296,7 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
         // The key is taken by a plain object as well as by a manifest.
         public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
             (_manifest is null
-                ? await inner.ReadTextAsync(SegmentManifest.KeyOf(key), cancellationToken) is null
+                ? await store.FindManifestAsync(key, cancellationToken) is null
                 : await inner.FindLengthAsync(key, cancellationToken) is null)
             && await PublishAsync(mayReplace: false, cancellationToken);
 

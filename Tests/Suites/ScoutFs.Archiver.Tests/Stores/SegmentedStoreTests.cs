@@ -51,6 +51,16 @@ internal sealed class SegmentedStoreTests
     }
 
     [Test]
+    public async Task Manifest_ThatCannotBeParsed_IsRepairedByTheScrub([Values("", "garbage")] string text)
+    {
+        var site = await BeginAsync("ab");
+        _ = await site.ReleaseAsync();
+        await site.Disks['a'].WriteTextAsync(SegmentManifest.KeyOf((await site.CopyOfAsync(Ino)).Key), text, None);
+        var scrub = await site.ScrubAsync();
+        Assert.That((scrub.Repaired, scrub.Unrepaired), Is.EqualTo((1L, 0L)));
+    }
+
+    [Test]
     public async Task Replacement_InterruptedAtEachCall_KeepsTheCopyAndLeavesNothingAfterCleaning()
     {
         var site = await BeginAsync("a");
