@@ -129,6 +129,7 @@ stop_archiver
 
 enter "scoutfs-archiver run --once"
 manual how-to/run-the-archiver "Verify the archive"
+manual how-to/run-the-archiver "Find corrupt files"
 scoutfs umount /mnt/archive
 
 # A copy of the metadata has the original's tags, and must leave its archive alone.
