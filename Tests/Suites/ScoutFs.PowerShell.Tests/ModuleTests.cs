@@ -110,7 +110,7 @@ internal sealed class ModuleTests
                     .Replace("S:", "$mount", StringComparison.Ordinal);
 
                 // These are for a volume that nobody has mounted.
-                if (cmdlet.Noun == "ScoutFsIdMap")
+                if (cmdlet.Noun == "ScoutFsIdMap" || cmdlet.Name == "Repair-ScoutFsVolume")
                     here = here.Replace("$meta $data", "$idleMeta $idleData", StringComparison.Ordinal);
                 _ = _shell.Run($"& {{ $WhatIfPreference = {isTried}; {here} }}");
             }
