@@ -8,4 +8,8 @@ internal sealed record CatalogueGap(string? Part, PartRange Range, string Messag
 {
     /// <summary>The store does not have the part at all.</summary>
     public bool IsMissing { get; init; }
+
+    /// <summary>The gap of a part that exists, but is damaged.</summary>
+    public static CatalogueGap OfDamage(string storeName, string part, PartRange range, string fault) =>
+        new(part, range, $"{part} in {storeName} is damaged: {fault}");
 }

@@ -54,6 +54,15 @@ internal static class CatalogueProof
         store.WriteTextAsync(
             ArchiveKeys.ReceiptOf(part), string.Concat(replaced.Select(key => key + "\n")), cancellationToken);
 
+    /// <summary>The same, but withdraws the receipt if another process has merged the part meanwhile.</summary>
+    public static async Task AddReceiptAsync(
+        IObjectStore store, string part, IEnumerable<string> replaced, CancellationToken cancellationToken)
+    {
+        await WriteReceiptAsync(store, part, replaced, cancellationToken);
+        if (await store.FindLengthAsync(part, cancellationToken) is null)
+            await store.DiscardAsync(ArchiveKeys.ReceiptOf(part), cancellationToken);
+    }
+
     /// <summary>The keys of the parts that have a receipt.</summary>
     public static async Task<HashSet<string>> ListReceiptsAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken)
@@ -77,9 +86,7 @@ internal static class CatalogueProof
             if (await store.FindLengthAsync(ArchiveKeys.ReceiptOf(part), cancellationToken) is not null)
                 continue;
             await store.FlushAsync(cancellationToken);
-            await WriteReceiptAsync(store, part, [], cancellationToken);
-            if (await store.FindLengthAsync(part, cancellationToken) is null)
-                await store.DiscardAsync(ArchiveKeys.ReceiptOf(part), cancellationToken);
+            await AddReceiptAsync(store, part, [], cancellationToken);
         }
 
         receipts.ExceptWith(parts);
@@ -124,13 +131,14 @@ internal static class CatalogueProof
         await foreach (var (key, bytes) in store.ListAsync(ArchiveKeys.Catalogue(fsid), cancellationToken))
         {
             if (PartName.TryParse(key) is { } name && FetchedPart.FindLengthFault(name, bytes) is { } fault)
-                gaps.Add(new CatalogueGap(key, name.Range, $"{key} in {store.Name} is damaged: {fault}"));
+                gaps.Add(CatalogueGap.OfDamage(store.Name, key, name.Range, fault));
         }
 
         return gaps;
     }
 
-    private static ulong LastOf(IEnumerable<string> parts) =>
+    /// <summary>The number of the last batch in some parts; 0: there are none.</summary>
+    public static ulong LastOf(IEnumerable<string> parts) =>
         parts.Select(part => PartName.Of(part).Range.Last).DefaultIfEmpty().Max();
 
     // Those of some parts that the receipt of a merged part lists.

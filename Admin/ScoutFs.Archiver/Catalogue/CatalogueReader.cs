@@ -87,13 +87,13 @@ internal static class CatalogueReader
         IReadOnlyList<string> segments,
         Action<CatalogueGap>? skip,
         CancellationToken cancellationToken) =>
-        GroupAsync(ReadAsync(store, segments, skip, cancellationToken).Where(record => record.Loss is null));
+        GroupAsync(ReadAsync(store, segments, skip, cancellationToken));
 
-    /// <summary>Groups ordered records by inode.</summary>
+    /// <summary>Groups ordered records by inode, without the records of losses.</summary>
     public static async IAsyncEnumerable<IReadOnlyList<InodeRecord>> GroupAsync(IAsyncEnumerable<InodeRecord> records)
     {
         var ofOne = new List<InodeRecord>();
-        await foreach (var record in records)
+        await foreach (var record in records.Where(record => record.Loss is null))
         {
             if (ofOne.Count > 0 && ofOne[0].Ino != record.Ino)
             {

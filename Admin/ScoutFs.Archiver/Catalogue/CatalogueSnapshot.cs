@@ -77,7 +77,7 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
     {
         foreach (var gap in Missing)
             skip(gap);
-        return CatalogueReader.GroupAsync(ReadAsync(skip, cancellationToken).Where(record => record.Loss is null));
+        return CatalogueReader.GroupAsync(ReadAsync(skip, cancellationToken));
     }
 
     /// <summary>The missing parts, and the damaged ones. Those without a checksum have to be read for that.</summary>

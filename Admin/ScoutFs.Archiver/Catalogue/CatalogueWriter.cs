@@ -146,9 +146,7 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
         {
             var own = PartName.Of(part).Range;
             var replaced = ranges.Where(source => source.Range.SharesInodes(own)).Select(source => source.Key);
-            await CatalogueProof.WriteReceiptAsync(store, part, replaced, cancellationToken);
-            if (await store.FindLengthAsync(part, cancellationToken) is null)
-                await store.DiscardAsync(ArchiveKeys.ReceiptOf(part), cancellationToken);
+            await CatalogueProof.AddReceiptAsync(store, part, replaced, cancellationToken);
         }
 
         await store.FlushAsync(cancellationToken);

@@ -123,10 +123,10 @@ internal sealed class FetchedPart : IAsyncDisposable
 
         void Report(string fault)
         {
-            string message = $"{_key} in {_storeName} is damaged: {fault}";
+            var gap = CatalogueGap.OfDamage(_storeName, _key, _name.Range, fault);
             if (skip is null)
-                throw new StoreException($"{message} Run \"scoutfs-archiver verify\".");
-            skip(new CatalogueGap(_key, _name.Range, message));
+                throw new StoreException($"{gap.Message} Run \"scoutfs-archiver verify\".");
+            skip(gap);
         }
     }
 

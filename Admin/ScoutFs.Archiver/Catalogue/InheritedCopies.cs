@@ -17,7 +17,7 @@ internal sealed class InheritedCopies(IObjectStore store, ulong heir)
     public async ValueTask ProtectAsync(CopyRecord? copy, CancellationToken cancellationToken)
     {
         if (copy is not null && ArchiveKeys.FsidOf(copy.Key) is { } origin && origin != heir
-            && _origins.TryAdd(origin, true) && !await VolumeRecord.IsHeirAsync(store, origin, heir, cancellationToken))
-            await VolumeRecord.AddHeirAsync(store, origin, heir, cancellationToken);
+            && _origins.TryAdd(origin, true))
+            await VolumeRecord.EnsureHeirAsync(store, origin, heir, cancellationToken);
     }
 }

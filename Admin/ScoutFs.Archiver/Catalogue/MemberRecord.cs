@@ -44,4 +44,15 @@ internal sealed record MemberRecord
     /// <summary>Its mtime, in seconds since 1970.</summary>
     [JsonPropertyName("mtime")]
     public long Mtime { get; init; }
+
+    /// <summary>The copy that it is in a container.</summary>
+    public CopyRecord ToCopy(string container) => new()
+    {
+        Key = container,
+        Version = Version,
+        Size = Bytes,
+        Bytes = Bytes,
+        Sha256 = Sha256,
+        Offset = Offset,
+    };
 }

@@ -84,6 +84,14 @@ internal sealed record VolumeRecord
         await store.FlushAsync(cancellationToken);
     }
 
+    /// <summary>The same, unless the store has that record already.</summary>
+    public static async Task EnsureHeirAsync(
+        IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken)
+    {
+        if (!await IsHeirAsync(store, fsid, heir, cancellationToken))
+            await AddHeirAsync(store, fsid, heir, cancellationToken);
+    }
+
     /// <summary>Whether a certain volume was rebuilt from the copies of another one.</summary>
     public static async Task<bool> IsHeirAsync(
         IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken) =>

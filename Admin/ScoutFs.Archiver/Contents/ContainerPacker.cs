@@ -136,15 +136,7 @@ internal sealed class ContainerPacker(
             return [];
         }
 
-        return index.Select(member => (member.Ino, new CopyRecord
-        {
-            Key = key,
-            Version = member.Version,
-            Size = member.Bytes,
-            Bytes = member.Bytes,
-            Sha256 = member.Sha256,
-            Offset = member.Offset,
-        }));
+        return index.Select(member => (member.Ino, member.ToCopy(key)));
     }
 
     private static MemberRecord MemberOf(NamedFile file, ReadOnlySpan<byte> data) => new()

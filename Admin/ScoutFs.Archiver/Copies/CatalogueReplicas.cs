@@ -96,7 +96,7 @@ internal static class CatalogueReplicas
                 await ((IObjectStore)replica).DiscardAsync(receipt, cancellationToken);
         }
 
-        ulong last = parts.Select(part => PartName.Of(part).Range.Last).DefaultIfEmpty().Max();
+        ulong last = CatalogueProof.LastOf(parts);
         if (await CatalogueProof.FindHeadAsync(replica, fsid, cancellationToken) != last)
             await CatalogueProof.WriteHeadAsync(replica, fsid, last, cancellationToken);
         await replica.FlushAsync(cancellationToken);

@@ -115,8 +115,8 @@ internal sealed class Replicator : IDisposable
         var volumes = new List<ulong> { _fsid };
         string? fault = isOwnOnly ? null : await AttemptAsync(async () =>
         {
-            volumes.AddRange(await StoreNotes.ListVolumesAsync(_stores.First, cancellationToken));
-            volumes.AddRange(await StoreNotes.ListVolumesAsync(replica, cancellationToken));
+            volumes.AddRange(await VolumeRecord.ListNumbersAsync(_stores.First, cancellationToken));
+            volumes.AddRange(await VolumeRecord.ListNumbersAsync(replica, cancellationToken));
             return true;
         });
         foreach (ulong fsid in volumes.Distinct())

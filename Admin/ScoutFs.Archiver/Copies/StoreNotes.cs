@@ -13,10 +13,6 @@ namespace ScoutFs.Archiver.Copies;
 /// <summary>Copies the small objects that a store needs to be usable without the others.</summary>
 internal static class StoreNotes
 {
-    /// <summary>Numbers of the volumes that a store has copies of.</summary>
-    public static Task<IReadOnlyList<ulong>> ListVolumesAsync(IObjectStore store, CancellationToken cancellation) =>
-        VolumeRecord.ListNumbersAsync(store, cancellation);
-
     /// <summary>Copies those of a volume that the target lacks.</summary>
     public static async Task CopyAsync(
         ArchiveStore source, ArchiveStore target, ulong fsid, CancellationToken cancellationToken)

@@ -177,7 +177,7 @@ internal sealed class StoreSetup : IDisposable
             Mark.Id, [.. _found.Select(store => store.Settings)], _open, TimeProvider.System);
         foreach (var source in stores.All.Skip(1))
         {
-            foreach (ulong fsid in await StoreNotes.ListVolumesAsync(source, cancellationToken))
+            foreach (ulong fsid in await VolumeRecord.ListNumbersAsync(source, cancellationToken))
                 await StoreNotes.CopyAsync(source, stores.First, fsid, cancellationToken);
         }
     }

@@ -21,9 +21,8 @@ internal static class FormatUpgrade
         var mark = await StoreMark.ReadAsync(store, cancellationToken);
         if (mark.Format == StoreMark.CurrentFormat)
             return false;
-        var volumes = await VolumeRecord.ListAsync(store, cancellationToken);
-        var running = await MoverGroup.FindRunningAsync(
-            store, [.. volumes.Select(volume => Convert.ToUInt64(volume.Fsid, 16))], time, cancellationToken);
+        var volumes = await VolumeRecord.ListNumbersAsync(store, cancellationToken);
+        var running = await MoverGroup.FindRunningAsync(store, volumes, time, cancellationToken);
         if (running.Count > 0)
         {
             throw new StoreException(
@@ -38,8 +37,8 @@ internal static class FormatUpgrade
         // The archivers complete this if it is interrupted.
         foreach (var one in StoreSet.Of(store).All)
         {
-            foreach (var volume in volumes)
-                await CatalogueProof.UpdateReceiptsAsync(one, Convert.ToUInt64(volume.Fsid, 16), cancellationToken);
+            foreach (ulong fsid in volumes)
+                await CatalogueProof.UpdateReceiptsAsync(one, fsid, cancellationToken);
             await one.FlushAsync(cancellationToken);
         }
 

@@ -94,8 +94,8 @@ internal sealed class VolumeEpoch
     {
         if (await HasEndedAsync(cancellationToken))
             throw Diverged();
-        if (Earlier is { } earlier && !await VolumeRecord.IsHeirAsync(_store, earlier, Number, cancellationToken))
-            await VolumeRecord.AddHeirAsync(_store, earlier, Number, cancellationToken);
+        if (Earlier is { } earlier)
+            await VolumeRecord.EnsureHeirAsync(_store, earlier, Number, cancellationToken);
         if (!await _claims.TryAddAsync(cancellationToken))
             throw Diverged();
     }

@@ -178,7 +178,7 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
                 .MaxBy(name => name.Range.Last)?.Time;
         var containers = new ContainerStore(store);
         var members = new List<(string, InodeRecord)>();
-        await foreach (var (key, _) in store.ListAsync(ArchiveKeys.OfVolume(fsid) + "indexes/", cancellationToken))
+        await foreach (var (key, _) in store.ListAsync(ContainerKey.Indexes(fsid), cancellationToken))
         {
             if (ContainerKey.TryParse(key) is not var (first, generation, time)
                 || (gaps.Count == 0 && (named.ContainsKey(first) || time < since))
@@ -214,15 +214,7 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
         Size = member.Bytes,
         Mtime = new RecordTime(member.Mtime, 0),
         Crtime = new RecordTime(member.Mtime, 0),
-        Copy = new CopyRecord
-        {
-            Key = container,
-            Version = member.Version,
-            Size = member.Bytes,
-            Bytes = member.Bytes,
-            Sha256 = member.Sha256,
-            Offset = member.Offset,
-        },
+        Copy = member.ToCopy(container),
     };
 
     // A hole at the end of the file leaves no trace in its map.
