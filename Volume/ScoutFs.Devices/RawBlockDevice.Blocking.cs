@@ -118,6 +118,8 @@ public sealed partial class RawBlockDevice
 
         public bool IsWritable => device.IsWritable;
 
+        public bool IsWriteThrough => device.IsWriteThrough;
+
         public ValueTask<FsError> ReadAsync(
             long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken)
         {

@@ -45,6 +45,9 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         IsWritable = options.Access == DeviceAccess.ReadWrite;
         IsDiscarding = IsWritable && (options.Discards ?? isImage) && CanDiscard(handle, isImage);
         IsImage = isImage;
+
+        // Windows leaves FUA to the storage driver, which may ignore it.
+        IsWriteThrough = OperatingSystem.IsLinux() && options.HasOtherWriters && !isImage;
         Note = note;
         _handle = handle;
         _mayHaveHoles = isImage;
@@ -68,6 +71,9 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 
     /// <inheritdoc/>
     public bool IsDiscarding { get; }
+
+    /// <inheritdoc/>
+    public bool IsWriteThrough { get; }
 
     /// <inheritdoc/>
     public bool KnowsHoles => _mayHaveHoles;

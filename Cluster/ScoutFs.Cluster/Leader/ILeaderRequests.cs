@@ -30,6 +30,11 @@ public interface ILeaderRequests
     /// NoSpace, or a device or corruption error.</returns>
     ValueTask<FsError> CommitLogTreesAsync(ulong rid, LogTrees logTrees, CancellationToken cancellationToken);
 
+    /// <summary>Stores the state of a mount's open transaction, which stays open.</summary>
+    /// <returns>None and a new seq; otherwise as <see cref="CommitLogTreesAsync"/>.</returns>
+    ValueTask<(FsError Error, ulong Seq)> CheckpointLogTreesAsync(
+        ulong rid, LogTrees logTrees, CancellationToken cancellationToken);
+
     /// <summary>Allocates up to <paramref name="count"/> inode numbers; 0 if none are left.</summary>
     ValueTask<(FsError Error, WireInodeRange Range)> AllocateInodesAsync(
         ulong rid, ulong count, CancellationToken cancellationToken);

@@ -630,14 +630,14 @@ internal sealed class LeaderCommit : IDisposable
         var meta = _meta.Blocking;
         var error = await Writer.WriteAllAsync(CancellationToken.None);
         if (error == FsError.None)
-            error = await meta.FlushAsync(CancellationToken.None);
+            error = await meta.FlushOwnWritesAsync(CancellationToken.None);
         if (error != FsError.None)
             return error;
         var block = _superBlock.Memory[..FormatConstants.SmallBlockBytes];
         block.Span.Clear();
         Disk.Ref<SuperBlock>(block.Span) = _super;
         error = await SmallBlocks.WriteAsync(meta, FormatConstants.SuperBlkno, block, CancellationToken.None);
-        return error == FsError.None ? await meta.FlushAsync(CancellationToken.None) : error;
+        return error == FsError.None ? await meta.FlushOwnWritesAsync(CancellationToken.None) : error;
     }
 
     private void Publish()

@@ -285,20 +285,15 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
 
     /// <inheritdoc/>
     public async ValueTask<FsError> CommitLogTreesAsync(
+        ulong rid, LogTrees logTrees, CancellationToken cancellationToken) =>
+        await CheckCommitAsync(await _logTrees.CommitAsync(rid, logTrees, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<(FsError Error, ulong Seq)> CheckpointLogTreesAsync(
         ulong rid, LogTrees logTrees, CancellationToken cancellationToken)
     {
-        var error = await _logTrees.CommitAsync(rid, logTrees, cancellationToken);
-
-        // NotFound only means that the mount named the wrong transaction.
-        if (error == FsError.NotFound || !IsDamage(error))
-            return error;
-
-        // This node's own mount relies on the leader to flush its blocks. A failed flush may have lost them before they
-        // were read here; in that case the mount rewrites them.
-        if (await _meta.FlushAsync(cancellationToken) != FsError.None)
-            return FsError.Io;
-        _ = _damaged.TrySetResult();
-        return error;
+        var (error, seq) = await _logTrees.CheckpointAsync(rid, logTrees, cancellationToken);
+        return (await CheckCommitAsync(error, cancellationToken), seq);
     }
 
     /// <inheritdoc/>
@@ -466,5 +461,19 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         if (await Recovery.LocksRecovered.OrCancelledAsync(either.Token) == FsError.None)
             return FsError.None;
         return _stopping.IsCancellationRequested ? FsError.Isolated : FsError.Cancelled;
+    }
+
+    private async ValueTask<FsError> CheckCommitAsync(FsError error, CancellationToken cancellationToken)
+    {
+        // NotFound only means that the mount named the wrong transaction.
+        if (error == FsError.NotFound || !IsDamage(error))
+            return error;
+
+        // This node's own mount relies on the leader to flush its blocks. A failed flush may have lost them before they
+        // were read here; in that case the mount rewrites them.
+        if (await _meta.FlushAsync(cancellationToken) != FsError.None)
+            return FsError.Io;
+        _ = _damaged.TrySetResult();
+        return error;
     }
 }

@@ -78,6 +78,22 @@ internal sealed class LogTreesService
             : await _commit.RunAsync(transaction => CommitAsync(transaction, rid, logTrees), cancellationToken);
     }
 
+    /// <summary>Stores the state of a mount's open transaction, and leaves its allocators and srch file to it.
+    /// </summary>
+    /// <remarks>The item's max_item_seq gets a new seq, by which a repair orders the versions of the item.</remarks>
+    /// <returns>None and that seq; Io if the transaction is not open; otherwise as the commit.</returns>
+    public ValueTask<(FsError Error, ulong Seq)> CheckpointAsync(
+        ulong rid, LogTrees logTrees, CancellationToken cancellationToken) => _commit.RunAsync<ulong>(
+        async transaction =>
+        {
+            var error = Accept(transaction, rid, ref logTrees, out bool isCommitted);
+            if (error != FsError.None || isCommitted)
+                return (error.Or(FsError.Io), 0);
+            logTrees.MaxItemSeq = Math.Max(logTrees.MaxItemSeq, transaction.NextSeq());
+            return (await transaction.StoreLogTreesAsync(logTrees), logTrees.MaxItemSeq);
+        },
+        cancellationToken);
+
     /// <summary>Returns the seq up to which every transaction is committed; all later ones have greater seqs.</summary>
     public ValueTask<(FsError Error, ulong Seq)> GetLastSeqAsync(CancellationToken cancellationToken) =>
         _commit.InspectAsync<ulong>(
@@ -225,6 +241,18 @@ internal sealed class LogTreesService
 
     private static async ValueTask<FsError> CommitAsync(LeaderTransaction transaction, ulong rid, LogTrees logTrees)
     {
+        var error = Accept(transaction, rid, ref logTrees, out bool isCommitted);
+        if (error != FsError.None || isCommitted)
+            return error;
+        (error, var log) = await LogTreesRelease.RotateSrchAsync(transaction, logTrees, SrchRotateBlocks);
+        log.CommitTransSeq = log.GetTransSeq;
+        return error == FsError.None ? await transaction.StoreLogTreesAsync(log) : error;
+    }
+
+    // Checks a record that a mount has sent, and restores the fields that belong to the leader.
+    private static FsError Accept(LeaderTransaction transaction, ulong rid, ref LogTrees logTrees, out bool isCommitted)
+    {
+        isCommitted = false;
         if (logTrees.Rid != rid)
             return FsError.Io;
 
@@ -233,7 +261,8 @@ internal sealed class LogTreesService
             return FsError.Isolated;
         if (!transaction.Logs.TryGetValue(new LogTreesKey(rid, logTrees.Nr), out var stored))
             return FsError.NotFound;
-        if (stored.CommitTransSeq == logTrees.GetTransSeq)
+        isCommitted = stored.CommitTransSeq == logTrees.GetTransSeq;
+        if (isCommitted)
             return FsError.None;
         if (stored.GetTransSeq != logTrees.GetTransSeq || stored.IsFinalized)
             return FsError.Io;
@@ -241,8 +270,7 @@ internal sealed class LogTreesService
         logTrees.FinalizeSeq = stored.FinalizeSeq;
         logTrees.DataAllocZones = stored.DataAllocZones;
         logTrees.DataAllocZoneBlocks = stored.DataAllocZoneBlocks;
-        var (error, log) = await LogTreesRelease.RotateSrchAsync(transaction, logTrees, SrchRotateBlocks);
-        log.CommitTransSeq = log.GetTransSeq;
-        return error == FsError.None ? await transaction.StoreLogTreesAsync(log) : error;
+        logTrees.CommitTransSeq = stored.CommitTransSeq;
+        return FsError.None;
     }
 }

@@ -43,6 +43,9 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
     public bool IsDiscarding => _device.IsDiscarding;
 
     /// <inheritdoc/>
+    public bool IsWriteThrough => _device.IsWriteThrough;
+
+    /// <inheritdoc/>
     public bool KnowsHoles => IAllocatedRanges.Knows(_device);
 
     /// <inheritdoc/>

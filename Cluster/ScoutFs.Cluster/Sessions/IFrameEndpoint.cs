@@ -40,8 +40,11 @@ public enum LinkFeatures : ulong
     /// <summary>The command for file locks.</summary>
     FileLocks = 16,
 
+    /// <summary>The command for checkpoints.</summary>
+    Checkpoints = 32,
+
     /// <summary>All extensions that this release supports.</summary>
-    All = ShareModes | Notices | FileLocks,
+    All = ShareModes | Notices | FileLocks | Checkpoints,
 }
 
 /// <summary>A connection as one of its ends sees it.</summary>

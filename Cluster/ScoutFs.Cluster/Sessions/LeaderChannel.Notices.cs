@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
@@ -32,15 +31,6 @@ public sealed partial class LeaderChannel : IChangeNotices
 
         var (error, response) = await CallAsync<WireNotice>(call, CancellationToken.None);
         return error != FsError.None || response.IsWatched != 0;
-    }
-
-    // A new leader may not support the command. Called with _mutex held.
-    private void WithdrawNotices()
-    {
-        var withdrawn = new List<object>();
-        _session.Withdraw(WireCommand.Notice, withdrawn);
-        foreach (object call in withdrawn)
-            _ = ((PendingCall)call).TrySetResult(FsError.Cancelled);
     }
 
     private async Task AckNoticeAsync(ulong token, WireNotice notice)

@@ -46,6 +46,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     private bool _isIsolated;
     private bool _isResumed;
     private volatile bool _isLedByLinux;
+    private volatile bool _hasCheckpoints;
 
     /// <summary>Creates the channel of a mount that has not contacted a leader yet.</summary>
     /// <param name="fsid">Volume.</param>
@@ -98,6 +99,9 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
                 return _shares.IsServed;
         }
     }
+
+    /// <inheritdoc/>
+    public bool HasCheckpoints => _hasCheckpoints;
 
     /// <summary>The leader that was contacted last runs the kernel module; set before <see cref="Connect"/>.</summary>
     public bool IsLedByLinux
@@ -254,6 +258,22 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         return error == FsError.Io && IsLedByLinux && await IsCommitted(logTrees, cancellationToken)
             ? FsError.None
             : error;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<(FsError Error, ulong Seq)> CheckpointLogTreesAsync(
+        LogTrees logTrees, CancellationToken cancellationToken)
+    {
+        PendingCall call;
+        lock (_mutex)
+        {
+            if (!_hasCheckpoints)
+                return (FsError.Unsupported, 0);
+            call = Submit(WireCommand.CheckpointLogTrees, Disk.Bytes(in logTrees));
+        }
+
+        var (error, seq) = await CallAsync<Le64>(call, cancellationToken);
+        return (error, seq);
     }
 
     /// <inheritdoc/>
@@ -420,7 +440,10 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
             // The new leader may not support these commands. If it does, open files are reported before locks.
             _session.Withdraw(WireCommand.Share);
             _session.Withdraw(WireCommand.ShareReport);
-            WithdrawNotices();
+            Withdraw(WireCommand.Notice, FsError.Cancelled);
+            _hasCheckpoints = link.Features.HasFlag(LinkFeatures.Checkpoints);
+            if (!_hasCheckpoints)
+                Withdraw(WireCommand.CheckpointLogTrees, FsError.Unsupported);
             _session.Withdraw(WireCommand.FileLock);
             FileLocks.OnNewLeader(link.Features.HasFlag(LinkFeatures.FileLocks));
             _shares.OnNewLeader(link.Features.HasFlag(LinkFeatures.ShareModes));
@@ -428,6 +451,15 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
 
         _session.Accept(greeting.ServerTerm);
         return true;
+    }
+
+    /// <summary>Fails the pending calls of a command. Called with <c>_mutex</c> held.</summary>
+    private void Withdraw(WireCommand command, FsError error)
+    {
+        var withdrawn = new List<object>();
+        _session.Withdraw(command, withdrawn);
+        foreach (object call in withdrawn)
+            _ = ((PendingCall)call).TrySetResult(error);
     }
 
     /// <summary>Handles a share mode response or recall. Called with <c>_mutex</c> held.</summary>

@@ -182,6 +182,8 @@ internal sealed class LeaderSession
             return connection.Features.HasFlag(LinkFeatures.FileLocks) && OnFileLock(received);
         if (received.Command == WireCommand.Notice)
             return connection.Features.HasFlag(LinkFeatures.Notices) && OnNotice(received);
+        if (received.Command == WireCommand.CheckpointLogTrees && !received.IsResponse)
+            return connection.Features.HasFlag(LinkFeatures.Checkpoints) && OnRequest(received);
         return received.IsResponse ? OnResponse(received) : OnRequest(received);
     }
 
@@ -277,6 +279,10 @@ internal sealed class LeaderSession
                     _ = AnswerAsync(command, id, requests.CommitLogTreesAsync(
                         Rid, Disk.Ref<LogTrees>(payload), stopping));
                     return true;
+                case WireCommand.CheckpointLogTrees when IsExactly<LogTrees>(received):
+                    _ = AnswerSeqAsync(command, id, requests.CheckpointLogTreesAsync(
+                        Rid, Disk.Ref<LogTrees>(payload), stopping));
+                    return true;
                 case WireCommand.AllocInodes when IsExactly<Le64>(received):
                     _ = AnswerAsync(command, id, requests.AllocateInodesAsync(
                         Rid, Disk.Ref<Le64>(payload), stopping));
@@ -285,7 +291,7 @@ internal sealed class LeaderSession
                     _ = AnswerAsync(command, id, requests.GetRootsAsync(Rid, stopping));
                     return true;
                 case WireCommand.GetLastSeq when payload.IsEmpty:
-                    _ = AnswerSeqAsync(id, requests.GetLastSeqAsync(Rid, stopping));
+                    _ = AnswerSeqAsync(command, id, requests.GetLastSeqAsync(Rid, stopping));
                     return true;
                 case WireCommand.SrchGetCompact when payload.IsEmpty:
                     _ = AnswerAsync(command, id, requests.GetSrchCompactAsync(Rid, stopping));
@@ -379,14 +385,14 @@ internal sealed class LeaderSession
         }
     }
 
-    private async Task AnswerSeqAsync(ulong id, ValueTask<(FsError Error, ulong Seq)> result)
+    private async Task AnswerSeqAsync(WireCommand command, ulong id, ValueTask<(FsError Error, ulong Seq)> result)
     {
         try
         {
             var (error, seq) = await result;
             Le64 wire = seq;
             if (IsAnswer(error))
-                Respond(WireCommand.GetLastSeq, id, error, Disk.Bytes(in wire));
+                Respond(command, id, error, Disk.Bytes(in wire));
         }
         catch (Exception exception)
         {

@@ -39,6 +39,9 @@ internal sealed class TimedDevice : IBlockDevice, IAllocatedRanges
     public bool IsDiscarding => _device.IsDiscarding;
 
     /// <inheritdoc/>
+    public bool IsWriteThrough => _device.IsWriteThrough;
+
+    /// <inheritdoc/>
     public bool KnowsHoles => IAllocatedRanges.Knows(_device);
 
     /// <inheritdoc/>

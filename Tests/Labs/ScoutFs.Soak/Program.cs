@@ -41,6 +41,8 @@ internal static class Program
                                 writes; few power cuts
                        recover  cut the power at every write of a recovery
                        versions like crash, overwriting a few files while an archive agent copies them
+                       overlap  like crash, versions, merge and full by turns, while another caller starts fsyncs,
+                                so that operations run during checkpoints
                        discard  like crash, replacing a few files continuously while free blocks are discarded;
                                 every other seed uses slow disks
                        full     like crash, on volumes that repeatedly run out of data space (even seeds) or
@@ -399,8 +401,8 @@ internal static class Program
     {
         private static readonly string[] Machines =
         [
-            "crash", "slow", "merge", "flush", "recover", "versions", "discard", "full", "errors", "model", "cluster",
-            "mixed", "threads", "room", "damage", "windows",
+            "crash", "slow", "merge", "flush", "recover", "versions", "overlap", "discard", "full", "errors", "model",
+            "cluster", "mixed", "threads", "room", "damage", "windows",
         ];
 
         public string Machine { get; private init; } = "crash";
@@ -474,6 +476,23 @@ internal static class Program
                 case "versions":
                     crash = crash with { Profile = WorkloadProfile.Versions, RecoverPerMille = 100 };
                     return new CrashMachine(subject, crash).Run;
+                case "overlap":
+                    crash = crash with
+                    {
+                        Latency = new SimLatency(2000, 10_000, 2),
+                        SyncBesidePerMille = 400,
+                        PausePerMille = 10,
+                        RecoverPerMille = 100,
+                    };
+                    var filling = crash with { Profile = WorkloadProfile.Filling, IsFilling = true };
+                    CrashMachine[] machines =
+                    [
+                        new(subject, crash with { FailPerMillion = 2000 }),
+                        new(subject, crash with { Profile = WorkloadProfile.Versions }),
+                        new(VolumeSubject.Busy, crash),
+                        new(VolumeSubject.SmallData, filling),
+                    ];
+                    return seed => machines[seed % 4].Run(seed);
                 case "discard":
                     crash = crash with
                     {

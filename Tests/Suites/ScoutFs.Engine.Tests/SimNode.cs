@@ -55,6 +55,8 @@ internal sealed class SimNode
 
     public ulong TraceHash => _scheduler.TraceHash;
 
+    public DateTimeOffset Now => _time.GetUtcNow();
+
     public void Run(Func<Task> main) => _scheduler.Run(main);
 
     public async Task FormatAsync() => await TestNode.FormatAsync(Open(_meta), Open(_data));

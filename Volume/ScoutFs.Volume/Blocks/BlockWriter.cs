@@ -19,9 +19,9 @@ namespace ScoutFs.Volume.Blocks;
 /// </remarks>
 public sealed class BlockWriter : IDisposable
 {
-    // Blocks per I/O request (1 MiB) and requests in flight (enough to keep a disk busy).
+    // Blocks per I/O request (1 MiB) and requests in flight (enough for the latency of an array).
     private const int MaxVector = 16;
-    private const int MaxInFlight = 4;
+    private const int MaxInFlight = 64;
 
     // Constant after construction.
     private readonly IBlockDevice _device;
@@ -124,7 +124,11 @@ public sealed class BlockWriter : IDisposable
     /// (<see cref="IBlockDevice.Blocking"/>).</remarks>
     /// <returns>None if every block was written; the blocks are not flushed and stay dirty until <see cref="Forget"/>.
     /// Otherwise Io or ReadOnly; no write remains in flight, and the call may be retried.</returns>
-    public async ValueTask<FsError> WriteAllAsync(CancellationToken cancellationToken)
+    public ValueTask<FsError> WriteAllAsync(CancellationToken cancellationToken) =>
+        WriteAllAsync(mayBlock: true, cancellationToken);
+
+    /// <summary>Like the other overload, but blocks the calling thread only if that is allowed.</summary>
+    public async ValueTask<FsError> WriteAllAsync(bool mayBlock, CancellationToken cancellationToken)
     {
         _order.Clear();
         _order.AddRange(_dirty.Keys);
@@ -142,7 +146,7 @@ public sealed class BlockWriter : IDisposable
             for (; i < end; i++)
                 vector.Add(Seal(_dirty[_order[i]]));
             long offset = (long)(first * FormatConstants.LargeBlockBytes);
-            if (isLast)
+            if (isLast && mayBlock)
                 result = await _device.Blocking.WriteAsync(offset, vector, cancellationToken);
             else
                 _inFlight.Enqueue(_device.WriteAsync(offset, vector, cancellationToken).AsTask());

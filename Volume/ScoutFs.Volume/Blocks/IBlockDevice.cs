@@ -40,6 +40,9 @@ public interface IBlockDevice : IAsyncDisposable
     /// open.</summary>
     bool IsDiscarding => false;
 
+    /// <summary>Whether every write is durable when it completes. Constant while open.</summary>
+    bool IsWriteThrough => false;
+
     /// <summary>A synchronous view of the device, for callers that have nothing to do until the I/O
     /// completes.</summary>
     /// <remarks>Calls may block the calling thread for the whole I/O and return a completed task. Never use this view
@@ -68,6 +71,10 @@ public interface IBlockDevice : IAsyncDisposable
     /// <summary>Makes every write that completed before the call durable.</summary>
     /// <returns>None, Io or ReadOnly.</returns>
     ValueTask<FsError> FlushAsync(CancellationToken cancellationToken);
+
+    /// <summary>Like <see cref="FlushAsync"/>, but only for the writes that were made through this instance.</summary>
+    ValueTask<FsError> FlushOwnWritesAsync(CancellationToken cancellationToken) =>
+        IsWriteThrough ? new(FsError.None) : FlushAsync(cancellationToken);
 
     /// <summary>Discards a range (TRIM, UNMAP or hole punching). Its contents are undefined until it is written again,
     /// and the device may release its backing storage.</summary>

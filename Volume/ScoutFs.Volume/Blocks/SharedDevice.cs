@@ -58,7 +58,10 @@ public sealed class SharedDevice
         {
             user.Begun++;
             user.InFlight++;
-            user.Since ??= _failures;
+
+            // No flush can lose a write that goes through the cache.
+            if (!_device.IsWriteThrough)
+                user.Since ??= _failures;
         }
     }
 
@@ -234,6 +237,8 @@ public sealed class SharedDevice
 
         public bool IsDiscarding => _device.IsDiscarding;
 
+        public bool IsWriteThrough => _pair is null && _device.IsWriteThrough;
+
         public bool KnowsHoles => IAllocatedRanges.Knows(_device);
 
         public IBlockDevice Blocking { get; }
@@ -241,13 +246,19 @@ public sealed class SharedDevice
         public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
             IAllocatedRanges.TryFind(_device, fromBytes, out startBytes, out endBytes);
 
+        // The second user of a pair may read blocks that the first is still writing.
+        private Task AwaitedWrites => _pair is { } pair && pair.FirstUser != _user ? pair.Writes : Task.CompletedTask;
+
         public ValueTask<FsError> ReadAsync(
-            long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
-            _device.ReadAsync(offsetBytes, buffer, cancellationToken);
+            long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) => AwaitedWrites.IsCompleted
+            ? _device.ReadAsync(offsetBytes, buffer, cancellationToken)
+            : ReadAfterWritesAsync(offsetBytes, [buffer], cancellationToken);
 
         public ValueTask<FsError> ReadAsync(
             long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken) =>
-            _device.ReadAsync(offsetBytes, buffers, cancellationToken);
+            AwaitedWrites.IsCompleted
+                ? _device.ReadAsync(offsetBytes, buffers, cancellationToken)
+                : ReadAfterWritesAsync(offsetBytes, buffers, cancellationToken);
 
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
         public async ValueTask<FsError> WriteAsync(
@@ -292,8 +303,18 @@ public sealed class SharedDevice
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
+        private async ValueTask<FsError> ReadAfterWritesAsync(
+            long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken)
+        {
+            await AwaitedWrites;
+            return await _device.ReadAsync(offsetBytes, buffers, cancellationToken);
+        }
+
         private async ValueTask<FsError> FlushBothAsync(SharedFlushPair pair, CancellationToken cancellationToken)
         {
+            if (await pair.Writes != FsError.None)
+                return FsError.Io;
+
             var error = await _shared.FlushAsync(_device, _user, pair, cancellationToken);
 
             // Map any error from the other devices to Io. Their errors, including NoSpace, do not describe this device.

@@ -14,6 +14,7 @@ namespace ScoutFs.Volume.Blocks;
 /// </remarks>
 public sealed class SharedFlushPair
 {
+    private volatile Task<FsError> _writes = Task.FromResult(FsError.None);
     private volatile Task<FsError> _others = Task.FromResult(FsError.None);
 
     /// <summary>Made by <see cref="SharedDevice.OpenPair"/>.</summary>
@@ -26,6 +27,14 @@ public sealed class SharedFlushPair
 
     /// <summary>The view that flushes for both users.</summary>
     public IBlockDevice Second { get; internal set; } = null!;
+
+    /// <summary>Completes when the first user has written and flushed the blocks that it has told the second about. The
+    /// second user's reads and flushes start after it, and its flushes fail while it has an error.</summary>
+    public Task<FsError> Writes
+    {
+        get => _writes;
+        set => _writes = value;
+    }
 
     /// <summary>Completes when the first user's writes to other devices are durable. The second user's flushes wait for
     /// it.</summary>

@@ -23,8 +23,8 @@ internal struct BumpDataVersionOperation(ulong ino, FileIoContext data) : IOpera
     /// yet.</summary>
     public bool MustCommit { get; private set; }
 
-    /// <summary>Number of commits that had completed when the operation ran.</summary>
-    public long CommitCount { get; private set; }
+    /// <summary>The generation that must be durable.</summary>
+    public ulong Generation { get; private set; }
 
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
@@ -34,7 +34,7 @@ internal struct BumpDataVersionOperation(ulong ino, FileIoContext data) : IOpera
         Error = error;
         if (error != FsError.None)
             return true;
-        CommitCount = context.Transaction.CommitCount;
+        Generation = context.Transaction.Generation;
         bool isOpen = data.Versions.IsOpen(ino);
         if (!isOpen && data.Versions.IsClaimed(ino))
         {

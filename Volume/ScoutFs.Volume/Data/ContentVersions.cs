@@ -1,10 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
-using System.Threading;
-using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
@@ -15,7 +12,7 @@ namespace ScoutFs.Volume.Data;
 /// <para>After a crash, a file that was overwritten in place has its last committed data_version and any mixture of old
 /// and new bytes. Overwriting is therefore allowed only while no observer (an archive agent or another mount) can know
 /// that version. A version is <i>claimed</i> once an observer may know it. A file is <i>open for overwriting</i> while
-/// its last committed version is not claimed.</para>
+/// no version that a crash could leave is claimed: the last durable one, and that of a running checkpoint.</para>
 /// <para>A file without an entry is claimed and fully durable, as all files are after mounting. Durable entries are
 /// evicted when the table is large, which costs one extra version if the file is overwritten later.</para>
 /// <para>Guarded by the mount-wide lock.</para>
@@ -29,7 +26,7 @@ public sealed class ContentVersions
     private readonly DataBuffers _buffers;
     private readonly Dictionary<ulong, Entry> _entries = [];
     private readonly List<ulong> _idle = [];
-    private OpeningEnded? _turn;
+    private PendingEvent? _turn;
     private ulong _givenSeq;
     private ulong _prunedAt;
     private int _countOpening;
@@ -46,11 +43,13 @@ public sealed class ContentVersions
 
     private ulong CommitStamp => _runner.Transaction.CommitStamp;
 
+    private ulong Generation => _runner.Transaction.Generation;
+
     /// <summary>Whether bytes that are visible in the last commit may be overwritten in place.</summary>
     public bool IsOpen(ulong ino)
     {
         var entry = _entries.GetValueOrDefault(ino);
-        return !IsGiven(IsDurable(entry) ? entry.Seq : entry.CommittedSeq);
+        return !IsClaimedCurrent(entry) && !IsClaimedPrevious(entry) && !IsClaimedOlder(entry);
     }
 
     /// <summary>Whether the file's current version is durable and unclaimed. If so, an overwrite can keep that
@@ -64,13 +63,16 @@ public sealed class ContentVersions
     /// <summary>Whether the file's current version is claimed.</summary>
     public bool IsClaimed(ulong ino) => IsGiven(_entries.GetValueOrDefault(ino).Seq);
 
-    /// <summary>Length in bytes of the prefix of a file whose blocks are visible in the last commit.</summary>
+    /// <summary>Length in bytes of the prefix of a file whose blocks a crash could show under a claimed
+    /// version.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="size">Current file size.</param>
     public ulong ShownBytes(ulong ino, ulong size)
     {
         var entry = _entries.GetValueOrDefault(ino);
-        return IsDurable(entry) ? size : entry.ShownBytes;
+        ulong bytes = IsClaimedCurrent(entry) ? size : 0;
+        bytes = Math.Max(bytes, IsClaimedPrevious(entry) ? entry.Previous.ShownBytes : 0);
+        return Math.Max(bytes, IsClaimedOlder(entry) ? entry.Older.ShownBytes : 0);
     }
 
     /// <summary>Records that a file got a new data_version in the held transaction.</summary>
@@ -91,13 +93,13 @@ public sealed class ContentVersions
         if (_entries.Count >= KeptFiles && _prunedAt != CommitStamp)
             Prune();
         ref var entry = ref Known(ino);
-        if (IsDurable(entry))
+        if (entry.DurableAt != Generation)
         {
-            entry.CommittedSeq = entry.Seq;
-            entry.ShownBytes = before.OnlineBlocks == 0UL ? 0 : before.Size.Value;
+            entry.Older = entry.Previous;
+            entry.Previous = new Past(entry.DurableAt, entry.Seq, before.OnlineBlocks == 0UL ? 0 : before.Size.Value);
         }
 
-        entry.DurableAt = CommitStamp + 1;
+        entry.DurableAt = Generation;
         entry.WriteStamp = _buffers.WriteStamp;
     }
 
@@ -114,8 +116,7 @@ public sealed class ContentVersions
     public void MovedIn(ulong ino)
     {
         ref var entry = ref Known(ino);
-        entry.CommittedSeq = 0;
-        entry.ShownBytes = ulong.MaxValue;
+        entry.Previous = entry.Previous with { Seq = 0, ShownBytes = ulong.MaxValue };
     }
 
     /// <summary>Claims the file's current version. Returns false if a write has opened the file and must run
@@ -176,8 +177,10 @@ public sealed class ContentVersions
             ref var entry = ref Known(ino);
             if (entry.Seq >= firstSeq && entry.Seq <= lastSeq)
                 entry.Seq = 0;
-            if (entry.CommittedSeq >= firstSeq && entry.CommittedSeq <= lastSeq)
-                entry.CommittedSeq = 0;
+            if (entry.Previous.Seq >= firstSeq && entry.Previous.Seq <= lastSeq)
+                entry.Previous.Seq = 0;
+            if (entry.Older.Seq >= firstSeq && entry.Older.Seq <= lastSeq)
+                entry.Older.Seq = 0;
         }
     }
 
@@ -207,11 +210,19 @@ public sealed class ContentVersions
     }
 
     /// <summary>The prerequisite that a blocked claim waits on; it completes at the next <c>EndOpening</c>.</summary>
-    public IPrerequisite Turn => _turn ??= new OpeningEnded();
+    public IPrerequisite Turn => _turn ??= new PendingEvent();
 
     private bool IsGiven(ulong seq) => seq <= _givenSeq;
 
     private bool IsDurable(in Entry entry) => entry.DurableAt <= CommitStamp;
+
+    // A crash can leave a state once a commit has frozen it, and until a later state is durable.
+    private bool IsClaimedCurrent(in Entry entry) =>
+        (IsDurable(entry) || entry.DurableAt < Generation) && IsGiven(entry.Seq);
+
+    private bool IsClaimedPrevious(in Entry entry) => !IsDurable(entry) && IsGiven(entry.Previous.Seq);
+
+    private bool IsClaimedOlder(in Entry entry) => entry.Previous.DurableAt > CommitStamp && IsGiven(entry.Older.Seq);
 
     private ref Entry Known(ulong ino) => ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, ino, out _);
 
@@ -237,16 +248,15 @@ public sealed class ContentVersions
     // The default value means claimed and durable.
     private struct Entry
     {
-        // Commit stamp at which the version, size and extents are durable.
+        // The generation that has the current version, size and extents.
         public ulong DurableAt;
 
-        // data_seq of the current version and of the last committed version; 0 once claimed.
-        // CommittedSeq is valid only while the entry is not durable.
+        // data_seq of the current version; 0 once claimed.
         public ulong Seq;
-        public ulong CommittedSeq;
 
-        // Bytes visible in the last commit. Valid only while the entry is not durable.
-        public ulong ShownBytes;
+        // The states at the end of the two earlier generations in which the file last changed.
+        public Past Previous;
+        public Past Older;
         public long WriteStamp;
 
         // Pending writes that must overwrite before the version can be claimed.
@@ -254,13 +264,5 @@ public sealed class ContentVersions
         public bool IsInUse;
     }
 
-    private sealed class OpeningEnded : IPrerequisite
-    {
-        private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public void Complete() => _ended.SetResult();
-
-        public async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
-            await _ended.Task.OrCancelledAsync(cancellationToken);
-    }
+    private record struct Past(ulong DurableAt, ulong Seq, ulong ShownBytes);
 }

@@ -19,8 +19,8 @@ namespace ScoutFs.Volume.Data;
 /// <para>A block may change while it is being written: it stays dirty and is written again.</para>
 /// <para>A device that fails a flush may have lost every write since the last successful flush, and reports that only
 /// once. Data written from the start of a sync is therefore retained until it is flushed, so that it can be rewritten.
-/// Data written earlier in the background cannot be rewritten; if there is any, a failed flush isolates the
-/// mount.</para>
+/// Data written earlier in the background cannot be rewritten. If there is any, a failed flush isolates the mount
+/// anyway, so nothing is retained and writers need not wait for the flush.</para>
 /// <para>One sync runs at a time, for a commit or for an fsync, and covers everything that was dirty when it began to
 /// write. Later callers wait and share the next sync.</para>
 /// <para>Guarded by the mount-wide lock unless noted otherwise. As a prerequisite, it waits for free buffers.</para>
@@ -32,8 +32,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     private const int MaxVector = 16;
 
-    // Limit on in-flight writes: 8 MiB, or about as many single blocks as a database fsync often has.
-    private const int MaxWritingChunks = 8 * MaxVector;
+    // Limits on in-flight writes, which otherwise take half of the buffers: 8 MiB, or about as many single blocks as a
+    // database fsync often has; and 128 MiB.
+    private const int MinWritingChunks = 8 * MaxVector;
+    private const int MaxWritingChunks = 2048;
 
     // Dirty chunks needed to start background writeback (16 MiB, so that data that is soon changed again or deleted is
     // never written) and to keep it running (4 MiB).
@@ -43,9 +45,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private readonly Lock _gate;
     private readonly IBlockDevice _device;
     private readonly BlockPool _pool;
-    private readonly Dictionary<ulong, Chunk> _chunks = [];
-    private readonly List<Chunk> _work = [];
+    private readonly Dictionary<ulong, BufferChunk> _chunks = [];
+    private readonly List<BufferChunk> _work = [];
     private readonly List<PendingLoad> _loads = [];
+    private readonly List<BufferFill> _fills = [];
     private Task<FsError>? _writing;
     private TaskCompletionSource<FsError>? _syncing;
     private TaskCompletionSource<FsError>? _buffersFreed;
@@ -53,14 +56,15 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     // Writes have completed that no flush covers yet.
     private bool _mustFlush;
 
-    // Set from the start of a sync until a flush succeeds: written data is retained.
-    private bool _isKeeping;
+    // Set from the start of a sync until a flush succeeds.
+    private bool _isSyncing;
 
     // A sync is waiting for background writeback to finish.
     private bool _isWaiting;
 
     // Data was written and evicted since the last successful flush, so it cannot be rewritten.
     private bool _hasDropped;
+    private bool _hasDroppedSinceFlushBegan;
     // A commit writes everything, including the blocks that only a commit should write (_hasLate).
     private bool _isCommitting;
     private bool _hasLate;
@@ -100,12 +104,16 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <summary>Largest write, in bytes, that fits in the buffers however scattered its blocks are.</summary>
     public int MaxWriteBytes => _pool.CapacityBlocks / 2 * FormatConstants.SmallBlockBytes;
 
+    // Whether written data is retained, so that it can be rewritten if the flush fails.
+    private bool IsKeeping => _isSyncing && !_hasDropped && !_device.IsWriteThrough;
+
     /// <summary>Gets the data of a block if it is buffered.</summary>
     public bool TryGet(ulong blkno, out ReadOnlySpan<byte> block)
     {
         if (_chunks.TryGetValue(blkno / ChunkBlocks, out var chunk) && ((chunk.Held >> IndexOf(blkno)) & 1) != 0)
         {
-            block = chunk.Block(blkno);
+            chunk.WaitForFill(1 << IndexOf(blkno));
+            block = chunk.Blocks(blkno, 1);
             return true;
         }
 
@@ -146,6 +154,27 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         chunk.Dirty |= bits;
         return blocks;
     }
+
+    /// <summary>Gets an empty list of copies, which the attempt must defer.</summary>
+    internal BufferFill BeginFill()
+    {
+        foreach (var idle in _fills)
+        {
+            if (idle.TryBegin())
+                return idle;
+        }
+
+        _fills.Add(new BufferFill());
+        return BeginFill();
+    }
+
+    /// <summary>Adds a copy into blocks that <see cref="Dirty(ulong, ulong)"/> has just returned.</summary>
+    /// <param name="fill">From <see cref="BeginFill"/>.</param>
+    /// <param name="blkno">First block.</param>
+    /// <param name="skipBytes">Offset in that block.</param>
+    /// <param name="source">The bytes.</param>
+    internal void AddToFill(BufferFill fill, ulong blkno, int skipBytes, ReadOnlyMemory<byte> source) => fill.Add(
+        _chunks[blkno / ChunkBlocks], (IndexOf(blkno) * FormatConstants.SmallBlockBytes) + skipBytes, source);
 
     /// <summary>Registers a device read of a block. Pass the result to <see cref="EndLoad"/>.</summary>
     internal PendingLoad BeginLoad(ulong blkno)
@@ -224,19 +253,21 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     public async ValueTask<FsError> FlushAsync(CancellationToken cancellationToken)
     {
         long stamp;
+        bool hasLate;
         lock (_gate)
         {
             // Every commit also evicts clean blocks.
             RemoveIdle();
             _isCommitting = true;
-            stamp = _hasLate ? ++WriteStamp : WriteStamp;
+            (hasLate, _hasLate) = (_hasLate, false);
+            stamp = hasLate ? ++WriteStamp : WriteStamp;
         }
 
         var error = await SyncAsync(stamp, takesThread: false, cancellationToken);
         lock (_gate)
         {
             _isCommitting = false;
-            _hasLate &= error != FsError.None;
+            _hasLate |= hasLate && error != FsError.None;
         }
 
         return error;
@@ -289,7 +320,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             // Only the operation knows how many buffers it needs. Wake it when any are freed, or now if all are free.
             if (_chunks.Count == 0)
                 return FsError.None;
-            if (!_isKeeping || _isStopped)
+            if ((!IsKeeping && !_isWaiting) || _isStopped)
                 _writing ??= WriteOutAsync();
             _buffersFreed ??= new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
             freed = _buffersFreed.Task;
@@ -302,32 +333,39 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     public void Dispose()
     {
         foreach (var chunk in _chunks.Values)
+        {
+            chunk.WaitForFill();
             _pool.Return(chunk.Memory);
+        }
+
         _chunks.Clear();
         _pool.Dispose();
     }
 
-    private Span<byte> Hold(ulong blkno, ulong maxBlocks, out Chunk chunk, out ushort bits)
+    private Span<byte> Hold(ulong blkno, ulong maxBlocks, out BufferChunk chunk, out ushort bits)
     {
         ulong number = blkno / ChunkBlocks;
         if (!_chunks.TryGetValue(number, out chunk!))
         {
             var memory = _pool.TryRent();
             Invariant.Require(memory is not null);
-            chunk = new Chunk(number, memory);
+            chunk = new BufferChunk(number, memory);
             _chunks.Add(number, chunk);
         }
 
         int count = (int)Math.Min(maxBlocks, (ulong)(ChunkBlocks - IndexOf(blkno)));
         bits = (ushort)(((1 << count) - 1) << IndexOf(blkno));
+        chunk.WaitForFill(bits);
         chunk.Held |= bits;
         return chunk.Blocks(blkno, count);
     }
 
     private static int IndexOf(ulong blkno) => (int)(blkno % ChunkBlocks);
 
-    private static void Discard(Chunk chunk, ulong from, ulong end)
+    private static void Discard(BufferChunk chunk, ulong from, ulong end)
     {
+        if (from < end)
+            chunk.WaitForFill();
         for (ulong blkno = from; blkno < end; blkno++)
         {
             ushort mask = (ushort)~(1 << IndexOf(blkno));
@@ -347,7 +385,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         contents.CopyTo(Hold(blkno, 1, out _, out _));
     }
 
-    private void RemoveIfIdle(Chunk chunk)
+    private void RemoveIfIdle(BufferChunk chunk)
     {
         if (chunk.Dirty != 0 || chunk.Unflushed != 0 || chunk.WritesInFlight > 0)
             return;
@@ -385,10 +423,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     private async ValueTask<FsError> WriteAndFlushAsync()
     {
-        var chunks = new List<Chunk>();
+        var chunks = new List<BufferChunk>();
         long stamp = await TakeAllDirtyAsync(chunks);
         var writes = new Queue<(Task<FsError> Task, int Chunks)>();
-        var error = chunks.Count > 0 ? await WriteRunsAsync(chunks, writes) : FsError.None;
+        var error = chunks.Count > 0 ? await WriteRunsAsync(chunks, writes, mayBlock: true) : FsError.None;
         while (writes.TryDequeue(out var write))
             error = error.Or(await write.Task);
         bool mustFlush;
@@ -399,12 +437,12 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
             // This flush need not cover writes that complete from now on.
             mustFlush = _mustFlush;
-            _mustFlush = false;
+            _mustFlush = _hasDroppedSinceFlushBegan = false;
             foreach (var chunk in _chunks.Values)
                 chunk.Flushing = chunk.Unflushed;
         }
 
-        error = mustFlush ? await _device.Blocking.FlushAsync(CancellationToken.None) : FsError.None;
+        error = mustFlush ? await _device.Blocking.FlushOwnWritesAsync(CancellationToken.None) : FsError.None;
         bool isLost;
         lock (_gate)
         {
@@ -425,18 +463,18 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     // Takes all dirty blocks atomically, so that the sync does not wait for writes that arrive later.
-    private async ValueTask<long> TakeAllDirtyAsync(List<Chunk> chunks)
+    private async ValueTask<long> TakeAllDirtyAsync(List<BufferChunk> chunks)
     {
         while (true)
         {
             Task<FsError> writing;
             lock (_gate)
             {
-                _isKeeping = true;
+                _isSyncing = true;
                 _isWaiting = _writing is not null;
                 if (_writing is null)
                 {
-                    TakeDirty(chunks, 1);
+                    TakeDirty(chunks, 1, isSync: true);
                     return WriteStamp;
                 }
 
@@ -452,8 +490,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private void EndFlush(long stamp)
     {
         FlushedStamp = stamp;
-        _hasDropped = false;
-        _isKeeping = false;
+        _hasDropped = _hasDroppedSinceFlushBegan;
+        _isSyncing = false;
         foreach (var chunk in _chunks.Values)
         {
             _hasDropped |= (chunk.Unflushed & ~chunk.Flushing) != 0;
@@ -480,7 +518,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     // Call with the mount-wide lock held. No buffers become free while written data is retained.
     private void NotifyFreed(FsError error)
     {
-        if (_isKeeping && error == FsError.None)
+        if (IsKeeping && error == FsError.None)
             return;
         _ = _buffersFreed?.TrySetResult(error);
         _buffersFreed = null;
@@ -491,15 +529,18 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     {
         await Task.Yield();
         var writes = new Queue<(Task<FsError> Task, int Chunks)>();
-        var chunks = new List<Chunk>();
+        var chunks = new List<BufferChunk>();
         var result = FsError.None;
         for (int minChunks = 1; result == FsError.None; minChunks = Math.Min(_pool.CapacityBlocks / 16, ContinueChunks))
         {
             lock (_gate)
-                TakeDirty(chunks, _isWaiting ? int.MaxValue : minChunks);
-            if (chunks.Count == 0)
+                TakeDirty(chunks, _isWaiting ? int.MaxValue : minChunks, isSync: false);
+            if (chunks.Count > 0)
+                result = await WriteRunsAsync(chunks, writes, mayBlock: false);
+            else if (writes.TryDequeue(out var oldest))
+                result = await oldest.Task;
+            else
                 break;
-            result = await WriteRunsAsync(chunks, writes);
         }
 
         while (writes.TryDequeue(out var write))
@@ -516,7 +557,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     // Takes chunks in block order. Skips chunks in flight: the device could reorder two writes of one block.
-    private void TakeDirty(List<Chunk> chunks, int minChunks)
+    private void TakeDirty(List<BufferChunk> chunks, int minChunks, bool isSync)
     {
         // Under buffer pressure, deferred blocks are written without waiting for a commit.
         bool takesLate = _isCommitting || _buffersFreed is not null || _chunks.Count > _pool.CapacityBlocks / 2;
@@ -524,7 +565,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         foreach (var chunk in _chunks.Values)
         {
             int taken = takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late;
-            if (taken != 0 && chunk.WritesInFlight == 0)
+            if (taken != 0 && chunk.WritesInFlight == 0 && (isSync || !chunk.IsFilling))
                 chunks.Add(chunk);
         }
 
@@ -537,6 +578,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         chunks.Sort(static (left, right) => left.Number.CompareTo(right.Number));
         foreach (var chunk in chunks)
         {
+            chunk.WaitForFill();
+
             // Hold one reference until all writes of the chunk have been started.
             chunk.WritesInFlight = 1;
             chunk.Writing = (ushort)(takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late);
@@ -546,10 +589,12 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     // Starts no more writes after the first error or after Stop.
-    private async ValueTask<FsError> WriteRunsAsync(List<Chunk> chunks, Queue<(Task<FsError> Task, int Chunks)> writes)
+    private async ValueTask<FsError> WriteRunsAsync(
+        List<BufferChunk> chunks, Queue<(Task<FsError> Task, int Chunks)> writes, bool mayBlock)
     {
         var result = FsError.None;
         int writing = writes.Sum(static write => write.Chunks);
+        int maxWriting = Math.Clamp(_pool.CapacityBlocks / 2, MinWritingChunks, MaxWritingChunks);
         var run = new Run();
         foreach (var chunk in chunks)
         {
@@ -563,7 +608,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                     writes.Enqueue((WriteAsync(_device, run), run.Chunks.Count));
                     writing += run.Chunks.Count;
                     run = new Run();
-                    while (writing >= MaxWritingChunks)
+                    while (writing >= maxWriting)
                     {
                         var (write, count) = writes.Dequeue();
                         result = result.Or(await write);
@@ -580,8 +625,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         }
 
         // A single write, as in the fsync of a small file, runs on this thread.
+        var device = mayBlock && writes.Count == 0 ? _device.Blocking : _device;
         if (result == FsError.None && run.Chunks.Count > 0)
-            writes.Enqueue((WriteAsync(writes.Count == 0 ? _device.Blocking : _device, run), run.Chunks.Count));
+            writes.Enqueue((WriteAsync(device, run), run.Chunks.Count));
         lock (_gate)
         {
             foreach (var chunk in chunks)
@@ -613,17 +659,17 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     // After a chunk's last write, evicts the blocks that need not be retained. A failed write redirties its blocks.
-    private void EndWrite(Chunk chunk, FsError error)
+    private void EndWrite(BufferChunk chunk, FsError error)
     {
         chunk.HasFailed |= error != FsError.None;
         if (--chunk.WritesInFlight > 0)
             return;
         if (chunk.HasFailed)
             chunk.Dirty |= (ushort)(chunk.Writing & chunk.Held);
-        else if (_isKeeping)
+        else if (IsKeeping)
             chunk.Unflushed |= (ushort)(chunk.Writing & chunk.Held);
-        else
-            _hasDropped |= (chunk.Writing & chunk.Held & ~chunk.Dirty) != 0;
+        else if ((chunk.Writing & chunk.Held & ~chunk.Dirty) != 0)
+            _hasDropped = _hasDroppedSinceFlushBegan = true;
         _mustFlush = true;
         chunk.Flushing &= (ushort)~chunk.Writing;
         chunk.HasFailed = false;
@@ -655,43 +701,17 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         public bool IsOutdated;
     }
 
-    private sealed class Chunk(ulong number, PooledBlock memory)
-    {
-        public readonly ulong Number = number;
-        public readonly PooledBlock Memory = memory;
-
-        // One bit per block. Dirty: to be written. Writing: in flight. Unflushed: written but not flushed. Flushing:
-        // unflushed and covered by the flush in progress. Held: the buffer has valid data.
-        public ushort Dirty;
-
-        // Dirty blocks that only a commit should write.
-        public ushort Late;
-        public ushort Writing;
-        public ushort Unflushed;
-        public ushort Flushing;
-        public ushort Held;
-        public int WritesInFlight;
-        public bool HasFailed;
-
-        public ulong First => Number * ChunkBlocks;
-
-        public Span<byte> Block(ulong blkno) => Blocks(blkno, 1);
-
-        public Span<byte> Blocks(ulong blkno, int count) => Memory.GetSpan().Slice(
-            IndexOf(blkno) * FormatConstants.SmallBlockBytes, count * FormatConstants.SmallBlockBytes);
-    }
-
     /// <summary>Blocks that are contiguous on the device and form one I/O request.</summary>
     private sealed class Run
     {
         public readonly List<ReadOnlyMemory<byte>> Vector = new(MaxVector);
-        public readonly List<Chunk> Chunks = new(MaxVector);
+        public readonly List<BufferChunk> Chunks = new(MaxVector);
         public ulong Start;
         private ulong _end;
 
         public bool IsFollowedBy(ulong blkno) => Chunks.Count == 0 || (blkno == _end && Chunks.Count < MaxVector);
 
-        public void Add(Chunk chunk, int index, int count)
+        public void Add(BufferChunk chunk, int index, int count)
         {
             ulong blkno = chunk.First + (ulong)index;
             if (Chunks.Count == 0)

@@ -73,7 +73,7 @@ public struct FallocateOperation(
             return false;
         if (!FileExtents.Touch(context, inode, fromBlock, next) || !InodeAccess.Prepare(context, inode, false))
         {
-            FileIoContext.Relinquish(context, plan);
+            FileIoContext.Return(context, inode, plan);
             return false;
         }
 
@@ -123,7 +123,7 @@ public struct FallocateOperation(
         {
             if (!FileExtents.Next(context, inode, next, out bool isFound, out var extent))
             {
-                FileIoContext.Relinquish(context, plan);
+                FileIoContext.Return(context, inode, plan);
                 return false;
             }
 
@@ -139,7 +139,7 @@ public struct FallocateOperation(
                 : DataExtentItem.FlagUnwritten;
             ulong stop = !isFound ? end : Math.Min(end, isInside ? extent.End : extent.Start);
             ulong want = Math.Min(stop - next, DataSpace.RefillBlocks);
-            if (!context.Transaction.DataSpace.TryTake(want, out var taken))
+            if (!context.Transaction.DataSpace.TryTake(inode.Ino, inode.Item, next, want, out var taken))
             {
                 if (plan.Count > 0)
                     return true;

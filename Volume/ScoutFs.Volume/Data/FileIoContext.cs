@@ -26,7 +26,8 @@ public sealed class FileIoContext : IDisposable
     private readonly OperationRunner _runner;
     private readonly List<DataExtent> _plan = [];
     private readonly Dictionary<ulong, ReadsOfInode> _reads = [];
-    private readonly BlockPool _loadPool = new(16);
+    private readonly BlockPool _loadPool = new(64);
+    private PendingEvent? _loadEnded;
 
     /// <summary>Creates the file I/O context of a mount.</summary>
     public FileIoContext(OperationRunner runner, DataBuffers buffers, AllocationPolicy policy, TimeProvider time)
@@ -181,9 +182,21 @@ public sealed class FileIoContext : IDisposable
         return true;
     }
 
-    /// <summary>Applies <see cref="MayOverwrite"/> to the block that <see cref="ClearTail"/> would change.</summary>
-    public bool MayClearTail(OperationContext context, in InodeHandle inode, ulong size) =>
-        size % BlockBytes == 0 || MayOverwrite(context, inode, size, size + 1);
+    /// <summary>Checks that <see cref="ClearTail"/> may change its block now. Returns false to retry.</summary>
+    public bool MayClearTail(OperationContext context, in InodeHandle inode, ulong size)
+    {
+        if (size % BlockBytes == 0)
+            return true;
+
+        // A running checkpoint would write the zeros, but commit the old size.
+        if (context.Transaction.FrozenData is { } frozen && IsOnline(context, inode, size / BlockBytes, out _))
+        {
+            context.Need(frozen, releasesLocks: false);
+            return false;
+        }
+
+        return MayOverwrite(context, inode, size, size + 1);
+    }
 
     /// <summary>Ensures that the file has no unfinished or interrupted truncate. Returns false to retry.</summary>
     public bool EndTruncation(OperationContext context, in InodeHandle inode)
@@ -281,11 +294,11 @@ public sealed class FileIoContext : IDisposable
             stop = Math.Max(Math.Min(nextStart, end), stop);
             while (at < stop)
             {
-                if (!context.Transaction.DataSpace.TryTake(stop - at, out var taken))
+                if (!context.Transaction.DataSpace.TryTake(inode.Ino, inode.Item, at, stop - at, out var taken))
                 {
                     if (at >= end)
                         break;
-                    Relinquish(context, plan);
+                    Return(context, inode, plan);
                     return false;
                 }
 
@@ -303,10 +316,11 @@ public sealed class FileIoContext : IDisposable
     }
 
     /// <summary>Returns a plan's blocks to the allocator.</summary>
-    public static void Relinquish(OperationContext context, List<DataExtent> plan)
+    public static void Return(OperationContext context, in InodeHandle inode, List<DataExtent> plan)
     {
+        var space = context.Transaction.DataSpace;
         for (int i = plan.Count - 1; i >= 0; i--)
-            context.Transaction.DataSpace.Relinquish(new FreeExtent(plan[i].Blkno, plan[i].Count));
+            space.Return(inode.Ino, plan[i].Start, new FreeExtent(plan[i].Blkno, plan[i].Count));
         plan.Clear();
     }
 
@@ -339,7 +353,7 @@ public sealed class FileIoContext : IDisposable
     {
         while (true)
         {
-            ReadDrain? drain = null;
+            PendingEvent? drain = null;
             lock (_runner.Gate)
             {
                 foreach (ulong ino in _reads.Keys)
@@ -381,8 +395,8 @@ public sealed class FileIoContext : IDisposable
         return isOnline;
     }
 
-    private ReadDrain DrainOf(ulong ino) =>
-        CollectionsMarshal.GetValueRefOrNullRef(_reads, ino).Drain ??= new ReadDrain();
+    private PendingEvent DrainOf(ulong ino) =>
+        CollectionsMarshal.GetValueRefOrNullRef(_reads, ino).Drain ??= new PendingEvent();
 
     // Returns the first block that may be preallocated together with the given block.
     private ulong RegionOf(ulong block) =>
@@ -424,17 +438,19 @@ public sealed class FileIoContext : IDisposable
 
     private async ValueTask<FsError> LoadAsync(ulong blkno, CancellationToken cancellationToken)
     {
-        var memory = _loadPool.TryRent();
-        if (memory is null)
+        PooledBlock? memory;
+        DataBuffers.PendingLoad? load;
+        PendingEvent? ended;
+        lock (_runner.Gate)
         {
-            // All load buffers are in use: yield and let the operation retry.
-            await Task.Yield();
-            return FsError.None;
+            memory = _loadPool.TryRent();
+            load = memory is null ? null : Buffers.BeginLoad(blkno);
+            ended = memory is null ? _loadEnded ??= new PendingEvent() : null;
         }
 
-        DataBuffers.PendingLoad load;
-        lock (_runner.Gate)
-            load = Buffers.BeginLoad(blkno);
+        // All load buffers are in use. The operation retries when one is free.
+        if (memory is null || load is null)
+            return await ended!.ResolveAsync(cancellationToken);
         var bytes = memory.Memory[..BlockBytes];
         var error = await Buffers.Device.Blocking.ReadAsync((long)blkno * BlockBytes, bytes, cancellationToken);
         lock (_runner.Gate)
@@ -442,6 +458,8 @@ public sealed class FileIoContext : IDisposable
             // Another caller's change may have passed through the buffers during the read. If so, it is read again.
             Buffers.EndLoad(load, error == FsError.None ? bytes.Span : default);
             _loadPool.Return(memory);
+            _loadEnded?.Complete();
+            _loadEnded = null;
         }
 
         return error;
@@ -458,17 +476,7 @@ public sealed class FileIoContext : IDisposable
         public int Count;
 
         // Null unless there is a waiter.
-        public ReadDrain? Drain;
-    }
-
-    private sealed class ReadDrain : IPrerequisite
-    {
-        private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public void Complete() => _drained.SetResult();
-
-        public async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
-            await _drained.Task.OrCancelledAsync(cancellationToken);
+        public PendingEvent? Drain;
     }
 
     private sealed class InterruptedTruncate(OperationRunner runner, FileIoContext io, ulong ino) : IPrerequisite
@@ -513,7 +521,7 @@ public sealed class FileIoContext : IDisposable
             _isKept = done.IsKept;
             return error != FsError.None || !done.MustCommit
                 ? error
-                : await runner.Transaction.CommitSinceAsync(done.CommitCount, cancellationToken);
+                : await runner.Transaction.SyncAsync(done.Generation, cancellationToken);
         }
 
         public void Relinquish()
@@ -522,7 +530,7 @@ public sealed class FileIoContext : IDisposable
                 io.Versions.EndOpening(ino);
             _isKept = false;
             if (Lock is not null)
-                runner.Locks.Release(Lock, LockMode.Write, runner.Transaction.TransSeq);
+                runner.Locks.Release(Lock, LockMode.Write, runner.Transaction.Generation);
             Lock = null;
         }
     }

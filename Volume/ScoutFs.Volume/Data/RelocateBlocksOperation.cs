@@ -54,7 +54,7 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
 
         if (!InodeAccess.Prepare(context, inode, changesData: false))
         {
-            FileIoContext.Relinquish(context, plan);
+            FileIoContext.Return(context, inode, plan);
             return false;
         }
 
@@ -85,9 +85,9 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
                 continue;
             }
 
-            if (!context.Transaction.DataSpace.TryTake(1, out var taken))
+            if (!context.Transaction.DataSpace.TryTake(inode.Ino, default, block, 1, out var taken))
             {
-                FileIoContext.Relinquish(context, plan);
+                FileIoContext.Return(context, inode, plan);
                 return false;
             }
 

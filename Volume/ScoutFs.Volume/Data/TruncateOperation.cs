@@ -116,7 +116,7 @@ public struct TruncateOperation(
         var before = inode.Item;
         if (size != old)
         {
-            if (!mayLeave || data.Versions.IsOpen(ino))
+            if (!mayLeave || (data.Versions.IsOpen(ino) && context.Transaction.FrozenData is null))
                 data.ClearTail(context, inode, tail);
             inode.Item.DataVersion = inode.Item.DataVersion + 1;
         }

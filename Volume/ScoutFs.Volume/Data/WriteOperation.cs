@@ -48,6 +48,9 @@ public struct WriteOperation : IOperation
     // Extra chunks for the file's old last block and for a range that starts or ends mid-chunk.
     private const int EdgeChunks = 3;
 
+    // Writes of at least this size are copied after the mount-wide lock is released.
+    private const int MinDeferredBytes = 32 << 10;
+
     private readonly ulong _ino;
     private readonly ulong _offset;
     private readonly ReadOnlyMemory<byte> _bytes;
@@ -198,7 +201,7 @@ public struct WriteOperation : IOperation
 
         if (CountChunks(context, inode, first, end, plan) > _data.Buffers.FreeChunks)
         {
-            FileIoContext.Relinquish(context, plan);
+            FileIoContext.Return(context, inode, plan);
             context.Need(_data.Buffers, releasesLocks: false);
             return false;
         }
@@ -208,7 +211,7 @@ public struct WriteOperation : IOperation
                 && IsWritten(context, inode, first, end));
         if (!InodeAccess.Prepare(context, inode, changesData: !keepsVersion))
         {
-            FileIoContext.Relinquish(context, plan);
+            FileIoContext.Return(context, inode, plan);
             return false;
         }
 
@@ -304,6 +307,9 @@ public struct WriteOperation : IOperation
         if (Offset > inode.Item.Size)
             _data.ClearTail(context, inode, inode.Item.Size);
         FileIoContext.Allocate(context, ref inode, plan);
+        var fill = _bytes.Length >= MinDeferredBytes ? _data.Buffers.BeginFill() : null;
+        if (fill is not null)
+            context.Defer(fill);
         ulong block = first;
         int done = 0;
         while (block < end)
@@ -316,7 +322,7 @@ public struct WriteOperation : IOperation
             if (wasUnwritten)
                 FileExtents.Set(context, ref inode, part with { Flags = 0 });
             while (block < to)
-                done += CopyBlocks(part.Blkno + (block - part.Start), to - block, done, wasUnwritten, ref block);
+                done += CopyBlocks(part.Blkno + (block - part.Start), to - block, done, wasUnwritten, fill, ref block);
         }
 
         Invariant.Require(done == _bytes.Length);
@@ -349,7 +355,7 @@ public struct WriteOperation : IOperation
     }
 
     // Copies as many blocks as are in the same chunk.
-    private readonly int CopyBlocks(ulong blkno, ulong maxBlocks, int done, bool isNew, ref ulong block)
+    private readonly int CopyBlocks(ulong blkno, ulong maxBlocks, int done, bool isNew, BufferFill? fill, ref ulong block)
     {
         int start = done == 0 ? (int)(Offset % BlockBytes) : 0;
         var target = _data.Buffers.Dirty(blkno, maxBlocks);
@@ -363,7 +369,10 @@ public struct WriteOperation : IOperation
             target[(start + length)..].Clear();
         }
 
-        _bytes.Span.Slice(done, length).CopyTo(target[start..]);
+        if (fill is null)
+            _bytes.Span.Slice(done, length).CopyTo(target[start..]);
+        else
+            _data.Buffers.AddToFill(fill, blkno, start, _bytes.Slice(done, length));
         block += (ulong)(target.Length / BlockBytes);
         return length;
     }

@@ -80,6 +80,9 @@ public enum WireCommand : byte
 
     /// <summary>Mount: takes, releases or reports file locks. Leader: recalls a delegation.</summary>
     FileLock = 140,
+
+    /// <summary>Makes the state of the mount's open transaction durable, and leaves the transaction open.</summary>
+    CheckpointLogTrees = 150,
 }
 
 /// <summary>Header of a frame. A payload of at most 1100 bytes follows.</summary>

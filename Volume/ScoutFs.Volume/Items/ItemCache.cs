@@ -28,8 +28,9 @@ public enum ItemLookup
 /// entry without an item that bounds such a gap. A negative lookup therefore needs no I/O, and evicting an entry only
 /// requires clearing one bit in its successor.</para>
 /// <para>There is no separate inode cache: inodes are read from their items here.</para>
-/// <para><b>Invariants.</b> (1) Dirty entries are never evicted. (2) Items read from disk never replace cached entries.
-/// (3) Deleting a key that may have a version on disk keeps its entry, as a deletion, until the commit.</para>
+/// <para><b>Invariants.</b> (1) Dirty and frozen entries are never evicted. (2) Items read from disk never replace
+/// cached entries. (3) Deleting a key that may have a version on disk keeps its entry, as a deletion, until that is
+/// durable.</para>
 /// <para>Guarded by the mount lock. Returned spans are valid until the next change. Lookups and updates of existing
 /// items allocate nothing, and pages are reused.</para>
 /// </remarks>
@@ -62,10 +63,10 @@ public sealed class ItemCache
     /// <summary>Memory of all pages in bytes.</summary>
     public long MemoryBytes { get; private set; }
 
-    /// <summary>Entries that the open transaction has to write.</summary>
+    /// <summary>Entries that the next commit has to write.</summary>
     public int DirtyCount { get; private set; }
 
-    /// <summary>Pages with dirty entries.</summary>
+    /// <summary>Pages with dirty or frozen entries.</summary>
     public int DirtyPages => _dirtyPages.Count;
 
     /// <summary>An upper bound on the size of the dirty entries' values, in bytes.</summary>
@@ -250,7 +251,7 @@ public sealed class ItemCache
         }
     }
 
-    /// <summary>Invalidates a range, which must contain no dirty entries.</summary>
+    /// <summary>Invalidates a range, which must contain no dirty or frozen entries.</summary>
     public void Invalidate(in ItemKey start, in ItemKey end)
     {
         // From now on, other mounts may change the items that were cached here.
@@ -259,7 +260,7 @@ public sealed class ItemCache
         _counters.AddGated(Counter.ItemInvalidate);
         while (TryLocate(start, out var page, out int index) && page.Slots[index].Key <= end)
         {
-            Invariant.Require(!page.Slots[index].Has(ItemState.Dirty));
+            Invariant.Require(!page.Slots[index].Has(ItemState.Pinned));
             RemoveEntry(page, index);
             if (page.Count == 0)
                 _counters.AddGated(Counter.ItemInvalidatePage);
@@ -269,10 +270,11 @@ public sealed class ItemCache
             after.Slots[position].State &= ~ItemState.GapKnown;
     }
 
-    /// <summary>
-    /// Copies the dirty entries in key order. The commit needs a copy because readers may modify pages while it runs.
-    /// </summary>
-    public void CopyDirty(DirtyItems copy)
+    /// <summary>Begins a commit: copies the dirty entries in key order and marks them frozen, so that they can be
+    /// changed again while it runs. Forced entries are dropped, because they are never read.</summary>
+    /// <param name="copy">Receives the items.</param>
+    /// <param name="minSeq">Lower seqs are raised to this one in the copy.</param>
+    public void Freeze(DirtyItems copy, ulong minSeq = 0)
     {
         copy.Clear();
         _dirtyPages.Sort(static (left, right) => ItemKey.Compare(left.Slots[0].Key, right.Slots[0].Key));
@@ -282,43 +284,27 @@ public sealed class ItemCache
             page.DirtyIndex = i;
             for (int index = 0; index < page.Count; index++)
             {
-                ref readonly var slot = ref page.Slots[index];
+                ref var slot = ref page.Slots[index];
                 if (!slot.Has(ItemState.Dirty))
                     continue;
-                copy.Add(slot.Key, slot.Seq, slot.Has(ItemState.Deletion), page.Value(index));
+                copy.Add(slot.Key, Math.Max(slot.Seq, minSeq), slot.Has(ItemState.Deletion), page.Value(index));
                 if (slot.Has(ItemState.Delta))
                     _counters.AddGated(Counter.ItemDeltaWritten);
+                slot.State = (slot.State & ~ItemState.Dirty) | ItemState.Frozen | ItemState.Persistent;
             }
         }
 
         _counters.AddGated(Counter.ItemWriteDirty, copy.Count);
-    }
-
-    /// <summary>Completes a commit: marks dirty entries clean and drops deletions and forced entries.</summary>
-    public void CommitDone()
-    {
-        while (_dirtyPages.Count > 0)
-        {
-            var page = _dirtyPages[^1];
-            for (int i = page.Count - 1; i >= 0 && page.DirtyCount > 0; i--)
-            {
-                if (!page.Slots[i].Has(ItemState.Dirty))
-                    continue;
-                Clean(page, i);
-                ref var slot = ref page.Slots[i];
-                if (slot.Has(ItemState.Forced))
-                    RemoveEntry(page, i);
-                else if (slot.Has(ItemState.Deletion))
-                    MarkAbsent(page, i);
-                else
-                    slot.State |= ItemState.Persistent;
-            }
-        }
-
-        Invariant.Require(DirtyCount == 0);
+        _counters.AddGated(Counter.ItemClearDirty, copy.Count);
+        DirtyCount = 0;
         DirtyBytes = 0;
         ScatteredCount = 0;
+        Thaw(ItemState.Forced);
     }
+
+    /// <summary>Completes a commit: frozen entries become clean unless they have changed again, and deletions are
+    /// dropped.</summary>
+    public void CommitDone() => Thaw(ItemState.Frozen);
 
     /// <summary>Incrementally evicts clean pages that were not used recently, while they exceed a limit.</summary>
     /// <param name="limitBytes">The memory limit for clean pages, in bytes. Dirty pages are not counted, because they
@@ -349,6 +335,29 @@ public sealed class ItemCache
             page.Count = 0;
             _counters.AddGated(Counter.ItemShrinkPage);
             RemovePage(page);
+        }
+    }
+
+    // Backward, because entries and pages are removed on the way.
+    private void Thaw(ItemState kind)
+    {
+        for (int at = _dirtyPages.Count - 1; at >= 0; at--)
+        {
+            var page = _dirtyPages[at];
+            for (int i = page.Count - 1; i >= 0 && page.DirtyCount > 0; i--)
+            {
+                ref var slot = ref page.Slots[i];
+                if (!slot.Has(kind))
+                    continue;
+                slot.State &= ~ItemState.Frozen;
+                if (slot.Has(ItemState.Dirty))
+                    continue;
+                Unpin(page);
+                if (slot.Has(ItemState.Forced))
+                    RemoveEntry(page, i);
+                else if (slot.Has(ItemState.Deletion))
+                    MarkAbsent(page, i);
+            }
         }
     }
 
@@ -453,7 +462,7 @@ public sealed class ItemCache
             CountGrowth(page, page.Values.Length - before);
             ref var slot = ref page.Slots[index];
             slot.Seq = seq;
-            slot.State = (slot.State & (ItemState.Dirty | ItemState.Persistent | ItemState.GapKnown)) | kind;
+            slot.State = (slot.State & (ItemState.Pinned | ItemState.Persistent | ItemState.GapKnown)) | kind;
         }
         else
         {
@@ -482,19 +491,24 @@ public sealed class ItemCache
         if (slot.Has(ItemState.Dirty))
             return;
         _counters.AddGated(Counter.ItemMarkDirty);
+        page.DirtyCount += slot.Has(ItemState.Frozen) ? 0 : 1;
         slot.State |= ItemState.Dirty;
         DirtyCount++;
-        page.DirtyCount++;
         ListDirty(page);
     }
 
     private void Clean(ItemPage page, int index)
     {
         ref var slot = ref page.Slots[index];
-        Invariant.Require(slot.Has(ItemState.Dirty));
+        Invariant.Require((slot.State & ItemState.Pinned) == ItemState.Dirty);
         _counters.AddGated(Counter.ItemClearDirty);
         slot.State &= ~ItemState.Dirty;
         DirtyCount--;
+        Unpin(page);
+    }
+
+    private void Unpin(ItemPage page)
+    {
         if (--page.DirtyCount == 0)
             UnlistDirty(page);
     }
@@ -560,7 +574,7 @@ public sealed class ItemCache
 
     private void RemoveSlot(ItemPage page, int index)
     {
-        Invariant.Require(!page.Slots[index].Has(ItemState.Dirty));
+        Invariant.Require(!page.Slots[index].Has(ItemState.Pinned));
         page.RemoveAt(index);
         if (page.Count == 0)
             RemovePage(page);

@@ -12,7 +12,7 @@ internal enum ItemState : ushort
     /// <summary>A clean item that is not known to be on disk.</summary>
     None = 0,
 
-    /// <summary>To be written by the open transaction.</summary>
+    /// <summary>To be written by the next commit.</summary>
     Dirty = 1,
 
     /// <summary>The key does not exist; a deletion item is to be written.</summary>
@@ -32,6 +32,12 @@ internal enum ItemState : ushort
 
     /// <summary>A delta of a total, which is summed with other deltas. Always combined with Forced.</summary>
     Delta = 64,
+
+    /// <summary>A running commit is writing a version. Until it ends, the forest has only older ones.</summary>
+    Frozen = 128,
+
+    /// <summary>Either state that prevents eviction.</summary>
+    Pinned = Dirty | Frozen,
 }
 
 /// <summary>One entry of a page.</summary>
@@ -90,7 +96,7 @@ internal sealed class ItemPage
     /// <summary>The bytes before <c>ValueEnd</c> that no entry uses any longer.</summary>
     public int DeadBytes;
 
-    /// <summary>Dirty entries.</summary>
+    /// <summary>Entries that are dirty or frozen.</summary>
     public int DirtyCount;
 
     /// <summary>Whether the page was used since the clock hand last passed it.</summary>
@@ -196,7 +202,7 @@ internal sealed class ItemPage
         {
             ref var slot = ref Slots[i];
             target.Insert(target.Count, slot.Key, slot.Seq, slot.State, Value(i));
-            if (slot.Has(ItemState.Dirty))
+            if (slot.Has(ItemState.Pinned))
             {
                 target.DirtyCount++;
                 DirtyCount--;

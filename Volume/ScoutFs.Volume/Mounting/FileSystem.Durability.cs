@@ -12,11 +12,12 @@ public sealed partial class FileSystem
 {
     private static readonly TimeSpan DeletionTimeout = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Makes everything that was changed before the call durable.</summary>
+    /// <summary>Makes everything that was changed before the call durable, and ends the transaction, so that later
+    /// changes have a greater meta_seq and data_seq.</summary>
     public ValueTask<FsError> SyncAsync(CancellationToken cancellationToken)
     {
         _mount.Counters.Add(Counter.TransCommitSyncFs);
-        return _mount.Transaction.SyncAsync(cancellationToken);
+        return _mount.Transaction.CloseAsync(cancellationToken);
     }
 
     /// <summary>Makes a file durable, and with it all other changes, because a mount has a single

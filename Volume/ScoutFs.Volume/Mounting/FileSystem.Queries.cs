@@ -22,6 +22,7 @@ public sealed partial class FileSystem
     /// <returns>None and the seq.</returns>
     public async ValueTask<(FsError Error, ulong Seq)> GetCommittedSeqAsync(CancellationToken cancellationToken)
     {
+        await _mount.Transaction.CloseCheckpointedAsync(cancellationToken);
         var (error, seq) = await _mount.Leader.GetLastSeqAsync(cancellationToken);
         if (error != FsError.None)
             return (error, seq);

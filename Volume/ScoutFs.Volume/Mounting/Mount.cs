@@ -384,13 +384,24 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     {
         // Invalidate the OS caches concurrently with the commit, which takes longer.
         var invalidated = to == LockMode.Read ? Task.CompletedTask : InvalidateInodesAsync(clusterLock.Range);
+
+        // A reader of an index may take the versions at a seq as seen, so that seq must not be used afterward.
+        bool isIndex = clusterLock.Range.Start.Zone == KeyZone.InodeIndex;
+        ulong dirty;
         bool mustCommit;
         lock (_gate)
-            mustCommit = from != LockMode.Read && clusterLock.DirtyTransSeq == Transaction.TransSeq;
+        {
+            dirty = clusterLock.DirtyGeneration;
+            mustCommit = from != LockMode.Read
+                && dirty >= (isIndex ? Transaction.FirstGeneration : Transaction.CommitStamp + 1);
+        }
+
         if (mustCommit)
         {
             Counters.Add(Counter.LockInvalidateSync);
-            _ = await Transaction.SyncAsync(CancellationToken.None);
+            _ = isIndex
+                ? await Transaction.CloseAsync(CancellationToken.None)
+                : await Transaction.SyncAsync(dirty, CancellationToken.None);
         }
 
         await invalidated;
@@ -493,18 +504,19 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     private async Task CommitLoopAsync()
     {
         // Commit soon after activity stops. The OS does not forward every sync, so an application may already consider
-        // its data durable.
+        // its data durable. Also commit soon after a checkpoint, whose changes agents on other nodes cannot list yet.
         const int pollsPerInterval = 5;
         long committed = 0;
         long last = 0;
         for (int poll = 1; await DelayAsync(_options.CommitInterval / pollsPerInterval); poll++)
         {
             long changes;
+            bool hasCheckpoint;
             lock (_gate)
-                changes = Transaction.ChangeCount;
+                (changes, hasCheckpoint) = (Transaction.ChangeCount, Transaction.HasCheckpoint);
             bool isQuiet = changes == last && changes != committed;
             last = changes;
-            if (!isQuiet && poll < pollsPerInterval)
+            if (!isQuiet && !hasCheckpoint && poll < pollsPerInterval)
                 continue;
             poll = 0;
             if (AreAccessTimesDue())

@@ -12,10 +12,13 @@ namespace ScoutFs.Volume.Transactions;
 /// ends early only with Cancelled, in which case the leader may or may not have acted, or with Isolated, after which
 /// nothing more is sent.</para>
 /// <para>Thread-safe, with any number of calls in flight, except that only the mount's transaction calls
-/// <see cref="GetLogTreesAsync"/> and <see cref="CommitLogTreesAsync"/>, alternately.</para>
+/// <see cref="GetLogTreesAsync"/> and <see cref="CommitLogTreesAsync"/>, alternately, with checkpoints between.</para>
 /// </remarks>
 public interface ILeader
 {
+    /// <summary>Whether the most recent leader supports <see cref="CheckpointLogTreesAsync"/>.</summary>
+    bool HasCheckpoints { get; }
+
     /// <summary>Opens the next transaction: ownership of the log trees' allocators passes to the mount.</summary>
     /// <returns>None; NoSpace, Io, Cancelled or Isolated.</returns>
     ValueTask<(FsError Error, LogTrees LogTrees)> GetLogTreesAsync(CancellationToken cancellationToken);
@@ -23,6 +26,13 @@ public interface ILeader
     /// <summary>Commits the open transaction. Everything that it references must already be durable.</summary>
     /// <returns>None; Io for a wrong rid or seq; NotFound; NoSpace; Cancelled or Isolated.</returns>
     ValueTask<FsError> CommitLogTreesAsync(LogTrees logTrees, CancellationToken cancellationToken);
+
+    /// <summary>Stores the state of the open transaction, which stays open and keeps its allocators. Everything that
+    /// it references must already be durable.</summary>
+    /// <returns>None and a new seq; Unsupported if the leader lacks the command, although its predecessor may have
+    /// executed it; otherwise as <see cref="CommitLogTreesAsync"/>.</returns>
+    ValueTask<(FsError Error, ulong Seq)> CheckpointLogTreesAsync(
+        LogTrees logTrees, CancellationToken cancellationToken);
 
     /// <summary>Allocates up to <paramref name="count"/> inode numbers; 0 if none are left.</summary>
     ValueTask<(FsError Error, WireInodeRange Range)> AllocateInodesAsync(

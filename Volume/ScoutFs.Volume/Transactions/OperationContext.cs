@@ -28,6 +28,7 @@ public sealed class OperationContext
     private ItemKey _fillKey;
     private IPrerequisite? _need;
     private IHeldPrerequisite? _kept;
+    private IDeferredWork? _deferred;
 
     /// <summary>Creates a context for reuse by one operation after another.</summary>
     internal OperationContext(OperationRunner runner) => _runner = runner;
@@ -83,7 +84,7 @@ public sealed class OperationContext
             if (!Covers(entry.Mode, mode))
             {
                 if (entry.Lock is not null && entry.IsCounted)
-                    _runner.Locks.Release(entry.Lock, entry.Mode, TransSeq);
+                    _runner.Locks.Release(entry.Lock, entry.Mode, Transaction.Generation);
                 entry = new Entry { Range = range, Mode = mode, Ino = ino };
             }
         }
@@ -185,6 +186,17 @@ public sealed class OperationContext
         return primary is null ? seq : Math.Max(seq, primary.WriteSeq);
     }
 
+    /// <summary>Has work run as soon as the mount lock is released. The attempt must then return true.</summary>
+    internal void Defer(IDeferredWork work) => _deferred = work;
+
+    /// <summary>Removes and returns the deferred work, if there is any.</summary>
+    internal IDeferredWork? TakeDeferred()
+    {
+        var work = _deferred;
+        _deferred = null;
+        return work;
+    }
+
     /// <summary>Calls <see cref="IPrerequisite.StartTimer"/> of the missing prerequisite, if there is one.</summary>
     internal LatencyTimer StartTimer() => _need?.StartTimer() ?? default;
 
@@ -251,9 +263,9 @@ public sealed class OperationContext
             if (entry.Lock is null)
                 continue;
             if (entry.IsCounted)
-                _runner.Locks.Release(entry.Lock, entry.Mode, TransSeq);
+                _runner.Locks.Release(entry.Lock, entry.Mode, Transaction.Generation);
             else if (entry.Mode != LockMode.Read)
-                LockClient.MarkDirty(entry.Lock, TransSeq);
+                LockClient.MarkDirty(entry.Lock, Transaction.Generation);
             entry = default;
         }
 
@@ -286,7 +298,7 @@ public sealed class OperationContext
             if (IsBorrowed(entry))
                 continue;
             if (entry.Lock is not null && entry.IsCounted)
-                _runner.Locks.Release(entry.Lock, entry.Mode, TransSeq);
+                _runner.Locks.Release(entry.Lock, entry.Mode, Transaction.Generation);
             entry.Lock = null;
             entry.IsCounted = false;
         }

@@ -106,12 +106,15 @@ public sealed class OperationRunner
         OperationContext context;
         var error = FsError.None;
         bool hasEnded;
+        IDeferredWork? deferred;
         lock (Gate)
         {
             context = Begin(borrowed);
             hasEnded = Attempt(ref operation, context, ref error);
+            deferred = context.TakeDeferred();
         }
 
+        deferred?.Run();
         if (!hasEnded)
             return RunSlowAsync(operation, context, borrowed, cancellationToken);
         if (error == FsError.Isolated)
@@ -154,8 +157,14 @@ public sealed class OperationRunner
             var error = lacksSomething ? await ResolveAsync(context, cancellationToken) : FsError.None;
             lacksSomething = true;
             bool hasEnded;
+            IDeferredWork? deferred;
             lock (Gate)
+            {
                 hasEnded = Attempt(ref operation, context, ref error);
+                deferred = context.TakeDeferred();
+            }
+
+            deferred?.Run();
             if (!hasEnded)
                 continue;
             if (error == FsError.Isolated)

@@ -1,37 +1,61 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Volume.Allocation;
-using ScoutFs.Volume.Btrees;
-using ScoutFs.Volume.Forest;
-using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Items;
-using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
-using ScoutFs.Volume.Srch;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>The commit sequence.</summary>
+/// <content>The commit sequence; see docs/internals/transactions.md.</content>
 /// <remarks>
-/// <para>(1) Block writers and wait for any in-flight refill of data extents. (2) Insert the dirty items, srch entries
-/// and free extents into the log's blocks. (3) Write the file data and those blocks. (4) Flush both devices. (5) Commit
-/// at the leader; the transaction is durable once the leader has written the super block. (6) Mark the items clean. (7)
-/// Open the next transaction.</para>
-/// <para>Step 2 runs only once. Its result is kept in the dirty blocks and the log record, so retrying steps 3 to 5
-/// after an error never adds a delta twice. If only step 7 fails, only step 7 is retried. An error in step 2 is
-/// unrecoverable: it isolates the mount, and the last committed transaction remains intact.</para>
+/// <para>(1) Wait for any refill of data extents, and freeze the open generation. (2) Store its changes in the log's
+/// blocks. (3) Write and flush the file data and those blocks. (4) Commit at the leader; the generation is durable once
+/// the leader has written the super block. (5) Mark the items clean. (6) Unless this is a checkpoint, open the next
+/// transaction.</para>
+/// <para>Step 2 runs only once for a generation, so retrying steps 3 and 4 after an error never adds a delta twice. An
+/// error in step 2 is unrecoverable: it isolates the mount, and the last commit remains intact.</para>
 /// </remarks>
 public sealed partial class Transaction
 {
-    private readonly DirtyItems _dirty = new();
-    private BtreeWriter? _trees;
-    private ExtentAllocator? _extents;
+    // The most that a leader in this process waits for during its commit, which delays its other work.
+    private const long MaxDeferredBytes = 16 << 20;
+    private const int MaxDeferredBlocks = 256;
+
+    // Freed metadata blocks are reused only after the transaction ends. Holding more would make sparse images grow.
+    private const ulong MaxCheckpointFreedBlocks = 1024;
+
+    private static readonly Task<FsError> Done = Task.FromResult(FsError.None);
+
+    private readonly FrozenChanges _frozen = new();
+    private Task<FsError>? _running;
 
     // Completed when the running (or most recent) commit is durable or has failed.
     private TaskCompletionSource<FsError> _durable = new();
-    private bool _isStopped;
+    private CommitPhase _phase;
     private LatencyTimer _commitTimer;
+    private bool _isStopped;
+    private bool _mustClose;
+    private bool _hasFrozenBlocks;
+
+    // An operation tried to make a change while the last commit was not durable yet.
+    private bool _hasConcurrentWriters;
+    private long _frozenChangeCount;
+
+    // Issued by the last checkpoint, so that the items of each generation are newer than those of the one before.
+    private ulong _minItemSeq;
+
+    private enum CommitPhase
+    {
+        None,
+
+        /// <summary>A checkpoint has begun, and still accepts changes.</summary>
+        Starting,
+
+        /// <summary>A checkpoint writes the frozen generation, while the next one accepts changes.</summary>
+        Checkpoint,
+
+        /// <summary>A commit ends the transaction. Nothing may change until the next one is open.</summary>
+        Closing,
+    }
 
     /// <summary>The durations of all commits, including their retries. May be read from any thread.</summary>
     public LatencyHistogram CommitTimes { get; }
@@ -47,50 +71,60 @@ public sealed partial class Transaction
         }
     }
 
+    /// <summary>Whether a commit of either kind is running.</summary>
+    public bool IsCommitting => _phase != CommitPhase.None;
+
+    /// <summary>Whether the open transaction has a checkpoint, which may still be running.</summary>
+    public bool HasCheckpoint => Generation > FirstGeneration;
+
+    /// <summary>The number of checkpoints that have become durable.</summary>
+    public long CheckpointCount { get; private set; }
+
+    /// <summary>What to wait for until a checkpoint's file data is durable; null if it is.</summary>
+    internal PendingEvent? FrozenData { get; private set; }
+
     // Once stopped, do not start an empty commit (for example, for a lock invalidation). The farewell is in flight, so
     // the leader might never respond.
     private bool HasNothingToCommit => TransSeq == 0 || (_isStopped && _running is null && IsClean);
 
-    /// <summary>Commits all changes made before the call. May be called with the mount lock held, but must be awaited
-    /// without it.</summary>
+    /// <summary>Ends the transaction with all changes made before the call, and opens the next one. May be called with
+    /// the mount lock held, but must be awaited without it.</summary>
     /// <returns>None; Isolated; or Cancelled, which cancels only the wait and not the commit.</returns>
-    public async ValueTask<FsError> CommitAsync(CancellationToken cancellationToken)
-    {
-        Task<FsError> running;
-        lock (_gate)
-        {
-            if (IsIsolated)
-                return FsError.Isolated;
-            if (HasNothingToCommit)
-                return FsError.None;
+    public ValueTask<FsError> CommitAsync(CancellationToken cancellationToken) =>
+        CloseAsync(waitsForNext: true, cancellationToken);
 
-            // A running commit is sufficient, because nothing can have changed since it started.
-            _running ??= RunCommitAsync();
-            running = _running;
-        }
+    /// <summary>Like <see cref="CommitAsync"/>, but does not wait for the next transaction to open.</summary>
+    public ValueTask<FsError> CloseAsync(CancellationToken cancellationToken) =>
+        CloseAsync(waitsForNext: false, cancellationToken);
 
-        return await running.OrCancelledAsync(cancellationToken);
-    }
-
-    /// <summary>Makes all changes made before the call durable. May be called with the mount lock held, but must be
-    /// awaited without it.</summary>
-    /// <remarks>Completes sooner than <see cref="CommitAsync"/>, because it does not wait for the next transaction to
-    /// open.</remarks>
+    /// <summary>Makes all changes made before the call durable, which need not end the transaction. May be called with
+    /// the mount lock held, but must be awaited without it.</summary>
     /// <returns>None; Isolated; or Cancelled, which cancels only the wait and not the commit.</returns>
-    public async ValueTask<FsError> SyncAsync(CancellationToken cancellationToken)
-    {
-        Task<FsError> durable;
-        lock (_gate)
-        {
-            if (IsIsolated)
-                return FsError.Isolated;
-            if (HasNothingToCommit)
-                return FsError.None;
-            _running ??= RunCommitAsync();
-            durable = _durable.Task;
-        }
+    public ValueTask<FsError> SyncAsync(CancellationToken cancellationToken) =>
+        SyncAsync(ulong.MaxValue, cancellationToken);
 
-        return await durable.OrCancelledAsync(cancellationToken);
+    /// <summary>Like the other overload, for the changes up to a value of <see cref="Generation"/>.</summary>
+    public async ValueTask<FsError> SyncAsync(ulong generation, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            Task<FsError> durable;
+            lock (_gate)
+            {
+                if (IsIsolated)
+                    return FsError.Isolated;
+                bool isOpenEmpty = IsCheckpointing && ChangeCount == _frozenChangeCount;
+                generation = Math.Min(generation, isOpenEmpty ? Generation - 1 : Generation);
+                if (HasNothingToCommit || generation <= CommitStamp)
+                    return FsError.None;
+                _running ??= RunCommitAsync();
+                durable = _durable.Task;
+            }
+
+            var error = await durable.OrCancelledAsync(cancellationToken);
+            if (error != FsError.None)
+                return error;
+        }
     }
 
     /// <summary>Commits at the leader's request. May be called with the mount lock held.</summary>
@@ -100,124 +134,55 @@ public sealed partial class Transaction
     {
         bool mayMeanNext;
         lock (_gate)
-            mayMeanNext = _running is not null && (_isCommitSent || _durable.Task.IsCompleted);
+            mayMeanNext = _phase == CommitPhase.Closing && (_isCommitSent || _durable.Task.IsCompleted);
         if (await CommitAsync(CancellationToken.None) == FsError.None && mayMeanNext)
             _ = await CommitAsync(CancellationToken.None);
-    }
-
-    /// <summary>Refills <see cref="DataSpace"/> from the data_avail tree. Called without the mount lock.</summary>
-    internal async ValueTask<FsError> TakeDataAsync(CancellationToken cancellationToken)
-    {
-        Task<FsError>? running;
-        lock (_gate)
-        {
-            running = _running;
-            if (running is null)
-            {
-                if (IsIsolated)
-                    return FsError.Isolated;
-                if (_dataSpace.FreeBlocks >= DataSpace.RefillThreshold)
-                    return FsError.None;
-
-                // Only one refill runs at a time, and never concurrently with a commit, which waits for it.
-                running = _taking ??= TakeOnceAsync();
-            }
-        }
-
-        var error = await running.OrCancelledAsync(cancellationToken);
-        if (error != FsError.WouldBlock)
-            return error;
-        _counters.Add(Counter.TransCommitDataAllocLow);
-        return await CommitAsync(cancellationToken);
-    }
-
-    private async Task<FsError> TakeOnceAsync()
-    {
-        await Task.Yield();
-        try
-        {
-            return await TakePieceAsync();
-        }
-        catch (Exception exception) when (exception is not OperationCanceledException)
-        {
-            Isolate("Internal error while allocating data extents: " + exception);
-            return FsError.Isolated;
-        }
-        finally
-        {
-            lock (_gate)
-                _taking = null;
-        }
-    }
-
-    // Returns NoSpace if the volume is full, or WouldBlock if a commit could obtain more blocks.
-    private async ValueTask<FsError> TakePieceAsync()
-    {
-        var avail = _log.DataAvail;
-
-        // A commit obtains more blocks unless the leader has none left and this mount has freed none.
-        bool isLow = (avail.Flags.Value & AllocRoot.FlagLow) != 0
-            && _freedData.Count == 0 && _log.DataFreed.TotalLen == 0UL;
-        if (avail.TotalLen == 0UL)
-            return isLow ? FsError.NoSpace : FsError.WouldBlock;
-        var error = await OpenAllocatorAsync();
-        if (error != FsError.None)
-            return error;
-        (error, avail, var taken) = await _extents!.TakeEarlyAsync(
-            avail, DataSpace.RefillBlocks, CancellationToken.None);
-        lock (_gate)
-        {
-            if (error == FsError.NoSpace)
-                return FsError.WouldBlock;
-            if (error == FsError.None && taken.Count > 0)
-            {
-                _log.DataAvail = avail;
-                _dataSpace.Add(taken);
-                return FsError.None;
-            }
-        }
-
-        if (error == FsError.None)
-            return isLow ? FsError.NoSpace : FsError.WouldBlock;
-        Isolate($"Cannot read this mount's free data extents: {FsErrorTable.TextOf(error)}; {_extents.Fault}."
-            + AdviceFor(error));
-        return FsError.Isolated;
-    }
-
-    private async ValueTask<FsError> OpenAllocatorAsync()
-    {
-        if (_allocator is not null)
-            return FsError.None;
-        var (error, allocator, fault) = await ListAllocator.OpenAsync(
-            _cache, _writer, _log.MetaAvail, _log.MetaFreed, CancellationToken.None);
-        if (error == FsError.NoSpace)
-            return error;
-        if (allocator is null)
-        {
-            Isolate($"Cannot read this mount's metadata allocator lists: {FsErrorTable.TextOf(error)}; {fault}."
-                + AdviceFor(error));
-            return FsError.Isolated;
-        }
-
-        lock (_gate)
-        {
-            _allocator = allocator;
-            _trees = new BtreeWriter(_cache, _writer, allocator);
-            _extents = new ExtentAllocator(_cache, _writer, allocator);
-        }
-
-        return FsError.None;
     }
 
     private static string AdviceFor(FsError error) => FsErrorTable.ClassOf(error) == FsErrorClass.Corruption
         ? " If \"scoutfs check\" confirms corruption, use \"scoutfs repair\"."
         : "";
 
+    private async ValueTask<FsError> CloseAsync(bool waitsForNext, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            Task<FsError> awaited;
+            bool isClosing;
+            lock (_gate)
+            {
+                if (IsIsolated)
+                    return FsError.Isolated;
+                if (HasNothingToCommit)
+                    return FsError.None;
+
+                // A running closing commit is sufficient, because nothing can have changed since it started.
+                isClosing = !IsCheckpointing;
+                _mustClose |= _phase is CommitPhase.None or CommitPhase.Checkpoint;
+                _running ??= RunCommitAsync();
+                if (isClosing)
+                    _phase = CommitPhase.Closing;
+                awaited = isClosing && !waitsForNext ? _durable.Task : _running;
+            }
+
+            var error = await awaited.OrCancelledAsync(cancellationToken);
+            if (isClosing || error != FsError.None)
+                return error;
+        }
+    }
+
+    // Started with the mount lock held.
     private async Task<FsError> RunCommitAsync()
     {
-        IsCommitting = true;
+        bool isCheckpoint = _hasConcurrentWriters && !_mustClose && _leader.HasCheckpoints;
+        _phase = isCheckpoint ? CommitPhase.Starting : CommitPhase.Closing;
+        _hasConcurrentWriters = _mustClose = false;
         _commitTimer = CommitTimes.Start();
         _durable = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // No refill can run while the checkpoint does.
+        if (isCheckpoint && DataSpace.IsLow)
+            _taking ??= TakeOnceAsync();
         var taking = _taking;
         await Task.Yield();
         FsError error;
@@ -225,7 +190,9 @@ public sealed partial class Transaction
         {
             if (taking is not null)
                 _ = await taking;
-            error = await CommitStepsAsync();
+            do
+                error = await CommitStepsAsync();
+            while (error == FsError.Unsupported);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -235,10 +202,11 @@ public sealed partial class Transaction
 
         lock (_gate)
         {
-            IsCommitting = false;
+            _phase = CommitPhase.None;
             _running = null;
             CommitCount++;
             _ = _commitTimer.Stop();
+            EndFrozenData();
 
             // Complete it under the mount lock, before the next commit can replace _durable.
             _ = _durable.TrySetResult(error);
@@ -247,84 +215,149 @@ public sealed partial class Transaction
         return error;
     }
 
+    // Returns Unsupported if a new leader has no checkpoints. The next call then ends the transaction.
     private async ValueTask<FsError> CommitStepsAsync()
     {
-        if (IsIsolated)
-            return FsError.Isolated;
-
-        // File data goes to a different device, so the data and metadata writes run concurrently.
-        bool hasBlocks = !IsClean;
-        var (data, isDeferred) = StartDataFlush();
-        if (hasBlocks)
-        {
-            var error = await SortIntoBlocksAsync();
-            if (error != FsError.None)
-            {
-                _ = await data;
-                return error;
-            }
-        }
-
-        while (true)
-        {
-            var error = hasBlocks ? await WriteBlocksAsync() : FsError.None;
-            if (!isDeferred || error != FsError.None)
-                error = error.Or(await data);
-            if (IsIsolated)
-                return FsError.Isolated;
-            if (error == FsError.None)
-            {
-                OnSendingCommit();
-
-                // Prefer the data writeback error: it is more specific than the leader's resulting commit failure.
-                error = await _leader.CommitLogTreesAsync(_log, CancellationToken.None);
-                if (error != FsError.Isolated)
-                    error = (await data).Or(error);
-            }
-
-            if (error == FsError.None)
-                break;
-            if (!await DelayRetryAsync(error))
-                return FsError.Isolated;
-            (data, isDeferred) = StartDataFlush();
-        }
-
+        bool hasBlocks;
+        bool isCheckpoint;
+        (int Needed, int Available, int Slots) budget;
         lock (_gate)
         {
+            if (IsIsolated)
+                return FsError.Isolated;
+            budget = (NeededBlocks(), _writer.AvailableBlocks, _writer.FreedListSlots);
+            hasBlocks = _hasFrozenBlocks = HasChanges;
+            isCheckpoint = Freeze(budget.Needed, Math.Min(budget.Available, budget.Slots) - budget.Needed);
+        }
+
+        // File data goes to a different device, so the data and metadata writes run concurrently.
+        var data = StartDataFlush();
+        var error = hasBlocks ? await _writer.PrepareAsync(_frozen, isCheckpoint) : FsError.None;
+        if (error != FsError.None)
+        {
+            Isolate(
+                $"Cannot prepare a commit: {FsErrorTable.TextOf(error)}; {_writer.Fault}. "
+                + "The last committed state is intact. Mount the volume again." + AdviceFor(error));
+            _ = await data.Task;
+            return FsError.Isolated;
+        }
+
+        int used = Math.Max(budget.Available - _writer.AvailableBlocks, budget.Slots - _writer.FreedListSlots);
+        OverrunBlocks = Math.Max(OverrunBlocks, used - budget.Needed);
+        while ((error = await WriteAndSendAsync(data, isCheckpoint)) != FsError.None)
+        {
+            if (IsIsolated || (isCheckpoint && error == FsError.Unsupported))
+                break;
+            if (!await DelayRetryAsync(error))
+                break;
+            if (await data.Task != FsError.None)
+                data = StartDataFlush();
+        }
+
+        if (error != FsError.None && IsIsolated)
+            return FsError.Isolated;
+        _writer.Seal();
+        lock (_gate)
+        {
+            _isCommitSent = false;
+            if (error != FsError.None)
+            {
+                _phase = CommitPhase.Closing;
+                return FsError.Unsupported;
+            }
+
             _items.CommitDone();
-            _srchEntries.Clear();
-            _freedData.Clear();
-            ResetUncommitted();
-            _writer.MoveTo(_cache);
-            CommitStamp++;
+            _hasFrozenBlocks = false;
+            _durableCounts = _frozenCounts;
+            CommitStamp = isCheckpoint ? Generation - 1 : Generation;
+            CheckpointCount += isCheckpoint ? 1 : 0;
             _counters.AddGated(Counter.TransCommitWritten);
         }
 
+        error = isCheckpoint ? FsError.None : await OpenNextAsync();
+        if (error == FsError.None)
+            EndRetrying();
+        return error;
+    }
+
+    // Hands the open generation to the commit. Returns whether the next generation accepts changes meanwhile.
+    private bool Freeze(int neededBlocks, int spareBlocks)
+    {
+        bool isCheckpoint = _phase == CommitPhase.Starting && HasChanges && spareBlocks >= 3 * BaseBlocks
+            && !IsMetaLow && _writer.Log.MetaFreed.TotalNr < MaxCheckpointFreedBlocks;
+        _items.Freeze(_frozen.Items, _minItemSeq);
+        (_frozen.SrchEntries, _srchEntries) = (_srchEntries, _frozen.SrchEntries);
+        (_frozen.FreedData, _freedData) = (_freedData, _frozen.FreedData);
+        _srchEntries.Clear();
+        _freedData.Clear();
+        DataSpace.Freeze(_frozen.UnusedData);
+        _writer.Log.InodeCountDelta = _writer.Log.InodeCountDelta.Value + _addedInodes - _frozenCounts.Inodes;
+        _frozenCounts = Counts;
+        _phase = isCheckpoint ? CommitPhase.Checkpoint : CommitPhase.Closing;
+        if (!isCheckpoint)
+            return false;
+        Generation++;
+        _frozenChangeCount = ChangeCount;
+        _spareBlocks = spareBlocks;
+        _maxLogBlocks = _writer.LogBlocks + neededBlocks;
+        FrozenData = new PendingEvent();
+        return true;
+    }
+
+    // A leader in this process prepares and writes its own blocks while the mount's writes are in flight. It waits for
+    // them before it writes the super block.
+    private async ValueTask<FsError> WriteAndSendAsync((Task<FsError> Task, bool IsDeferred) data, bool isCheckpoint)
+    {
+        bool isDeferred = WithLeader is not null && _writer.DirtyBlocks <= MaxDeferredBlocks;
+        var blocks = _writer.DirtyBlocks > 0 ? _writer.WriteAsync(mayBlock: !isDeferred) : Done;
+        var error = FsError.None;
+        if (isDeferred)
+            WithLeader!.Writes = blocks;
+        else
+            error = await blocks;
+        if (!data.IsDeferred || error != FsError.None)
+            error = error.Or(await data.Task);
+        if (IsIsolated)
+            error = FsError.Isolated;
+        if (error == FsError.None)
+            error = await SendAsync(isCheckpoint);
+
+        // Prefer the errors of the devices: they are more specific than the leader's resulting commit failure.
+        var written = await blocks;
+        return error == FsError.Isolated ? error : written.Or(await data.Task).Or(error);
+    }
+
+    private async ValueTask<FsError> SendAsync(bool isCheckpoint)
+    {
+        OnSendingCommit(isCheckpoint);
+        if (!isCheckpoint)
+            return await _leader.CommitLogTreesAsync(_writer.Log, CancellationToken.None);
+        var (error, seq) = await _leader.CheckpointLogTreesAsync(_writer.Log, CancellationToken.None);
+        if (error == FsError.None)
+            _writer.Log.MaxItemSeq = _minItemSeq = seq;
+        return error;
+    }
+
+    private async ValueTask<FsError> OpenNextAsync()
+    {
         _ = _durable.TrySetResult(FsError.None);
         while (!IsIsolated)
         {
-            var (error, log) = await _leader.GetLogTreesAsync(CancellationToken.None);
+            var error = await OpenAsync(CancellationToken.None);
             if (error == FsError.None)
-            {
-                lock (_gate)
-                    Begin(log);
-                EndRetrying();
-                return FsError.None;
-            }
-
+                return error;
             if (!await DelayRetryAsync(error))
-                return FsError.Isolated;
+                break;
         }
 
         return FsError.Isolated;
     }
 
-    // A leader in this process can prepare its commit during data writeback, because it waits for the data before it
-    // writes the super block. It must wait, regardless of size, if it has started to commit references to data that
-    // could not be written.
-    private (Task<FsError> Data, bool IsDeferred) StartDataFlush()
+    // A leader in this process must wait for the data, regardless of size, if it has started to commit references to
+    // data that could not be written.
+    private (Task<FsError> Task, bool IsDeferred) StartDataFlush()
     {
-        var data = _dataWriteback.FlushAsync(CancellationToken.None).AsTask();
+        var data = FlushDataAsync();
         if (WithLeader is null)
             return (data, false);
         bool isSoon = _dataWriteback.MemoryBytes <= MaxDeferredBytes;
@@ -333,19 +366,30 @@ public sealed partial class Transaction
         return (data, isSoon);
     }
 
+    private async Task<FsError> FlushDataAsync()
+    {
+        var error = await _dataWriteback.FlushAsync(CancellationToken.None);
+        lock (_gate)
+        {
+            if (error == FsError.None)
+                EndFrozenData();
+        }
+
+        return error;
+    }
+
+    private void EndFrozenData()
+    {
+        FrozenData?.Complete();
+        FrozenData = null;
+    }
+
     private void EndRetrying()
     {
         if (RetryError == FsError.None)
             return;
         RetryError = FsError.None;
         OnRetry?.Invoke(FsError.None);
-    }
-
-    // Blocks this thread, which has nothing else to do until the blocks are durable.
-    private async ValueTask<FsError> WriteBlocksAsync()
-    {
-        var error = await _writer.WriteAllAsync(CancellationToken.None);
-        return error == FsError.None ? await _metaDevice.Blocking.FlushAsync(CancellationToken.None) : error;
     }
 
     private async ValueTask<bool> DelayRetryAsync(FsError error)
@@ -360,147 +404,5 @@ public sealed partial class Transaction
         OnRetry?.Invoke(error);
         await Task.Delay(RetryDelay, _time);
         return !IsIsolated;
-    }
-
-    // Nothing else accesses the writer, the allocator or the log record while this runs.
-    private async ValueTask<FsError> SortIntoBlocksAsync()
-    {
-        int needed;
-        int available;
-        int capacity;
-        lock (_gate)
-        {
-            needed = NeededBlocks();
-            available = AvailableBlocks();
-            capacity = FreedListSlots();
-        }
-
-        var error = await OpenAllocatorAsync();
-        if (error == FsError.None)
-            error = await WriteItemsAsync();
-        if (error == FsError.None && _srchEntries.Count > 0)
-            error = await WriteSrchEntriesAsync();
-        if (error == FsError.None)
-            error = await ReturnDataAsync();
-        if (error == FsError.Isolated)
-            return error;
-        if (error != FsError.None)
-        {
-            Isolate(
-                $"Cannot prepare a commit: {FsErrorTable.TextOf(error)}; {_trees?.Fault}{_extents?.Fault}. "
-                + "The last committed state is intact. Mount the volume again." + AdviceFor(error));
-            return FsError.Isolated;
-        }
-
-        lock (_gate)
-        {
-            int used = Math.Max(available - AvailableBlocks(), capacity - FreedListSlots());
-            OverrunBlocks = Math.Max(OverrunBlocks, used - needed);
-            _log.MetaAvail = _allocator!.Avail;
-            _log.MetaFreed = _allocator.Freed;
-        }
-
-        return FsError.None;
-    }
-
-    private async ValueTask<FsError> WriteItemsAsync()
-    {
-        lock (_gate)
-            _items.CopyDirty(_dirty);
-        if (_dirty.Count == 0)
-            return FsError.None;
-        var error = await WriteBloomAsync();
-        if (error != FsError.None)
-            return error;
-        long owned = OwnedBlocks();
-        (error, _log.ItemRoot) = await _trees!.ForceManyAsync(_log.ItemRoot, _dirty, CancellationToken.None);
-        _logBlocks += owned - OwnedBlocks();
-        _log.MaxItemSeq = _dirty.MaxSeq;
-        return error;
-    }
-
-    // The mount's free blocks, including those that are not yet reusable. A tree grows by exactly the amount that this
-    // drops.
-    private long OwnedBlocks() => (long)(_allocator!.Avail.TotalNr.Value + _allocator.Freed.TotalNr.Value);
-
-    // Sets the bloom bits of every lock range that has dirty items.
-    private async ValueTask<FsError> WriteBloomAsync()
-    {
-        var lease = default(Blocks.BlockLease);
-        if (!_log.BloomRef.IsNone)
-        {
-            while (!_cache.TryGet(_log.BloomRef, BlockMagic.Bloom, out lease))
-            {
-                var result = await _cache.LoadOrWaitAsync(_log.BloomRef, BlockMagic.Bloom, CancellationToken.None);
-                if (result.Error != FsError.None)
-                    return result.Error;
-            }
-        }
-
-        using (lease)
-            SetBloomBits(lease.Bytes);
-        return FsError.None;
-    }
-
-    private void SetBloomBits(ReadOnlySpan<byte> present)
-    {
-        Span<byte> dirty = default;
-        var range = default(LockRange);
-        for (int i = 0; i < _dirty.Count; i++)
-        {
-            if (i > 0 && range.Contains(_dirty.Key(i)))
-                continue;
-            range = LockRange.Covering(_dirty.Key(i));
-            _counters.Add(Counter.ForestSetBloomBits);
-            var probe = new BloomProbe(range.Start);
-            if (dirty.IsEmpty && !present.IsEmpty && probe.MayBeIn(present))
-                continue;
-            if (dirty.IsEmpty)
-            {
-                dirty = present.IsEmpty
-                    ? _writer.Create(ref _log.BloomRef, BlockMagic.Bloom, _allocator!)
-                    : _writer.Copy(ref _log.BloomRef, BlockMagic.Bloom, present, _allocator!);
-            }
-
-            probe.AddTo(dirty);
-        }
-    }
-
-    private async ValueTask<FsError> ReturnDataAsync()
-    {
-        foreach (var extent in _dataSpace.Free)
-        {
-            (var error, _log.DataAvail) = await _extents!.InsertAsync(_log.DataAvail, extent, CancellationToken.None);
-            if (error != FsError.None)
-                return error;
-        }
-
-        foreach (var extent in _freedData)
-        {
-            (var error, _log.DataFreed) = await _extents!.InsertAsync(_log.DataFreed, extent, CancellationToken.None);
-            if (error != FsError.None)
-                return error;
-        }
-
-        return FsError.None;
-    }
-
-    private async ValueTask<FsError> WriteSrchEntriesAsync()
-    {
-        var log = new SrchLog(_cache, _writer, _allocator!, _log.SrchFile);
-        foreach (var entry in _srchEntries)
-        {
-            if (log.PreparedEntries == 0)
-            {
-                var error = await log.PrepareAsync(1, CancellationToken.None);
-                if (error != FsError.None)
-                    return error;
-            }
-
-            log.Append(entry);
-        }
-
-        _log.SrchFile = log.File;
-        return FsError.None;
     }
 }

@@ -9,13 +9,16 @@ namespace ScoutFs.Volume.Transactions;
 /// <content>Free space: counting it with uncommitted changes, and requesting more.</content>
 public sealed partial class Transaction
 {
-    // Changes since the last durable commit.
+    // Counted since the mount began: up to now, as of the last freeze, and as of the last durable commit.
     private long _freedDataBlocks;
     private long _addedInodes;
+    private (long FreeBlocks, long Inodes) _frozenCounts;
+    private (long FreeBlocks, long Inodes) _durableCounts;
+    private long _freedBeforeTransaction;
 
-    // The leader may or may not have counted those changes.
+    // The leader may or may not have counted the frozen changes.
     private bool _isCommitSent;
-
+    private Task<FsError>? _taking;
     private bool _wantsData;
     private long _refillCount;
 
@@ -24,10 +27,12 @@ public sealed partial class Transaction
     internal long RefillCount => Interlocked.Read(ref _refillCount);
 
     /// <summary>Whether the mount has too few data blocks for the largest operation.</summary>
-    internal bool IsDataExhausted => _log.DataAvail.TotalLen < DataSpace.RefillThreshold;
+    internal bool IsDataExhausted => _writer.UntakenDataBlocks < DataSpace.RefillThreshold;
 
-    /// <summary>Data blocks of 4 KiB that were freed since the last commit.</summary>
-    internal long FreedDataBlocks => _freedDataBlocks;
+    /// <summary>Data blocks of 4 KiB that were freed in the open transaction.</summary>
+    internal long FreedDataBlocks => _freedDataBlocks - _freedBeforeTransaction;
+
+    private (long FreeBlocks, long Inodes) Counts => (_freedDataBlocks - DataSpace.AllocatedBlocks, _addedInodes);
 
     /// <summary>Returns the leader's counts, adjusted for this mount's uncommitted data blocks and inodes. Called
     /// without the mount lock.</summary>
@@ -51,11 +56,42 @@ public sealed partial class Transaction
                 committed = _isCommitSent ? _durable.Task : Task.CompletedTask;
             }
 
-            // A commit that fails is retried forever; statfs must not wait for that.
-            using var timeout = new CancellationTokenSource(RetryDelay, _time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-            _ = await committed.OrCancelledAsync(either.Token);
+            await WaitBrieflyAsync(committed, cancellationToken);
         }
+    }
+
+    /// <summary>Ends the transaction if it has a checkpoint, so that the committed seq can cover what was synced.
+    /// Called without the mount lock.</summary>
+    internal Task CloseCheckpointedAsync(CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            return HasCheckpoint && RetryError == FsError.None
+                ? WaitBrieflyAsync(CloseAsync(CancellationToken.None).AsTask(), cancellationToken)
+                : Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Refills <see cref="DataSpace"/> from the data_avail tree. Called without the mount lock.</summary>
+    internal async ValueTask<FsError> TakeDataAsync(CancellationToken cancellationToken)
+    {
+        Task<FsError> awaited;
+        lock (_gate)
+        {
+            if (IsIsolated)
+                return FsError.Isolated;
+            if (_phase != CommitPhase.Closing && DataSpace.FreeBlocks >= DataSpace.RefillThreshold)
+                return FsError.None;
+
+            // Only one refill runs at a time, and never concurrently with a commit, which waits for it.
+            awaited = _taking ?? _running ?? (_taking = TakeOnceAsync());
+        }
+
+        var error = await awaited.OrCancelledAsync(cancellationToken);
+        if (error != FsError.WouldBlock)
+            return error;
+        _counters.Add(Counter.TransCommitDataAllocLow);
+        return await CommitAsync(cancellationToken);
     }
 
     /// <summary>Commits and, if this mount has run out of data blocks, asks the leader to reclaim some from other
@@ -75,37 +111,104 @@ public sealed partial class Transaction
         return error == FsError.None && isMissed ? await CommitAsync(cancellationToken) : error;
     }
 
+    // A commit that fails is retried forever, and a query must not wait for that.
+    private async Task WaitBrieflyAsync(Task commit, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(RetryDelay, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        _ = await commit.OrCancelledAsync(either.Token);
+    }
+
+    private async Task<FsError> TakeOnceAsync()
+    {
+        await Task.Yield();
+        try
+        {
+            var error = await TakePieceAsync();
+            if (error is FsError.None or FsError.NoSpace or FsError.WouldBlock)
+                return error;
+            Isolate($"Cannot read this mount's free data extents: {FsErrorTable.TextOf(error)}; {_writer.Fault}."
+                + AdviceFor(error));
+            return FsError.Isolated;
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            Isolate("Internal error while allocating data extents: " + exception);
+            return FsError.Isolated;
+        }
+        finally
+        {
+            lock (_gate)
+                _taking = null;
+        }
+    }
+
+    // Returns NoSpace if the volume is full, or WouldBlock if a commit could obtain more blocks.
+    private async ValueTask<FsError> TakePieceAsync()
+    {
+        while (_writer.UntakenDataBlocks > 0)
+        {
+            // The windows of the last transaction come first, or other files would get their blocks.
+            FileWindows.Piece window;
+            bool isWindow;
+            lock (_gate)
+                isWindow = DataSpace.Windows.TryResume(out window);
+            var (error, taken) = isWindow
+                ? await _writer.TakeDataAsync(window.Extent.Count, window.Extent.Start)
+                : await _writer.TakeDataAsync(DataSpace.RefillBlocks);
+            if (error != FsError.None)
+                return error == FsError.NoSpace && _writer.DirtyBlocks > 0 ? FsError.WouldBlock : error;
+            lock (_gate)
+            {
+                if (!isWindow)
+                {
+                    DataSpace.Add(taken);
+                    return FsError.None;
+                }
+
+                if (taken.Count > 0)
+                    DataSpace.Resume(window, taken);
+            }
+        }
+
+        lock (_gate)
+        {
+            if (DataSpace.FreeBlocks < DataSpace.RefillThreshold && DataSpace.Windows.CloseAll())
+                return FsError.None;
+
+            // A commit obtains more blocks unless the leader has none left and this mount has freed none.
+            bool isLow = (_writer.Log.DataAvail.Flags.Value & AllocRoot.FlagLow) != 0
+                && _freedData.Count == 0 && _writer.Log.DataFreed.TotalLen == 0UL;
+            return isLow ? FsError.NoSpace : FsError.WouldBlock;
+        }
+    }
+
     private WireStatFs WithUncommitted(WireStatFs counts)
     {
-        long free = (long)counts.FreeDataBlocks.Value + _freedDataBlocks - _dataSpace.AllocatedBlocks;
+        long free = (long)counts.FreeDataBlocks.Value + Counts.FreeBlocks - _durableCounts.FreeBlocks;
         counts.FreeDataBlocks = Math.Min((ulong)Math.Max(free, 0), counts.TotalDataBlocks.Value);
-        counts.InodeCount = (ulong)Math.Max((long)counts.InodeCount.Value + _addedInodes, 0);
+        counts.InodeCount = (ulong)Math.Max((long)counts.InodeCount.Value + _addedInodes - _durableCounts.Inodes, 0);
         return counts;
     }
 
     // A mount requests blocks by committing an exhausted allocator without the low flag (docs/internals/protocol.md).
-    private void OnSendingCommit()
+    private void OnSendingCommit(bool isCheckpoint)
     {
         lock (_gate)
         {
-            if (_wantsData && IsDataExhausted)
-                _log.DataAvail.Flags = _log.DataAvail.Flags.Value & ~AllocRoot.FlagLow;
-            _wantsData = false;
             _isCommitSent = true;
+            if (isCheckpoint)
+                return;
+            ref var avail = ref _writer.Log.DataAvail;
+            if (_wantsData && avail.TotalLen < DataSpace.RefillThreshold)
+                avail.Flags = avail.Flags.Value & ~AllocRoot.FlagLow;
+            _wantsData = false;
         }
-    }
-
-    private void ResetUncommitted()
-    {
-        _isCommitSent = false;
-        _freedDataBlocks = 0;
-        _addedInodes = 0;
-        _dataSpace.AllocatedBlocks = 0;
     }
 
     private void CountRefill(in LogTrees next)
     {
-        if (next.DataAvail.TotalLen.Value > _log.DataAvail.TotalLen.Value
+        if (next.DataAvail.TotalLen.Value > _writer.Log.DataAvail.TotalLen.Value
             || (IsMetaLow && (next.MetaAvail.Flags.Value & AllocRoot.FlagLow) == 0))
         {
             _ = Interlocked.Increment(ref _refillCount);

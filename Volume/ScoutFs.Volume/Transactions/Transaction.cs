@@ -28,10 +28,10 @@ public enum HoldResult
 /// <para>It collects the item cache's dirty items, srch entries, allocated and freed data extents, and file data.
 /// Attempts make their changes under the mount lock (<see cref="TryHold"/>), so a commit never sees a partial change.
 /// The only thing that a commit waits for before it starts is an in-flight refill of free data extents.</para>
-/// <para>Before the commit, only those refills modify metadata blocks. The commit itself inserts the dirty items into
-/// the mount's log tree, so all copy-on-write happens sequentially in one place.</para>
-/// <para><b>Threading.</b> Unless documented otherwise, members are called with the mount lock held. No attempt changes
-/// anything while a commit runs.</para>
+/// <para>The changes between two commits form a <i>generation</i>. A closing commit ends the transaction, and nothing
+/// changes until the leader has opened the next. A <i>checkpoint</i> makes a generation durable and leaves the
+/// transaction open, so the next generation accepts changes meanwhile.</para>
+/// <para><b>Threading.</b> Unless documented otherwise, members are called with the mount lock held.</para>
 /// </remarks>
 public sealed partial class Transaction : IDisposable
 {
@@ -49,34 +49,22 @@ public sealed partial class Transaction : IDisposable
     // A split leaves each leaf at least a quarter full, counting the per-item overhead.
     private const int MinLeafBytes = FormatConstants.LargeBlockBytes / 4;
     private const int ItemOverheadBytes = 64;
-    private const int WriterBlocks = 8192;
-
-    // The most file data that a leader in this process waits for during its commit, which delays other mounts.
-    private const long MaxDeferredBytes = 16 << 20;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate;
     private readonly ItemCache _items;
-    private readonly BlockCache _cache;
     private readonly Counters _counters;
-    private readonly IBlockDevice _metaDevice;
     private readonly ILeader _leader;
     private readonly IDataWriteback _dataWriteback;
     private readonly TimeProvider _time;
-    private readonly BlockWriter _writer;
-    private readonly List<SrchEntry> _srchEntries = [];
-    private readonly ExtentSet _freedData = new();
-    private readonly DataSpace _dataSpace;
+    private readonly LogTreeWriter _writer;
+    private List<SrchEntry> _srchEntries = [];
+    private ExtentSet _freedData = new();
 
-    // The log trees record that the leader granted and that the commit sends back.
-    private LogTrees _log;
-    private ListAllocator? _allocator;
-
-    // An upper bound on the number of metadata blocks in the log's item tree.
-    private long _logBlocks;
-    private Task<FsError>? _running;
-    private Task<FsError>? _taking;
+    // During a checkpoint: the blocks that it is certain to leave, and the size that the log tree may reach.
+    private int _spareBlocks;
+    private long _maxLogBlocks;
     private bool _mustNotifyIsolated;
 
     /// <summary>Creates a transaction that is not open yet.</summary>
@@ -92,15 +80,13 @@ public sealed partial class Transaction : IDisposable
     {
         _gate = gate;
         _items = items;
-        _cache = cache;
         _counters = cache.Counters;
-        _metaDevice = metaDevice;
         _leader = leader;
         _dataWriteback = dataWriteback;
         _time = time;
         CommitTimes = new LatencyHistogram(time);
-        _writer = new BlockWriter(metaDevice, WriterBlocks, cache.Fsid, prng);
-        _dataSpace = new DataSpace(this, _counters);
+        _writer = new LogTreeWriter(cache, metaDevice, prng);
+        DataSpace = new DataSpace(this, _counters, time);
     }
 
     /// <summary>The flush pair shared with a leader in the same process, or null.</summary>
@@ -110,10 +96,15 @@ public sealed partial class Transaction : IDisposable
     public ulong TransSeq { get; private set; }
 
     /// <summary>The mount ID (rid); 0 before the first transaction.</summary>
-    public ulong Rid => _log.Rid;
+    public ulong Rid => _writer.Log.Rid;
 
-    /// <summary>Increases whenever a commit marks its items clean. Forest reads that started earlier may be
-    /// stale.</summary>
+    /// <summary>The number of the generation that receives changes, or that a closing commit is writing.</summary>
+    public ulong Generation { get; private set; }
+
+    /// <summary>The first generation of the open transaction.</summary>
+    public ulong FirstGeneration { get; private set; }
+
+    /// <summary>The last durable generation. Forest reads that started before it increased may be stale.</summary>
     public ulong CommitStamp { get; private set; }
 
     /// <summary>Increases with every change.</summary>
@@ -123,14 +114,11 @@ public sealed partial class Transaction : IDisposable
     public long CommitCount { get; private set; }
 
     /// <summary>The memory used by the dirty blocks of the commit in progress.</summary>
-    public long MemoryBytes => _writer.MemoryBytes;
+    public long MemoryBytes => (long)_writer.DirtyBlocks * BlockPool.BlockBytes;
 
     /// <summary>The largest number of blocks by which a commit exceeded its reservation. A value above 0 is a bug that
     /// would isolate the mount when blocks are scarce.</summary>
     public int OverrunBlocks { get; private set; }
-
-    /// <summary>Whether a commit is running, during which nothing may be changed.</summary>
-    public bool IsCommitting { get; private set; }
 
     /// <summary>Whether the mount was fenced or has isolated itself after a fault. Nothing is changed or committed
     /// afterward.</summary>
@@ -138,10 +126,10 @@ public sealed partial class Transaction : IDisposable
 
     /// <summary>Whether free metadata blocks are scarce, so that space-consuming operations are rejected. May be read
     /// without the mount lock.</summary>
-    public bool IsMetaLow => (_log.MetaAvail.Flags.Value & AllocRoot.FlagLow) != 0;
+    public bool IsMetaLow => (_writer.Log.MetaAvail.Flags.Value & AllocRoot.FlagLow) != 0;
 
     /// <summary>Free data blocks that the leader has granted to this mount; approximate during a commit.</summary>
-    public ulong GrantedDataBlocks => _log.DataAvail.TotalLen.Value + _dataSpace.FreeBlocks;
+    public ulong GrantedDataBlocks => _writer.UntakenDataBlocks + DataSpace.FreeBlocks + DataSpace.Windows.Blocks;
 
     /// <summary>The reason that the mount was isolated, for use in messages.</summary>
     public string IsolationReason { get; private set; } = "";
@@ -151,11 +139,16 @@ public sealed partial class Transaction : IDisposable
     public FsError RetryError { get; private set; }
 
     /// <summary>Free data blocks to allocate from.</summary>
-    public DataSpace DataSpace => _dataSpace;
+    public DataSpace DataSpace { get; }
 
-    /// <summary>Whether nothing has changed, so that a commit would not free any capacity.</summary>
-    internal bool IsClean => _items.DirtyCount == 0 && _allocator is null && _freedData.Count == 0
-        && _srchEntries.Count == 0;
+    /// <summary>Whether nothing has changed in the transaction, so that a commit would not free any capacity.</summary>
+    internal bool IsClean => !HasChanges && !HasCheckpoint && !_hasFrozenBlocks;
+
+    // Whether the open generation needs blocks.
+    private bool HasChanges =>
+        _items.DirtyCount > 0 || _writer.DirtyBlocks > 0 || _freedData.Count > 0 || _srchEntries.Count > 0;
+
+    private bool IsCheckpointing => _phase == CommitPhase.Checkpoint;
 
     /// <summary>Called once, without the mount lock, when the mount is isolated.</summary>
     public Action? OnIsolated { get; set; }
@@ -168,7 +161,7 @@ public sealed partial class Transaction : IDisposable
     /// succeeds. Called without the mount lock; must not block.</summary>
     public Action<FsError>? OnRetry { get; set; }
 
-    /// <summary>Opens the first transaction. Called without the mount lock.</summary>
+    /// <summary>Opens a transaction. Called without the mount lock.</summary>
     public async ValueTask<FsError> OpenAsync(CancellationToken cancellationToken)
     {
         var (error, log) = await _leader.GetLogTreesAsync(cancellationToken);
@@ -182,14 +175,15 @@ public sealed partial class Transaction : IDisposable
     /// <summary>Checks whether an attempt may make changes now.</summary>
     public HoldResult TryHold(bool isAllocating)
     {
-        if (IsCommitting || TransSeq == 0 || IsIsolated)
+        _hasConcurrentWriters |= IsCommitting && !_durable.Task.IsCompleted;
+        if (_phase == CommitPhase.Closing || TransSeq == 0 || IsIsolated)
             return HoldResult.Again;
         if (isAllocating && IsMetaLow)
             return HoldResult.NoSpace;
         int needed = NeededBlocks();
         bool isFull = _items.DirtyCount > MaxDirtyItems || _items.DirtyBytes > MaxDirtyBytes
             || LikelyBlocks() > LikelyMaxBlocks || needed > AvailableBlocks()
-            || needed > FreedListSlots() || needed > _writer.DirtyCapacity;
+            || needed > FreedListSlots() || needed > DirtyCapacity();
         if (!isFull)
         {
             ChangeCount++;
@@ -200,8 +194,8 @@ public sealed partial class Transaction : IDisposable
         return IsClean ? HoldResult.NoSpace : HoldResult.Again;
     }
 
-    /// <summary>Waits for the commit that <see cref="TryHold"/> required, or that includes a change made at that time.
-    /// May be called with the mount lock held, but must be awaited without it.</summary>
+    /// <summary>Waits for the commit that <see cref="TryHold"/> required. May be called with the mount lock held, but
+    /// must be awaited without it.</summary>
     /// <param name="commitCount">The value of <see cref="CommitCount"/> at that time. If a commit has finished since
     /// then, the call returns immediately.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -209,7 +203,11 @@ public sealed partial class Transaction : IDisposable
     public ValueTask<FsError> CommitSinceAsync(long commitCount, CancellationToken cancellationToken)
     {
         lock (_gate)
-            return CommitCount != commitCount ? new(FsError.None) : CommitAsync(cancellationToken);
+        {
+            if (CommitCount != commitCount)
+                return new(FsError.None);
+            return _running?.OrCancelledAsync(cancellationToken) ?? CommitAsync(cancellationToken);
+        }
     }
 
     /// <summary>Queues an entry for the srch log. Entries toggle, so a removal is recorded the same way.</summary>
@@ -231,11 +229,7 @@ public sealed partial class Transaction : IDisposable
     }
 
     /// <summary>Counts a created or deleted inode.</summary>
-    public void AddInodes(long delta)
-    {
-        _log.InodeCountDelta = _log.InodeCountDelta.Value + delta;
-        _addedInodes += delta;
-    }
+    public void AddInodes(long delta) => _addedInodes += delta;
 
     /// <summary>Isolates the mount: every operation and commit fails with Isolated. May be called with or without the
     /// mount lock.</summary>
@@ -302,22 +296,21 @@ public sealed partial class Transaction : IDisposable
             isAvailLow || isFreedHigh ? Counter.TransCommitMetaAllocLow : Counter.TransCommitDirtyMetaFull);
     }
 
-    private int AvailableBlocks() => _allocator?.AvailableBlocks ?? (int)_log.MetaAvail.FirstNr.Value;
+    private int AvailableBlocks() => IsCheckpointing ? _spareBlocks : _writer.AvailableBlocks;
 
-    // The allocator replaces a nearly full freed list head with an empty one when it opens.
-    private int FreedListSlots()
-    {
-        if (_allocator is not null)
-            return _allocator.FreedListSlots;
-        int capacity = FormatConstants.ListBlockEntries - (int)_log.MetaFreed.FirstNr.Value;
-        return capacity < ListAllocator.RotateBelowSlots ? FormatConstants.ListBlockEntries - 2 : capacity;
-    }
+    private int FreedListSlots() => IsCheckpointing ? _spareBlocks : _writer.FreedListSlots;
+
+    private int DirtyCapacity() => LogTreeWriter.CapacityBlocks - (IsCheckpointing ? 0 : _writer.DirtyBlocks);
+
+    private long LogBlocks() => IsCheckpointing ? _maxLogBlocks : _writer.LogBlocks;
 
     // An upper bound on the blocks that a commit needs, regardless of the shape of the trees.
     private int NeededBlocks() => IsClean
         ? BaseBlocks / 4
-        : BaseBlocks + NeededItemBlocks() + (2 * (_freedData.Count + _dataSpace.ExtentCount))
+        : BaseBlocks + NeededItemBlocks() + (2 * (_freedData.Count + DataSpace.ExtentCount + LentExtents()))
             + (_srchEntries.Count / 2048);
+
+    private int LentExtents() => IsCheckpointing ? _frozen.UnusedData.Count : _writer.LentExtents;
 
     // Returns the smaller of two bounds. By pages: a page's items span two leaves and modify one parent, and each blind
     // write may land in a different leaf. By log size: each log block is copied and split once, and new items fill new
@@ -325,27 +318,24 @@ public sealed partial class Transaction : IDisposable
     private int NeededItemBlocks()
     {
         long byPages = (3L * _items.DirtyPages) + (2L * _items.ScatteredCount);
-        long byLog = (2 * _logBlocks) + (DirtyTreeBytes / MinLeafBytes);
+        long byLog = (2 * LogBlocks()) + (DirtyTreeBytes / MinLeafBytes);
         return (int)Math.Min(byPages, byLog + (byLog / 64) + 8);
     }
 
     private long LikelyBlocks() => Math.Min(
-        _items.DirtyPages, _logBlocks + (DirtyTreeBytes / (FormatConstants.LargeBlockBytes / 2)));
+        _items.DirtyPages, LogBlocks() + (DirtyTreeBytes / (FormatConstants.LargeBlockBytes / 2)));
 
     private long DirtyTreeBytes => _items.DirtyBytes + ((long)_items.DirtyCount * ItemOverheadBytes);
 
     private void Begin(in LogTrees log)
     {
-        if (log.ItemRoot.Ref.IsNone)
-            _logBlocks = 0;
-        else if (TransSeq == 0)
-            _logBlocks = int.MaxValue;
-        if (_log.Nr != 0UL && _log.Nr != log.Nr)
+        if (_writer.Log.Nr != 0UL && _writer.Log.Nr != log.Nr)
             OnLogFinalized?.Invoke();
         CountRefill(log);
-        _log = log;
+        _writer.Begin(log);
         TransSeq = log.GetTransSeq;
-        _allocator = null;
-        _dataSpace.Begin();
+        FirstGeneration = Generation = CommitStamp + 1;
+        _freedBeforeTransaction = _freedDataBlocks;
+        DataSpace.Begin();
     }
 }

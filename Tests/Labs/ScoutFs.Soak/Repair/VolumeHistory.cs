@@ -30,6 +30,7 @@ internal sealed class VolumeHistory
     private readonly SimScheduler _scheduler = new();
     private readonly List<ulong> _directories = [FormatConstants.RootIno];
     private readonly List<(ulong Directory, byte[] Name, ulong Ino)> _files = [];
+    private bool _hasCheckpoints;
     private FileSystem _fs = null!;
     private int _names;
 
@@ -70,6 +71,7 @@ internal sealed class VolumeHistory
     {
         var time = new SimTime(_scheduler);
         await TestNode.FormatAsync(Volume.Meta, Volume.Data, _prng.NextUInt64());
+        _hasCheckpoints = _prng.Fork("checkpoints").NextInt32(2) == 0;
         TestNode? node = null;
         for (int round = 0; round < Rounds; round++)
         {
@@ -86,7 +88,7 @@ internal sealed class VolumeHistory
             {
                 await StepAsync();
                 if (step % 45 == 0 || step == StepsPerRound)
-                    Invariant.Require(await _fs.SyncAsync(None) == FsError.None);
+                    await SyncAsync(node, isBesideWriter: _hasCheckpoints && step < StepsPerRound);
             }
 
             if (round < Rounds - unmergedRounds)
@@ -100,6 +102,19 @@ internal sealed class VolumeHistory
         }
 
         await (isCrashed ? node!.DisposeAsync().AsTask() : node!.UnmountAsync());
+    }
+
+    // An attempted change during one commit makes the next fsync a checkpoint.
+    private async Task SyncAsync(TestNode node, bool isBesideWriter)
+    {
+        var sync = isBesideWriter ? _fs.SyncFileAsync(None).AsTask() : _fs.SyncAsync(None).AsTask();
+        lock (node.Mount.Gate)
+        {
+            if (_hasCheckpoints)
+                _ = node.Mount.Transaction.TryHold(isAllocating: false);
+        }
+
+        Invariant.Require(await sync == FsError.None);
     }
 
     // Calls may fail, for example for lack of space. The volume, not a model, is what the repair is compared with.

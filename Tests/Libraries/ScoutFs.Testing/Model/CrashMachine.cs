@@ -37,6 +37,9 @@ public sealed record CrashOptions
     /// <summary>Share of operations after which time passes, in thousandths.</summary>
     public int PausePerMille { get; init; } = 50;
 
+    /// <summary>Share of operations beside which another caller starts an fsync, in thousandths.</summary>
+    public int SyncBesidePerMille { get; init; }
+
     /// <summary>Pieces that disks write whole.</summary>
     public int AtomicBytes { get; init; } = 512;
 
@@ -230,6 +233,7 @@ public sealed class CrashMachine
         {
             var workload = new Workload(_prng.Fork("work"), _options.Profile);
             var pauses = _prng.Fork("pauses");
+            var syncs = new Prng(_seed).Fork("syncs");
             var target = await _machine._subject.MountAsync(world);
 
             // Mounting may give up when a device fails; working must not.
@@ -242,7 +246,10 @@ public sealed class CrashMachine
                 // Operations at the same moment would have the same time stamps, which hides which of them is there.
                 bool isPause = pauses.NextInt32(1000) < _options.PausePerMille;
                 await Task.Delay(TimeSpan.FromMilliseconds(isPause ? pauses.NextInt32(8000) : 1), world.Time);
-                if (await runner.StepAsync(workload.Next(model.State)) is { } difference)
+                var op = workload.Next(model.State);
+                if (op is not RemountOp && syncs.NextInt32(1000) < _options.SyncBesidePerMille)
+                    _ = SyncBesideAsync(target, judge);
+                if (await runner.StepAsync(op) is { } difference)
                     return difference;
                 if (!DeviceFaults.IsEmpty && target.IsolationReason.Length > 0)
                     return await GiveUpAsync(world, target, judge);
@@ -269,6 +276,13 @@ public sealed class CrashMachine
             if (_options.IsFilling && free != _machine._empty!.FreeBlocks)
                 return $"{free} blocks are free after everything was removed, not {_machine._empty.FreeBlocks}";
             return await CheckAsync(world, judge);
+        }
+
+        private static async Task SyncBesideAsync(IFsUnderTest target, CrashJudge judge)
+        {
+            long ended = judge.CountOperations;
+            if (await target.SyncBesideAsync() && ended > judge.CountDurable)
+                judge.SyncTo(ended);
         }
 
         private async Task<string?> GiveUpAsync(CrashWorld world, IFsUnderTest target, CrashJudge judge)

@@ -13,6 +13,9 @@ public interface IFsUnderTest : IAsyncDisposable
     /// <param name="op">One that the model knows.</param>
     Task<FsAnswer> ApplyAsync(FsOp op);
 
+    /// <summary>Calls fsync beside the operations. Returns whether all that have ended are now durable.</summary>
+    Task<bool> SyncBesideAsync() => Task.FromResult(false);
+
     /// <summary>Unmounts in an orderly way: everything is durable after that.</summary>
     Task UnmountAsync();
 }

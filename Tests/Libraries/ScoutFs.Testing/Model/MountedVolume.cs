@@ -41,7 +41,7 @@ public sealed class MountedVolume : IFsUnderTest
     public async Task UnmountAsync()
     {
         await _driver.CloseAllAsync();
-        _subject.Count(_node.Leader.Super);
+        _subject.Count(_node.Leader.Super, _node.Mount.Transaction.CheckpointCount);
         Invariant.Require(_node.Mount.Transaction.OverrunBlocks == 0);
         var error = await _node.UnmountAsync();
         if (error != FsError.None)
@@ -62,6 +62,9 @@ public sealed class MountedVolume : IFsUnderTest
             _ = DiscardAsync(_node.Leader);
         return op is RemountOp ? RemountAsync() : _driver.ApplyAsync(op);
     }
+
+    /// <inheritdoc/>
+    public async Task<bool> SyncBesideAsync() => await _node.Fs.SyncFileAsync(CancellationToken.None) == FsError.None;
 
     private static async Task<StandaloneNode> StartAsync(CrashWorld world, VolumeSubject subject)
     {

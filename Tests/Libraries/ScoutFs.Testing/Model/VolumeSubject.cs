@@ -86,6 +86,9 @@ public sealed class VolumeSubject : ICrashSubject
     /// <summary>Unmounts of volumes of which a part was merged.</summary>
     public long CountMerged { get; private set; }
 
+    /// <summary>Checkpoints of the mounts that were unmounted.</summary>
+    public long CountCheckpoints { get; private set; }
+
     /// <summary>The super block, of which there is no second copy (format §17.1).</summary>
     public long? WholeMetaPage => (long)FormatConstants.SuperBlkno;
 
@@ -123,8 +126,11 @@ public sealed class VolumeSubject : ICrashSubject
     public async Task<IFsUnderTest> MountAsync(CrashWorld world) => await MountedVolume.MountAsync(world, this);
 
     /// <summary>Counts a volume that is about to be unmounted.</summary>
-    internal void Count(in SuperBlock super) =>
+    internal void Count(in SuperBlock super, long checkpoints)
+    {
         CountMerged += super.FsRoot.Ref.Blkno.Value != FormattedFsRootBlkno ? 1 : 0;
+        CountCheckpoints += checkpoints;
+    }
 
     /// <inheritdoc/>
     public async Task<string?> CheckAsync(CrashWorld world)

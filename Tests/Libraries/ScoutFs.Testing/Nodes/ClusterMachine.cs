@@ -116,6 +116,7 @@ public sealed class ClusterMachine(ClusterOptions options)
         private readonly List<Task> _ends = [];
         private readonly List<Task> _strikes = [];
         private readonly bool _isBusy;
+        private readonly Prng? _syncs;
         private string _mountFault = "none";
         private bool _isFaulty;
         private bool _isEnding;
@@ -129,6 +130,7 @@ public sealed class ClusterMachine(ClusterOptions options)
             int slots = 1 + _prng.NextInt32(nodes);
             _places = [.. Enumerable.Range(0, nodes).Select(nr => nr < slots ? nr : (int?)null)];
             _isBusy = _prng.NextInt32(2) == 0;
+            _syncs = seed % 3 == 0 ? new Prng(seed).Fork("syncs") : null;
             var node = new ClusterNodeOptions
             {
                 Mount = new MountOptions
@@ -274,7 +276,16 @@ public sealed class ClusterMachine(ClusterOptions options)
         {
             if (_isBusy && _prng.NextInt32(100) == 0)
                 World.ForceMerge();
+            if (_syncs?.NextInt32(4) == 0 && World.Living.ToArray() is { Length: > 0 } living)
+                _ = SyncBesideAsync(living[_syncs.NextInt32(living.Length)], _moment);
             return ++_moment;
+        }
+
+        // Operations that meet these fsyncs make the node use checkpoints.
+        private static async Task SyncBesideAsync(ClusterMember member, long moment)
+        {
+            if (await member.Node!.Fs.SyncFileAsync(default) == FsError.None && !member.IsGone)
+                member.SyncedTo = Math.Max(member.SyncedTo, moment);
         }
 
         private string? Compare(string when)

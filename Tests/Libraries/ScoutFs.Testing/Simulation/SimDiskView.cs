@@ -35,6 +35,9 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
     /// <inheritdoc/>
     public bool IsDiscarding => true;
 
+    /// <inheritdoc/>
+    public bool IsWriteThrough => _disk.Cache == SimCache.WrittenThrough;
+
     /// <summary>Operations never complete: the power went, or the node died.</summary>
     public bool IsDead => _isKilled || _epoch != _disk.Epoch;
 

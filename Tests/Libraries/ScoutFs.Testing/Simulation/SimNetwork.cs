@@ -52,7 +52,7 @@ public sealed class SimNetwork
     /// <summary>The first event that a real Linux node would not survive; null: none.</summary>
     public string? Violation { get; internal set; }
 
-    /// <summary>Called with leader and mount before a response to CommitLogTrees is delivered; true drops it.</summary>
+    /// <summary>Called with leader and mount before the response to a commit is delivered; true drops it.</summary>
     internal Func<SimPeer, SimPeer, bool>? DropsCommitResponse { get; set; }
 
     /// <summary>Adds a node.</summary>
@@ -439,7 +439,8 @@ internal sealed class SimLink
             return true;
         }
 
-        if (_network.DropsCommitResponse is { } drops && LinuxFrame.Read(frame).Command == LinuxFrame.CommitLogTrees
+        if (_network.DropsCommitResponse is { } drops
+            && LinuxFrame.Read(frame).Command is LinuxFrame.CommitLogTrees or (byte)WireCommand.CheckpointLogTrees
             && drops(_leader.Peer, _mount.Peer))
         {
             return false;

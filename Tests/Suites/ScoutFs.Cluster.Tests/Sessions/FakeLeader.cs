@@ -61,6 +61,9 @@ internal sealed class FakeLeader : ILeaderHandlers, ILeaderRequests
     public ValueTask<FsError> CommitLogTreesAsync(
         ulong rid, LogTrees logTrees, CancellationToken cancellationToken) => Do($"commit {rid} {logTrees.Nr.Value}");
 
+    public ValueTask<(FsError Error, ulong Seq)> CheckpointLogTreesAsync(
+        ulong rid, LogTrees logTrees, CancellationToken cancellationToken) => Do($"checkpoint {rid}", 9UL);
+
     public ValueTask<(FsError Error, WireInodeRange Range)> AllocateInodesAsync(
         ulong rid, ulong count, CancellationToken cancellationToken) =>
         Do($"inodes {rid}", new WireInodeRange { Ino = 1024, Nr = count });

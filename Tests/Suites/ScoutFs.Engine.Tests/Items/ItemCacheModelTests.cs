@@ -17,12 +17,13 @@ internal sealed class ItemCacheModelTests
     private const ulong Ino = 5;
 
     private readonly ItemCache _cache = new(new Counters());
-    private readonly SortedDictionary<int, byte[]> _disk = [];
     private readonly SortedDictionary<int, byte[]> _truth = [];
     private readonly SortedDictionary<int, byte[]?> _forced = [];
     private readonly SortedDictionary<int, (ulong Total, ulong Count)> _deltas = [];
     private readonly bool[] _isKnown = new bool[KeyCount];
     private readonly ItemBatch _batch = new();
+    private SortedDictionary<int, byte[]> _disk = [];
+    private Action? _endCommit;
     private Prng _prng = new(0);
     private ulong _seq = 1;
 
@@ -66,14 +67,14 @@ internal sealed class ItemCacheModelTests
         {
             _cache.ForcePut(Keys.Readdir(1, i), 1, value);
             if (i % 100 == 0)
-                _cache.CommitDone();
+                _cache.Freeze(new DirtyItems());
             _batch.Clear();
             _batch.Add(Keys.Readdir(2, i), 1, value);
             _cache.Fill(Keys.Readdir(2, i), Keys.Readdir(2, i), _batch);
             _cache.Shrink(Limit, 16);
         }
 
-        _cache.CommitDone();
+        _cache.Freeze(new DirtyItems());
         for (int i = 0; i < 1000; i++)
             _cache.Shrink(Limit, 16);
         Assert.That(_cache.MemoryBytes, Is.LessThanOrEqualTo(Limit));
@@ -108,8 +109,11 @@ internal sealed class ItemCacheModelTests
             case < 92:
                 Add(_prng.NextInt32(20));
                 break;
-            case < 94:
+            case < 93:
                 Commit();
+                break;
+            case < 94:
+                Freeze();
                 break;
             case < 95:
                 Commit();
@@ -186,15 +190,25 @@ internal sealed class ItemCacheModelTests
             _ = _deltas.Remove(index);
     }
 
-    // What is written turns the disk into the truth, and deletes nothing that was never there.
     private void Commit()
     {
+        Freeze();
+        _endCommit!();
+    }
+
+    // What is written turns the disk into the truth, and deletes nothing that was never there. Until the commit ends,
+    // reads find the old disk and changes continue.
+    private void Freeze()
+    {
+        _endCommit?.Invoke();
+        var disk = new SortedDictionary<int, byte[]>(_disk);
+        int expected = _cache.DirtyCount;
         int dirty = 0;
         ItemKey? last = null;
         var forced = new SortedDictionary<int, byte[]?>();
         var deltas = new SortedDictionary<int, (ulong Total, ulong Count)>();
         var items = new DirtyItems();
-        _cache.CopyDirty(items);
+        _cache.Freeze(items);
         for (; items.TryPeek(out var item); items.Advance())
         {
             dirty++;
@@ -215,20 +229,25 @@ internal sealed class ItemCacheModelTests
             {
                 int index = (int)item.Key.Second.Value;
                 if (value is not null)
-                    _disk[index] = value;
+                    disk[index] = value;
                 else
-                    Assert.That(_disk.Remove(index), Is.True, "a deletion of what was never there");
+                    Assert.That(disk.Remove(index), Is.True, "a deletion of what was never there");
             }
         }
 
-        Assert.That(dirty, Is.EqualTo(_cache.DirtyCount));
-        Assert.That(_disk.Keys, Is.EqualTo(_truth.Keys));
-        Assert.That(_disk.All(pair => pair.Value.AsSpan().SequenceEqual(_truth[pair.Key])), Is.True);
+        Assert.That(dirty, Is.EqualTo(expected));
+        Assert.That(disk.Keys, Is.EqualTo(_truth.Keys));
+        Assert.That(disk.All(pair => pair.Value.AsSpan().SequenceEqual(_truth[pair.Key])), Is.True);
         Assert.That(forced, Is.EqualTo(_forced));
         Assert.That(deltas, Is.EqualTo(_deltas));
-        _cache.CommitDone();
         _forced.Clear();
         _deltas.Clear();
+        _endCommit = () =>
+        {
+            _endCommit = null;
+            _disk = disk;
+            _cache.CommitDone();
+        };
     }
 
     // What may be forgotten by now is not relied on; what is dirty must still be known.

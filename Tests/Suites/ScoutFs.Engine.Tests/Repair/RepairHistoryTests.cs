@@ -212,6 +212,32 @@ public sealed class RepairHistoryTests : MountedFixture
         Assert.That(await ContentsAsync(run, volume, last), Is.EqualTo(Random(5000, 2)));
     }
 
+    // All versions of the log trees item then have the same transaction seq.
+    [Test]
+    public async Task Run_SuperBlockLostAfterCheckpoints_FindsTheLast([Values] bool isLogRootLost)
+    {
+        await Checkpoints.ArmAsync(Node.Mount);
+        for (int i = 0; i < 300; i++)
+            _ = await CreateAsync($"filler{i}");
+        ulong ino = await CreateAsync("f");
+        for (ulong i = 0; i < 12; i++)
+        {
+            await WriteAsync(ino, i * Block, Random(4096, i));
+            await Checkpoints.RunAsync(Node.Mount);
+        }
+
+        var volume = await SnapshotAsync();
+        var log = volume.Logs.Single().ItemRoot;
+        Assert.That(log.Height, Is.EqualTo(2));
+        if (isLogRootLost)
+            volume.WriteLarge(log.Ref.Blkno, new byte[65536], isChecksumRenewed: false);
+        volume.Meta.Write(65536, new byte[4096]);
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(await ContentsAsync(run, volume, ino), Is.EqualTo(await ContentsAsync(ino)));
+    }
+
     [Test]
     public async Task Run_AnyLogLeafLost_KeepsOrReportsEveryFile()
     {

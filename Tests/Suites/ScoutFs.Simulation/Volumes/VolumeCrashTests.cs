@@ -19,6 +19,25 @@ public sealed class VolumeCrashTests
     }
 
     [Test]
+    public void Crash_DuringCheckpoints_LosesNothingThatWasSynced([SampledRange(61, 62)] int seed)
+    {
+        var subject = new VolumeSubject();
+        var options = new CrashOptions
+        {
+            CountOperations = 80,
+            Profile = seed % 2 == 0 ? WorkloadProfile.Versions : WorkloadProfile.Crash,
+            Latency = new SimLatency(2000, 10_000, 0),
+            SyncBesidePerMille = 400,
+            PausePerMille = 0,
+            CutPerMille = TestSize.Of(100, 1000),
+            RecoverPerMille = 200,
+        };
+        var result = new CrashMachine(subject, options).Run((ulong)seed);
+        Assert.That(result.Failure, Is.Null);
+        Assert.That(subject.CountCheckpoints, Is.Positive);
+    }
+
+    [Test]
     public void Crash_WhileLogsAreMerged_LosesNothingThatWasSynced([SampledRange(21, 22)] int seed)
     {
         var subject = VolumeSubject.Busy;

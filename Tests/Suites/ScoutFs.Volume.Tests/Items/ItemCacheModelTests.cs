@@ -39,7 +39,7 @@ public sealed class ItemCacheModelTests
             var dirty = new DirtyItems();
 
             // This requires ascending keys across all pages.
-            cache.CopyDirty(dirty);
+            cache.Freeze(dirty);
             cache.CommitDone();
             var (start, end) = (new ItemKey(KeyZone.Fs, first / 2, 0), new ItemKey(KeyZone.Fs, first, 0));
             cache.Invalidate(start, end);

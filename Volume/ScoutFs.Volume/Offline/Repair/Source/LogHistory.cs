@@ -40,7 +40,7 @@ internal sealed class LogHistory(SourceBlocks blocks, VolumeSurvey survey, Scrat
     private readonly Memory<byte> _buffer = AlignedBuffer.Create(FormatConstants.LargeBlockBytes);
     private readonly BlockSet _visited = new(blocks.TotalBlocks);
 
-    // By metadata block, log tree and commit: the seq in a reference to a leaf, or nothing if the block was freed.
+    // By metadata block, log tree and version: the seq in a reference to a leaf, or nothing if the block was freed.
     private readonly RecordSorter _uses = new(scratch);
     private RecordReader? _reader;
 
@@ -60,23 +60,21 @@ internal sealed class LogHistory(SourceBlocks blocks, VolumeSurvey survey, Scrat
         var listed = list.Logs.ToLookup(LogVersions.IdentityOf);
         var recent = new Queue<LogTrees>();
         ulong floorSeq = ulong.MaxValue;
-        for (ulong number = 0; versions.HasRecord;)
+        for (ulong number = 0, version = 0; versions.HasRecord; version++)
         {
             context.Progress("reading earlier commits", versions.Position, sorter.Count);
             var (key, log) = (versions.Key, versions.Head<LogTrees>());
             while (versions.HasRecord && versions.Key == key)
                 await versions.AdvanceAsync();
 
-            // An open transaction allocates with its own seq or a later one.
-            ulong freeSeq = log.CommitTransSeq < log.GetTransSeq
-                ? log.GetTransSeq - 1
-                : Math.Max(log.GetTransSeq, log.MaxItemSeq);
+            // An open transaction allocates with its own seq, that of its last checkpoint, or a later one.
+            ulong freeSeq = LogVersions.LastSeqOf(log) - (log.CommitTransSeq < log.GetTransSeq ? 1UL : 0);
             await ReadFreeDataAsync(log.DataAvail.Root, freeSeq, extents);
             await ReadFreeDataAsync(log.DataFreed.Root, freeSeq, extents);
             if (hasLostParent)
             {
-                await ReadItemTreeAsync(log.ItemRoot, number, log.CommitTransSeq);
-                await ReadFreedListAsync(log.MetaFreed.Ref, number, log.CommitTransSeq);
+                await ReadItemTreeAsync(log.ItemRoot, number, version);
+                await ReadFreedListAsync(log.MetaFreed.Ref, number, version);
             }
 
             recent.Enqueue(log);
@@ -215,13 +213,13 @@ internal sealed class LogHistory(SourceBlocks blocks, VolumeSurvey survey, Scrat
         }
     }
 
-    private async ValueTask ReadItemTreeAsync(BtreeRoot root, ulong number, ulong commitSeq)
+    private async ValueTask ReadItemTreeAsync(BtreeRoot root, ulong number, ulong version)
     {
         var pending = new Stack<(BlockRef Ref, int Height)>([(root.Ref, root.Height)]);
         while (pending.TryPop(out var next))
         {
             if (next.Height == 1)
-                _uses.AddStruct(new ItemKey(0, next.Ref.Blkno, 0, number, commitSeq), next.Ref.Seq.Value);
+                _uses.AddStruct(new ItemKey(0, next.Ref.Blkno, 0, number, version), next.Ref.Seq.Value);
             await _uses.SpillAsync();
             if (next.Height <= 1 || !await TryVisitAsync(next.Ref, BlockMagic.Btree))
                 continue;
@@ -231,13 +229,13 @@ internal sealed class LogHistory(SourceBlocks blocks, VolumeSurvey survey, Scrat
         }
     }
 
-    private async ValueTask ReadFreedListAsync(BlockRef next, ulong number, ulong commitSeq)
+    private async ValueTask ReadFreedListAsync(BlockRef next, ulong number, ulong version)
     {
         while (await TryVisitAsync(next, BlockMagic.AllocList)
             && VolumeSurvey.TryReadList(_buffer.Span, out var entries))
         {
             foreach (ulong blkno in entries)
-                _uses.Add(new ItemKey(0, blkno, 0, number, commitSeq));
+                _uses.Add(new ItemKey(0, blkno, 0, number, version));
             next = Disk.Ref<AllocListBlock>(_buffer.Span).Next;
             await _uses.SpillAsync();
         }

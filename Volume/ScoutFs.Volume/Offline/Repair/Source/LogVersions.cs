@@ -55,7 +55,7 @@ internal static class LogVersions
         log.Rid,
         0,
         log.Nr,
-        log.GetTransSeq,
+        LastSeqOf(log),
         (byte)((log.CommitTransSeq >= log.GetTransSeq ? 2 : 0) + (log.IsFinalized ? 1 : 0)));
 
     /// <summary>Whether a version is the newest of its item.</summary>
@@ -71,8 +71,11 @@ internal static class LogVersions
     public static TreeSum SumOf(IReadOnlyList<LogTrees> logs) =>
         new() { IsOfLogs = true, Logs = logs.Count, LogSeq = SeqOf(logs) };
 
+    /// <summary>The seq of the item's transaction, or a later one of its items. Each checkpoint raises it.</summary>
+    public static ulong LastSeqOf(in LogTrees log) => Math.Max(log.GetTransSeq, log.MaxItemSeq);
+
     /// <summary>The greatest seq that the leader had issued to the item.</summary>
-    public static ulong SeqOf(LogTrees log) => Math.Max(log.GetTransSeq, log.FinalizeSeq);
+    public static ulong SeqOf(LogTrees log) => Math.Max(LastSeqOf(log), log.FinalizeSeq);
 
     /// <summary>The greatest of any of the items; 0 if there are none.</summary>
     public static ulong SeqOf(IReadOnlyList<LogTrees> logs) => logs.Select(SeqOf).DefaultIfEmpty().Max();
