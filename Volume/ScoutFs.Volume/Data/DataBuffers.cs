@@ -410,7 +410,11 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         {
             var error = await WriteAndFlushAsync();
             lock (_gate)
+            {
                 _syncing = null;
+                NotifyFreed(FsError.None);
+            }
+
             _ = syncing.TrySetResult(error);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
@@ -550,7 +554,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             result = _isStopped ? result.Or(FsError.Isolated) : result;
             RemoveIdle();
             _writing = null;
-            NotifyFreed(result);
+
+            // A running sync may have all the buffers in flight. It wakes the waiters itself.
+            if (_syncing is null || result != FsError.None)
+                NotifyFreed(result);
         }
 
         return result;

@@ -158,10 +158,21 @@ public sealed class ItemCache
         Invariant.Require(isFound && page.Slots[index].Key == key && page.Slots[index].Exists);
         _counters.AddGated(Counter.ItemDelete);
         NoteChange();
-        if (page.Slots[index].Has(ItemState.Persistent))
+        ref var slot = ref page.Slots[index];
+        if (slot.Has(ItemState.Persistent))
+        {
             Write(key, seq, default, ItemState.Deletion);
+        }
+        else if (slot.Has(ItemState.Frozen))
+        {
+            // The running commit already writes a deletion.
+            slot.State = (slot.State & ~ItemState.Dirty) | ItemState.Deletion;
+            DirtyCount--;
+        }
         else
+        {
             MarkAbsent(page, index);
+        }
     }
 
     /// <summary>Writes a version blindly, under a write-only lock.</summary>
@@ -290,7 +301,8 @@ public sealed class ItemCache
                 copy.Add(slot.Key, Math.Max(slot.Seq, minSeq), slot.Has(ItemState.Deletion), page.Value(index));
                 if (slot.Has(ItemState.Delta))
                     _counters.AddGated(Counter.ItemDeltaWritten);
-                slot.State = (slot.State & ~ItemState.Dirty) | ItemState.Frozen | ItemState.Persistent;
+                slot.State = (slot.State & ~(ItemState.Dirty | ItemState.Persistent)) | ItemState.Frozen
+                    | (slot.Exists ? ItemState.Persistent : ItemState.None);
             }
         }
 

@@ -63,8 +63,8 @@ internal sealed class ContiguityTests : MountedFixture
         ulong sparse = await CreateAsync("sparse");
         Assert.That((await Fs.TruncateAsync(sparse, 1024 * MiB, None)).Error, Is.EqualTo(FsError.None));
         await WriteAsync(sparse, 0, Piece);
-        Assert.That(Node.Mount.Transaction.DataSpace.Windows.Blocks, Is.Positive);
-        var (_, counts) = await Node.Mount.Transaction.StatFsAsync(None);
+        Assert.That(Node.Mount.Transaction.DataSpace.ExtentCount, Is.EqualTo(2), "The pool and one window.");
+        var (_, counts) = await Fs.StatFsAsync(None);
 
         var error = await Fs.FallocateAsync(await CreateAsync("rest"), 0, counts.FreeDataBlocks * Block, false, None);
 

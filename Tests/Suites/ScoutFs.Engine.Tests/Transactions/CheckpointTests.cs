@@ -40,7 +40,7 @@ internal sealed class CheckpointTests : MountedFixture
     public async Task Fsync_OfAChangeMadeDuringACheckpoint_WaitsForTheNextCommit()
     {
         await Checkpoints.ArmAsync(Node.Mount);
-        _ = await CreateAsync("first");
+        _ = await MakeFileAsync("first", Random(100));
         var first = await HoldCheckpointAsync();
         ulong ino = await MakeFileAsync("second", Random(5000));
         var second = Fs.SyncFileAsync(None).AsTask();
@@ -156,13 +156,13 @@ internal sealed class CheckpointTests : MountedFixture
     public async Task StatFs_AcrossCheckpoints_CountsEveryChangeOnce()
     {
         await Checkpoints.ArmAsync(Node.Mount);
-        var (_, before) = await Transaction.StatFsAsync(None);
+        var (_, before) = await Fs.StatFsAsync(None);
         for (int i = 1; i <= 6; i++)
         {
             _ = await MakeFileAsync($"f{i}", Random(4096));
             if (i % 2 == 0)
                 await Checkpoints.RunAsync(Node.Mount);
-            var (_, now) = await Transaction.StatFsAsync(None);
+            var (_, now) = await Fs.StatFsAsync(None);
             Assert.That(
                 (before.FreeDataBlocks.Value - now.FreeDataBlocks, now.InodeCount.Value - before.InodeCount),
                 Is.EqualTo(((ulong)i, (ulong)i)));

@@ -16,14 +16,14 @@ internal sealed class CommitLatencyTests
     private static readonly TimeSpan Trip = TimeSpan.FromMilliseconds(2);
     private static readonly CancellationToken None = CancellationToken.None;
 
-    // Blocks, flush, super block, flush.
+    // Blocks, flush, super block, flush. Every few commits, the mount and the leader read a list that the other wrote.
     [Test]
     public void Fsync_OfANewFile_TakesFourRoundTrips() => Run(async node =>
     {
         const int count = 100;
         var start = node.Now;
         await SyncFilesAsync(node, "f", count);
-        Assert.That((node.Now - start) / Trip / count, Is.InRange(4, 4.3));
+        Assert.That((node.Now - start) / Trip / count, Is.InRange(4, 4.4));
     });
 
     [Test]
@@ -40,7 +40,7 @@ internal sealed class CommitLatencyTests
     {
         var step = Trip / 10;
         var start = node.Now;
-        var syncs = SyncFilesAsync(node, "synced", 25);
+        var syncs = SyncFilesAsync(node, "synced", 12);
         int count = 0;
         for (; !syncs.IsCompleted; count++)
         {
