@@ -18,38 +18,50 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Nodes in this process that share an in-memory volume and communicate over loopback.</summary>
+/// <summary>Nodes in this process that share a volume and communicate over loopback.</summary>
 internal sealed class ClusterInProcess : IFencing, IAsyncDisposable
 {
     private const uint Loopback = 0x7f000001;
 
-    private readonly MemoryBlockDevice _meta = new("meta", 1_000_000L * FormatConstants.LargeBlockBytes);
-    private readonly MemoryBlockDevice _data = new("data", 40_000_000L * FormatConstants.SmallBlockBytes);
     private readonly List<ClusterNode> _nodes = [];
     private ClusterCredentials? _credentials;
 
     /// <summary>The nodes; the first is the leader.</summary>
     public IReadOnlyList<ClusterNode> Nodes => _nodes;
 
-    /// <summary>Creates a volume and mounts it on several nodes.</summary>
+    /// <summary>Creates a volume in memory and mounts it on several nodes.</summary>
     /// <param name="nodes">The number of nodes.</param>
     /// <param name="isProtected">Whether connections use TLS, with one certificate for all nodes.</param>
     /// <param name="mount">The mount options, or null for the defaults.</param>
     public static async Task<ClusterInProcess> StartAsync(
         int nodes, bool isProtected = false, MountOptions? mount = null)
     {
-        var cluster = new ClusterInProcess();
+        var meta = new MemoryBlockDevice("meta", 1_000_000L * FormatConstants.LargeBlockBytes);
+        var data = new MemoryBlockDevice("data", 40_000_000L * FormatConstants.SmallBlockBytes);
+        return await MountAsync(await FormatAsync(meta, data), nodes, isProtected, mount);
+    }
+
+    /// <summary>Creates a volume with one quorum slot on loopback.</summary>
+    public static async Task<FormattedVolume> FormatAsync(IBlockDevice meta, IBlockDevice data)
+    {
         var slot = new QuorumSlot(0, Loopback, FreePort());
-        ulong fsid = await TestNode.FormatAsync(cluster._meta, cluster._data, [slot], new Prng(1));
-        cluster._credentials = isProtected ? MakeCredentials(fsid) : null;
+        return new(meta, data, slot, await TestNode.FormatAsync(meta, data, [slot], new Prng(1)));
+    }
+
+    /// <summary>Mounts a volume on several nodes, as <see cref="StartAsync"/> does.</summary>
+    public static async Task<ClusterInProcess> MountAsync(
+        FormattedVolume volume, int nodes, bool isProtected = false, MountOptions? mount = null)
+    {
+        var (meta, data, slot, fsid) = volume;
+        var cluster = new ClusterInProcess { _credentials = isProtected ? MakeCredentials(fsid) : null };
         for (int i = 0; i < nodes; i++)
         {
             var network = new GrpcNodeNetwork(
                 i == 0 ? slot : null, fsid, cluster._credentials, NullLogger.Instance);
             await network.ListenAsync(CancellationToken.None);
             var (_, node, message) = await ClusterNode.StartAsync(
-                cluster._meta,
-                cluster._data,
+                meta,
+                data,
                 new ClusterNodeOptions { Slot = i == 0 ? 0 : null, Mount = mount ?? new MountOptions() },
                 network,
                 cluster,
@@ -99,4 +111,7 @@ internal sealed class ClusterInProcess : IFencing, IAsyncDisposable
 
     // No node fails in a benchmark.
     ValueTask<bool> IFencing.FenceAsync(FenceRequest request, CancellationToken cancellationToken) => new(false);
+
+    /// <summary>What a node needs to mount a volume.</summary>
+    internal sealed record FormattedVolume(IBlockDevice Meta, IBlockDevice Data, QuorumSlot Slot, ulong Fsid);
 }

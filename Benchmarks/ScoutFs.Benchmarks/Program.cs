@@ -7,6 +7,7 @@ using BenchmarkDotNet.Jobs;
 using BenchmarkDotNet.Reports;
 using BenchmarkDotNet.Running;
 using Perfolizer.Horology;
+using ScoutFs.Benchmarks.Latency;
 
 namespace ScoutFs.Benchmarks;
 
@@ -28,6 +29,7 @@ internal static class Program
             case CreateRates.Verb: return await CreateRates.RunAsync(args[1..]);
             case NodeRates.Verb: return await NodeRates.RunAsync(args[1..]);
             case LockRates.Verb: return await LockRates.RunAsync();
+            case LatencyRates.Verb: return await LatencyRates.RunAsync(args[1..]);
             case BuildComparison.Verb: return await BuildComparison.RunAsync(args[1..]);
             case WindowsRates.Verb: return await WindowsRates.RunAsync(args[1..]);
         }

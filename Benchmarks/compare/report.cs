@@ -3,10 +3,11 @@
 
 // Builds the report of a comparison from the results that `run` saved in a folder:
 //
-//     dotnet run Benchmarks/compare/report.cs -- FOLDER
+//     dotnet run Benchmarks/compare/report.cs -- FOLDER [PAGE SECTION]
 //
 // FOLDER/figures/NAME.ROUND has one line "figure value unit cpu" per measurement. The report is printed as Markdown
-// and saved in FOLDER as report.md and report.json. FOLDER/worst lists the figures to profile.
+// and saved in FOLDER as report.md and report.json. FOLDER/worst lists the figures to profile. In PAGE,
+// the report replaces the text between "<!-- begin SECTION -->" and "<!-- end SECTION -->".
 
 using System;
 using System.Collections.Generic;
@@ -23,7 +24,10 @@ const string Ours = "scoutfs";
 const string Cluster = "cluster";
 const string Prototype = "prototype";
 const string Device = "device";
-const string EarlierCluster = "-" + Cluster;
+const string Xfs = "xfs";
+const string ClusterSuffix = "-" + Cluster;
+string[] windows = ["windows", "windows-cluster"];
+string[] frontEnds = [Ours, Cluster, .. windows];
 string[] clusterPeers = ["gluster", "moosefs"];
 string[] fusePeers = ["ntfs3g", "bindfs", .. clusterPeers];
 (string Name, string Title)[] uncontended =
@@ -58,8 +62,28 @@ string[] fusePeers = ["ntfs3g", "bindfs", .. clusterPeers];
     ("separate_files", "two nodes append to a file each, blocks/s"),
 ];
 (string Name, string Title)[] figures = [.. speeds, ("memory", "memory of its processes at the end, MB")];
+(string Name, string Title)[] delayed =
+[
+    ("small", "create 4 KiB files, files/s"),
+    ("small_beside", "the same beside an fsync loop"),
+    ("small_beside.loop", "that loop, files/s"),
+    ("fsync_1", "create and fsync, 1 thread, files/s"),
+    ("fsync_16", "create and fsync, 16 threads, files/s"),
+    ("stream_write", "write one stream, MiB/s"),
+    ("streams", "write 8 streams, MiB/s"),
+    ("streams_beside", "the same beside an fsync loop"),
+    ("streams_beside.loop", "that loop, files/s"),
+    ("stream_read", "read one stream by 1 MiB, MiB/s"),
+    ("read_64k", "read by 64 KiB, MiB/s"),
+    ("read_64k_rw", "the same, opened for writing too"),
+    ("read_direct", "direct reads of 16 MiB, MiB/s"),
+    ("small_cold", "cold small files in directory order, files/s"),
+    ("extents", "8 concurrent writers, extents per GiB"),
+];
+string[] streamWrites = ["stream_write", "streams"];
+string[] streamReads = ["stream_read", "read_64k", "read_64k_rw", "read_direct"];
 
-if (args is not [string folder] || !Directory.Exists(Path.Combine(folder, "figures")))
+if (args is not [string folder, ..] || !Directory.Exists(Path.Combine(folder, "figures")))
 {
     Console.Error.WriteLine("There are no measurements yet: Benchmarks/compare/run makes them, and then this report.");
     return 1;
@@ -71,11 +95,12 @@ var readable = new JsonSerializerOptions
     Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
 };
 var measured = new Measurements(Path.Combine(folder, "figures"));
-string[] others = [Prototype, .. fusePeers, "ext4", "xfs", Device];
-string[] earlier = [.. measured.Names.Except([Ours, Cluster, .. others])];
-string[] earlierClusters = [.. earlier.Where(name => name.EndsWith(EarlierCluster, StringComparison.Ordinal))];
+string[] others = [Prototype, .. fusePeers, "ext4", Xfs, Device];
+string[] earlier = [.. measured.Names.Except([.. frontEnds, .. others])];
+string[] earlierClusters = [.. earlier.Where(IsCluster)];
 string[] earlierMounts = [.. earlier.Except(earlierClusters)];
 Target[] targets = [.. Targets()];
+Target[] delayedTargets = [.. frontEnds.SelectMany(DelayedTargets)];
 string report = string.Join('\n', Markdown()) + "\n";
 File.WriteAllText(Path.Combine(folder, "report.md"), report);
 File.WriteAllText(Path.Combine(folder, "report.json"), Json().ToJsonString(readable) + "\n");
@@ -84,14 +109,38 @@ File.WriteAllLines(
     targets.Where(target => target.Subject == Ours).OrderBy(target => target.Share)
         .Select(target => target.Figure).Distinct().Take(3));
 Console.Write(report);
-return 0;
+return args is [_, string page, string section] ? Publish(page, section) : 0;
+
+int Publish(string path, string name)
+{
+    string[] lines = File.ReadAllLines(path);
+    int begin = Array.IndexOf(lines, $"<!-- begin {name} -->"), end = Array.IndexOf(lines, $"<!-- end {name} -->");
+    if (begin < 0 || end < begin)
+    {
+        Console.Error.WriteLine($"{path} has no tables for {name}.");
+        return 1;
+    }
+
+    File.WriteAllLines(path, [.. lines[..(begin + 1)], "", report, .. lines[end..]]);
+    return 0;
+}
+
+bool IsCluster(string peer) => peer == Cluster || peer.EndsWith(ClusterSuffix, StringComparison.Ordinal);
+
+// The median as the tables show it. Ratios are computed from these values, so that they agree with the cells.
+double? Shown(string figure, string peer) => measured.Median(figure, peer) is { } value ? Rounded(value) : null;
+
+// Rounded to two decimals, like its text. Null if a cell is missing or the divisor is zero.
+double? Quotient(double? dividend, double? divisor)
+    => dividend is { } above && divisor is > 0 and { } below ? Math.Round(above / below, 2) : null;
 
 // The speedup of a subject over a peer, for both durations and rates.
-double? Ratio(string figure, string subject, string peer) => measured.Median(
-    figure, [subject, peer], pair => measured.IsLowerBetter(figure) ? pair[1] / pair[0] : pair[0] / pair[1]);
+double? Ratio(string figure, string subject, string peer) => measured.IsLowerBetter(figure)
+    ? Quotient(Shown(figure, peer), Shown(figure, subject))
+    : Quotient(Shown(figure, subject), Shown(figure, peer));
 
 double? CpuRatio(string figure)
-    => measured.Median(Measurements.CpuOf(figure), [Cluster, Ours], pair => pair[0] / pair[1]);
+    => Quotient(Shown(Measurements.CpuOf(figure), Cluster), Shown(Measurements.CpuOf(figure), Ours));
 
 IEnumerable<Target> Targets()
 {
@@ -110,6 +159,51 @@ IEnumerable<Target> Targets()
         .. Speeds(Cluster, 1, clusterPeers, all),
         .. earlierClusters.SelectMany(peer => Speeds(Cluster, 0.95, [peer], all)),
     ];
+}
+
+// The targets of one front end on the lines that need --latency.
+IEnumerable<Target> DelayedTargets(string subject)
+{
+    var rates = delayed.Select(one => one.Name).Where(name => !measured.IsLowerBetter(name) && !name.Contains('.'));
+    string[] builds = subject == Ours ? earlierMounts : subject == Cluster ? earlierClusters : [];
+    Target?[] all =
+    [
+        .. from alone in (string[])["small", "streams"]
+           let ratio = Quotient(Shown(alone + "_beside", subject), Shown(alone, subject))
+           select AtLeast(alone + "_beside", "≥ 0.6 of the rate alone", ratio, 0.6),
+        .. from figure in (string[])["fsync_1", "fsync_16"]
+           let wanted = IsCluster(subject) ? 0.5 : 0.7
+           select AtLeast(figure, "≥ 0.7 of XFS, 0.5 in a cluster", Ratio(figure, subject, Xfs), wanted),
+        .. streamWrites.Select(figure => Streaming(figure, "stream_write")),
+        .. streamReads.Select(figure => Streaming(figure, "stream_read")),
+        AtLeast("small_cold", "≥ 5 × XFS", Ratio("small_cold", subject, Xfs), 5),
+        AtMost("extents", "≤ 16 per GiB", Shown("extents", subject), 16),
+        .. from figure in streamWrites.Concat(streamReads)
+           select AtMost(figure, "lock held ≤ 20 ms per GiB", Shown(figure + ".lock_gib", subject), 20),
+        .. from build in builds
+           from figure in rates
+           let text = $"≥ 0.95 × {(subject == Ours ? build : build[..^ClusterSuffix.Length])}"
+           select AtLeast(figure, text, Ratio(figure, subject, build), 0.95),
+    ];
+    return all.OfType<Target>();
+
+    Target? AtLeast(string figure, string text, double? ratio, double wanted)
+        => ratio is { } reached ? new(subject, figure, text, $"{reached:F2}", reached / wanted) : null;
+
+    Target? AtMost(string figure, string text, double? value, double wanted)
+        => value is { } reached ? new(subject, figure, text, Number(reached), wanted / Math.Max(reached, 0.01)) : null;
+
+    Target? Streaming(string figure, string deviceFigure)
+    {
+        double? ofDevice = Quotient(Shown(figure, subject), Shown(deviceFigure, Device));
+        double? ofXfs = Ratio(figure, subject, Xfs);
+        return (ofDevice ?? ofXfs) is null ? null : new(
+            subject,
+            figure,
+            "≥ 0.8 of the device, or > 1 × XFS",
+            string.Join(", ", new[] { ofDevice, ofXfs }.Select(ratio => ratio is null ? "–" : $"{ratio:F2}")),
+            Math.Max((ofDevice ?? 0) / 0.8, (ofXfs ?? 0) / 1.01));
+    }
 }
 
 // A target speedup over the fastest of the given peers, for each figure that was measured.
@@ -135,25 +229,75 @@ IEnumerable<string> Markdown()
         yield return $"- {line}";
     foreach (string line in Lines("faults"))
         yield return $"- **{line}**";
-    yield return "";
-    yield return "Medians of all rounds. Parentheses give the speedup of the first column: above 1, it is faster.";
-    foreach (string line in SpeedTable(Ours, [.. earlierMounts, .. others]))
+    string[] tables =
+    [
+        .. DelayedTables(),
+        .. SpeedTable(Ours, [.. earlierMounts, .. others]),
+        .. SpeedTable(Cluster, [.. earlierClusters, .. clusterPeers]),
+        .. CpuTable(),
+        .. Table(
+            ["Target", "Met", "Missed"],
+            from target in targets
+            group target by $"{target.Subject}: {target.Wanted}" into all
+            let missed = all.Where(one => one.Share < 1).Select(one => $"{one.Figure} {one.Reached}").ToArray()
+            select (string[])[all.Key, $"{all.Count() - missed.Length} of {all.Count()}", string.Join(", ", missed)]),
+    ];
+    foreach (string line in tables)
         yield return line;
-    foreach (string line in SpeedTable(Cluster, [Ours, .. earlierClusters, .. clusterPeers]).Concat(CpuTable()))
-        yield return line;
-    yield return "";
-    yield return Row(["Target", "Met", "Missed"]);
-    yield return "|---|---|---|";
-    foreach (var group in targets.GroupBy(target => $"{target.Subject}: {target.Wanted}"))
+}
+
+string[] DelayedTables()
+{
+    string[] peers = [Device, Xfs, .. frontEnds, .. earlier];
+    string[] subjects = [.. frontEnds.Intersect(delayedTargets.Select(target => target.Subject))];
+    string[] kinds = ["reads", "writes", "flushes"];
+    return
+    [
+        .. PeerTable(["Line", "Workload"], "", Value),
+        .. Table(
+            ["Line", "Target", .. subjects],
+            from target in delayedTargets
+            group target by (target.Figure, target.Wanted) into row
+            select (string[])
+            [
+                $"`{row.Key.Figure}`", row.Key.Wanted,
+                .. subjects.Select(subject => row.FirstOrDefault(one => one.Subject == subject) is { } one
+                    ? $"{one.Reached} {(one.Share < 1 ? "**missed**" : "met")}"
+                    : "–"),
+            ]),
+        .. PeerTable(["p99 latency of a call or file, ms"], ".p99", (name, peer) => Value(name + ".p99", peer)),
+        .. PeerTable(
+            ["Device reads / writes / flushes per file or MiB"],
+            ".reads",
+            (name, peer) => string.Join(" / ", kinds.Select(kind => Value($"{name}.{kind}", peer)))),
+        .. PeerTable(
+            ["Mount-wide lock held"],
+            ".lock",
+            (name, peer) => $"{Value(name + ".lock", peer)} %"
+                + (measured.Has(name + ".lock_gib", peer) ? $", {Value(name + ".lock_gib", peer)} ms per GiB" : "")),
+    ];
+
+    string Value(string figure, string peer) => Number(measured.Median(figure, peer));
+
+    // The lines and peers that have a figure with this suffix. A second heading is that of the lines' titles.
+    string[] PeerTable(string[] heads, string suffix, Func<string, string, string> cell)
     {
-        string[] missed = [.. group.Where(one => one.Share < 1).Select(one => $"{one.Figure} {one.Reached}")];
-        yield return Row([group.Key, $"{group.Count() - missed.Length} of {group.Count()}", string.Join(", ", missed)]);
+        string[] present = [.. peers.Where(peer => delayed.Any(one => measured.Has(one.Name + suffix, peer)))];
+        return Table(
+            [.. heads, .. present],
+            from one in delayed
+            where present.Any(peer => measured.Has(one.Name + suffix, peer))
+            select (string[])
+            [
+                .. new[] { $"`{one.Name}`", one.Title }.Take(heads.Length),
+                .. present.Select(peer => measured.Has(one.Name + suffix, peer) ? cell(one.Name, peer) : "–"),
+            ]);
     }
 }
 
 IEnumerable<string> SpeedTable(string subject, string[] candidates)
 {
-    string[] peers = [.. candidates.Intersect(measured.Names)];
+    string[] peers = [.. candidates.Where(peer => figures.Any(one => measured.Has(one.Name, peer)))];
     return Table(
         ["", subject, .. peers],
         from one in figures
@@ -191,17 +335,20 @@ string Cell(string figure, string subject, string peer)
     => Number(measured.Median(figure, peer)) + (Ratio(figure, subject, peer) is { } ratio ? $" ({ratio:F2})" : "");
 
 // Three significant digits, with thousands separators.
-string Number(double? value) => value switch
+string Number(double? value) => (value is null ? value : Rounded(value.Value)) switch
 {
     null => "–",
-    >= 1000 => Rounded(value.Value).ToString("N0", new NumberFormatInfo { NumberGroupSeparator = " " }),
-    >= 100 => $"{value:F0}",
-    >= 10 => $"{value:F1}",
-    _ => $"{value:F2}",
+    0 => "0",
+    >= 100 and double large => large.ToString("N0", new NumberFormatInfo { NumberGroupSeparator = " " }),
+    >= 10 and double medium => $"{medium:F1}",
+    >= 1 and double small => $"{small:F2}",
+    double tiny => $"{tiny:F3}",
 };
 
 double Rounded(double value)
 {
+    if (value < 1)
+        return Math.Round(value, 3);
     double unit = Math.Pow(10, Math.Floor(Math.Log10(value)) - 2);
     return Math.Round(value / unit) * unit;
 }
@@ -210,17 +357,17 @@ JsonObject Json() => new()
 {
     ["machine"] = new JsonArray([.. Lines("machine").Select(line => JsonValue.Create(line))]),
     ["faults"] = new JsonArray([.. Lines("faults").Select(line => JsonValue.Create(line))]),
-    ["figures"] = new JsonObject(figures.Select(one => KeyValuePair.Create(one.Name, (JsonNode?)new JsonObject(
+    ["figures"] = new JsonObject(measured.Figures.Select(name => KeyValuePair.Create(name, (JsonNode?)new JsonObject(
         from peer in measured.Names
-        where measured.Has(one.Name, peer)
+        where measured.Has(name, peer)
         select KeyValuePair.Create(peer, (JsonNode?)new JsonObject
         {
-            ["median"] = measured.Median(one.Name, peer),
-            ["ratio"] = Ratio(one.Name, Ours, peer),
-            ["cpu_us"] = measured.Median(Measurements.CpuOf(one.Name), peer),
-            ["rounds"] = new JsonArray([.. measured.Rounds(one.Name, peer).Select(value => JsonValue.Create(value))]),
+            ["median"] = measured.Median(name, peer),
+            ["ratio"] = Ratio(name, Ours, peer),
+            ["cpu_us"] = measured.Median(Measurements.CpuOf(name), peer),
+            ["rounds"] = new JsonArray([.. measured.Rounds(name, peer).Select(value => JsonValue.Create(value))]),
         }))))),
-    ["targets"] = new JsonArray([.. targets.Select(target => new JsonObject
+    ["targets"] = new JsonArray([.. targets.Concat(delayedTargets).Select(target => new JsonObject
     {
         ["subject"] = target.Subject,
         ["figure"] = target.Figure,
@@ -231,7 +378,7 @@ JsonObject Json() => new()
 };
 
 /// <summary>The target for one figure of scoutfs.</summary>
-/// <param name="Subject">The standalone mount or the cluster.</param>
+/// <param name="Subject">The peer that is judged.</param>
 /// <param name="Figure">The name of the figure.</param>
 /// <param name="Wanted">The target.</param>
 /// <param name="Reached">The result in the same terms.</param>
@@ -271,6 +418,10 @@ internal sealed class Measurements
     /// <summary>Everything that was measured, in alphabetical order.</summary>
     public IEnumerable<string> Names => _values.Keys.Select(key => key.Peer).Distinct().Order(StringComparer.Ordinal);
 
+    /// <summary>All figures except CPU times, in alphabetical order.</summary>
+    public IEnumerable<string> Figures =>
+        _values.Keys.Select(key => key.Figure).Where(name => !name.Contains(' ')).Distinct().Order();
+
     /// <summary>Whether less is better: times and memory, in contrast to rates.</summary>
     public bool IsLowerBetter(string figure) => !_rates.Contains(figure);
 
@@ -281,24 +432,13 @@ internal sealed class Measurements
 
     public IEnumerable<double> Rounds(string figure, string peer) => _values[(figure, peer)].Values;
 
-    public double? Median(string figure, string peer) => Median(figure, [peer], values => values[0]);
-
-    /// <summary>The median of a value computed per round from several peers, so that slow noise affects all of them
-    /// equally. Null if no round has all of them.</summary>
-    public double? Median(string figure, string[] peers, Func<double[], double> compute)
+    /// <summary>The median of all rounds; null if there is none.</summary>
+    public double? Median(string figure, string peer)
     {
-        if (!peers.All(peer => Has(figure, peer)))
+        if (!Has(figure, peer))
             return null;
-        var rounds = peers.Select(peer => _values[(figure, peer)]).ToArray();
-        double[] results =
-        [
-            .. rounds[0].Keys.Where(round => rounds.All(values => values.ContainsKey(round)))
-                .Select(round => compute([.. rounds.Select(values => values[round])])).Order(),
-        ];
-        int middle = results.Length / 2;
-        return results.Length == 0 ? null
-            : results.Length % 2 == 1 ? results[middle]
-            : (results[middle - 1] + results[middle]) / 2;
+        double[] values = [.. Rounds(figure, peer).Order()];
+        return (values[(values.Length - 1) / 2] + values[values.Length / 2]) / 2;
     }
 
     private void Add(string figure, string peer, int round, double value)

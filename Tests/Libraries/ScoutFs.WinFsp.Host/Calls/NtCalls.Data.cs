@@ -44,6 +44,22 @@ public sealed partial class NtCalls
         return new IoResult(status, bytesWritten);
     }
 
+    /// <summary>NtReadFile for benchmarks: uncached, without checks, and without copying the buffer.</summary>
+    public IoResult ReadInPlace(NtFile file, long offset, IntPtr buffer, int length)
+    {
+        using var call = Activity.Enter();
+        int status = _volume.Data.ReadInPlace(file.File!, offset, buffer, (uint)length, out uint bytesRead);
+        return new IoResult(status, bytesRead);
+    }
+
+    /// <summary>NtWriteFile for benchmarks: uncached, without checks, and without copying the buffer.</summary>
+    public IoResult WriteInPlace(NtFile file, long offset, IntPtr buffer, int length)
+    {
+        using var call = Activity.Enter();
+        int status = _volume.Data.WriteInPlace(file.File!, offset, buffer, (uint)length, out uint bytesWritten);
+        return new IoResult(status, bytesWritten);
+    }
+
     /// <summary>NtFlushBuffersFile, of a file or the volume.</summary>
     public IoResult Flush(NtFile file)
     {

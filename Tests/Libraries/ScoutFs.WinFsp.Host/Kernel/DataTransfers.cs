@@ -63,7 +63,7 @@ internal sealed class DataTransfers(SimulatedVolume volume)
         {
             return IsCached(file)
                 ? WriteCached(file, offset, buffer, (uint)data.Length, out bytesWritten)
-                : WriteThrough(file, offset, buffer, (uint)data.Length, isConstrained: false, out bytesWritten);
+                : WriteThrough(file, offset, buffer.Address, (uint)data.Length, isConstrained: false, out bytesWritten);
         }
         finally
         {
@@ -76,14 +76,30 @@ internal sealed class DataTransfers(SimulatedVolume volume)
     public int ReadPage(OpenFile file, long offset, uint length, out byte[] bytes)
     {
         var buffer = new PinnedBuffer(length);
+        int status = ReadInPlace(file, offset, buffer.Address, length, out uint done);
+        bytes = status < 0 ? [] : buffer.Bytes[..(int)done];
+        volume.ReturnedBuffers.Add(buffer);
+        return status;
+    }
+
+    /// <summary>Reads past all caches, into the caller's memory.</summary>
+    public int ReadInPlace(OpenFile file, long offset, IntPtr buffer, uint length, out uint bytesRead)
+    {
         uint done = 0;
         file.Node.Lock.EnterShared();
         int status = volume.Dispatcher.RunLong(GuardMode.None, () => volume.Dispatcher.Call(files => files.Read(
-            file.FileNode, file.FileDesc, buffer.Address, (ulong)offset, length, out done)), out var answer);
+            file.FileNode, file.FileDesc, buffer, (ulong)offset, length, out done)), out var answer);
         file.Node.Lock.Exit();
-        done = answer?.BytesTransferred ?? done;
-        bytes = status < 0 ? [] : buffer.Bytes[..(int)done];
-        volume.ReturnedBuffers.Add(buffer);
+        bytesRead = answer?.BytesTransferred ?? done;
+        return status;
+    }
+
+    /// <summary>Writes past all caches, from the caller's memory.</summary>
+    public int WriteInPlace(OpenFile file, long offset, IntPtr buffer, uint length, out uint bytesWritten)
+    {
+        file.Node.Lock.EnterExclusive();
+        int status = WriteThrough(file, offset, buffer, length, isConstrained: false, out bytesWritten);
+        file.Node.Lock.Exit();
         return status;
     }
 
@@ -105,12 +121,12 @@ internal sealed class DataTransfers(SimulatedVolume volume)
         => file.Node.IsCached && !file.IsUncached && (file.Options & FILE_NO_INTERMEDIATE_BUFFERING) == 0;
 
     private int WriteThrough(
-        OpenFile file, long offset, PinnedBuffer buffer, uint length, bool isConstrained, out uint bytesWritten)
+        OpenFile file, long offset, IntPtr buffer, uint length, bool isConstrained, out uint bytesWritten)
     {
         uint done = 0;
         FileInfo info = default;
         int status = volume.Dispatcher.RunLong(GuardMode.None, () => volume.Dispatcher.Call(files => files.Write(
-            file.FileNode, file.FileDesc, buffer.Address, (ulong)offset, length, offset == -1, isConstrained, out done,
+            file.FileNode, file.FileDesc, buffer, (ulong)offset, length, offset == -1, isConstrained, out done,
             out info)), out var answer);
         bytesWritten = answer?.BytesTransferred ?? done;
         if (status < 0)
@@ -142,7 +158,7 @@ internal sealed class DataTransfers(SimulatedVolume volume)
         }
 
         file.HasWritten = true;
-        _ = WriteThrough(file, (long)start, buffer, length, isConstrained: true, out _);
+        _ = WriteThrough(file, (long)start, buffer.Address, length, isConstrained: true, out _);
         bytesWritten = length;
         return STATUS_SUCCESS;
     }
