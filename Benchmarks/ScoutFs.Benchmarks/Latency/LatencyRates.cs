@@ -8,7 +8,6 @@ using ScoutFs.Devices;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Windows.Drives;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -33,6 +32,20 @@ internal static class LatencyRates
     /// <summary>Runs <c>latency prepare|measure DIR</c> or <c>latency windows|windows-cluster META DATA</c>, which
     /// formats the devices.</summary>
     public static async Task<int> RunAsync(string[] args)
+    {
+        try
+        {
+            return await DispatchAsync(args);
+        }
+        catch (Exception exception) when (exception is IOException or InvalidDataException)
+        {
+            // The report quotes the last line of the log.
+            await Console.Error.WriteLineAsync($"{exception}\n{exception.Message}");
+            return 1;
+        }
+    }
+
+    private static async Task<int> DispatchAsync(string[] args)
     {
         switch (args)
         {

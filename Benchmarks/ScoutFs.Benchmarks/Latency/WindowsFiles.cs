@@ -41,7 +41,7 @@ internal sealed class WindowsFiles(NtCalls kernel) : IMeasuredFiles
     /// <inheritdoc/>
     public void Sync()
     {
-        Expect(_calls.CreateFile(@"\\.\X:", Rights.AllWrite, FileShare.ReadWrite, FileMode.Open, out var volume), "X:");
+        Expect(_calls.CreateFile(@"\\?\X:", Rights.AllWrite, FileShare.ReadWrite, FileMode.Open, out var volume), "X:");
         using var file = new OpenFile(kernel, volume!, "X:");
         file.Sync();
     }

@@ -31,10 +31,7 @@ internal sealed record Workload(string Name, int Threads, int Bytes, Action<Work
         Reader("read_64k", 64 << 10, OpenKind.Read, bytes / 2),
         Reader("read_64k_rw", 64 << 10, OpenKind.ReadWrite, bytes / 2),
         Reader("read_direct", 16 << 20, OpenKind.Direct, bytes / 2),
-        new("small_cold", 1, Worker.SmallBytes, static (worker, path) => worker.ReadFiles(path[..path.LastIndexOf('/')]))
-        {
-            Input = Creator("small_cold", 1, files, syncs: false),
-        },
+        DirectoryReader("small_cold", files),
         Writer("stream_write", 1, bytes),
         Writer("streams_beside", Streams, bytes / Streams) with { HasFsyncLoop = true },
         Writer("streams", Streams, bytes / Streams),
@@ -49,6 +46,12 @@ internal sealed record Workload(string Name, int Threads, int Bytes, Action<Work
 
     private static Workload Creator(string name, int threads, long files, bool syncs) =>
         new(name, threads, Worker.SmallBytes, (worker, path) => worker.CreateFiles(path + "-", files, syncs));
+
+    private static Workload DirectoryReader(string name, int files) =>
+        new(name, 1, Worker.SmallBytes, static (worker, path) => worker.ReadFiles(path[..path.LastIndexOf('/')]))
+        {
+            Input = Creator(name, 1, files, syncs: false),
+        };
 
     private static Workload Writer(string name, int threads, long bytes) =>
         new(name, threads, Worker.StreamBytes, (worker, path) => worker.WriteStream(path, bytes));
