@@ -39,7 +39,7 @@ internal struct ClaimOperation(ulong ino, FileIoContext data) : IOperation
         }
 
         Item = inode.Item;
-        Claim = claim;
+        Claim = claim with { MetaSeq = inode.Item.MetaSeq };
         return true;
     }
 }

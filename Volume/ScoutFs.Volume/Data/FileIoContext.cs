@@ -530,7 +530,7 @@ public sealed class FileIoContext : IDisposable
                 io.Versions.EndOpening(ino);
             _isKept = false;
             if (Lock is not null)
-                runner.Locks.Release(Lock, LockMode.Write, runner.Transaction.Generation);
+                runner.Locks.Release(Lock, LockMode.Write, runner.Transaction.TransSeq);
             Lock = null;
         }
     }

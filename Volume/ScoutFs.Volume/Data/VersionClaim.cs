@@ -19,4 +19,7 @@ public readonly record struct VersionClaim
 
     /// <summary>Write stamp of the last data change.</summary>
     internal long WriteStamp { get; }
+
+    /// <summary>The meta_seq that is reported with the version; 0 if none is.</summary>
+    internal ulong MetaSeq { get; init; }
 }

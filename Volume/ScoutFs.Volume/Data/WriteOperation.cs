@@ -355,7 +355,8 @@ public struct WriteOperation : IOperation
     }
 
     // Copies as many blocks as are in the same chunk.
-    private readonly int CopyBlocks(ulong blkno, ulong maxBlocks, int done, bool isNew, BufferFill? fill, ref ulong block)
+    private readonly int CopyBlocks(
+        ulong blkno, ulong maxBlocks, int done, bool isNew, BufferFill? fill, ref ulong block)
     {
         int start = done == 0 ? (int)(Offset % BlockBytes) : 0;
         var target = _data.Buffers.Dirty(blkno, maxBlocks);

@@ -89,8 +89,8 @@ public sealed class ClusterLock
     /// </summary>
     public ulong GrantStamp { get; internal set; }
 
-    /// <summary>The last generation of changes in which a writer used the lock.</summary>
-    public ulong DirtyGeneration { get; internal set; }
+    /// <summary>Last transaction in which a writer used the lock.</summary>
+    public ulong DirtyTransSeq { get; internal set; }
 
     /// <summary>The leader's invalidation requests that await a response, in arrival order.</summary>
     internal Queue<(ulong RequestId, WireLock Message)> Invalidations => _invalidations ??= new();

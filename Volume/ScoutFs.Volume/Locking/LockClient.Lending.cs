@@ -48,8 +48,8 @@ public sealed partial class LockClient
                         Wake(clusterLock);
                 }
 
-                // Nothing was modified yet, so keep the lock's dirty generation.
-                Release(clusterLock, mode, clusterLock.DirtyGeneration);
+                // Nothing was modified yet, so keep the lock's dirty seq.
+                Release(clusterLock, mode, clusterLock.DirtyTransSeq);
                 if (isOpen)
                     return (FsError.None, lease);
             }

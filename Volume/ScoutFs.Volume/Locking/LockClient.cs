@@ -100,7 +100,7 @@ public sealed partial class LockClient : ILockMessages
     }
 
     /// <summary>Records a change that the caller made without becoming a user.</summary>
-    public static void MarkDirty(ClusterLock clusterLock, ulong generation) => clusterLock.DirtyGeneration = generation;
+    public static void MarkDirty(ClusterLock clusterLock, ulong transSeq) => clusterLock.DirtyTransSeq = transSeq;
 
     /// <summary>Acquires a lock, waiting for the leader if necessary. Takes the mount lock itself.</summary>
     /// <remarks>A wait is reported for <c>ino</c>, the inode that the caller needs the lock for, or 0.</remarks>
@@ -123,15 +123,15 @@ public sealed partial class LockClient : ILockMessages
     /// <summary>Releases one use of a lock.</summary>
     /// <param name="clusterLock">The lock.</param>
     /// <param name="mode">Mode it was acquired in.</param>
-    /// <param name="generation">The open generation of changes, which a writer may have dirtied.</param>
-    public void Release(ClusterLock clusterLock, LockMode mode, ulong generation)
+    /// <param name="transSeq">The open transaction, which a writer may have dirtied.</param>
+    public void Release(ClusterLock clusterLock, LockMode mode, ulong transSeq)
     {
         ref int users = ref clusterLock.Users[(int)mode];
         Invariant.Require(users > 0);
         users--;
         _counters.AddGated(Counter.LockUnlock);
         if (mode != LockMode.Read)
-            clusterLock.DirtyGeneration = generation;
+            clusterLock.DirtyTransSeq = transSeq;
         if (clusterLock.InvalidationCount > 0)
             StartInvalidation(clusterLock);
         Settle(clusterLock);

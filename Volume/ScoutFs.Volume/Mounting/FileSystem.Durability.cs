@@ -14,11 +14,8 @@ public sealed partial class FileSystem
 
     /// <summary>Makes everything that was changed before the call durable, and ends the transaction, so that later
     /// changes have a greater meta_seq and data_seq.</summary>
-    public ValueTask<FsError> SyncAsync(CancellationToken cancellationToken)
-    {
-        _mount.Counters.Add(Counter.TransCommitSyncFs);
-        return _mount.Transaction.CloseAsync(cancellationToken);
-    }
+    public ValueTask<FsError> SyncAsync(CancellationToken cancellationToken) =>
+        CloseAsync(Counter.TransCommitSyncFs, cancellationToken);
 
     /// <summary>Makes a file durable, and with it all other changes, because a mount has a single
     /// transaction.</summary>
@@ -28,8 +25,8 @@ public sealed partial class FileSystem
         return _mount.Transaction.SyncAsync(cancellationToken);
     }
 
-    /// <summary>Makes everything durable. First waits briefly for pending deletions, so that unlinked files are no
-    /// longer counted in any total unless there are too many to finish in time.</summary>
+    /// <summary>Like <see cref="SyncAsync"/>, but first waits briefly for pending deletions, so that unlinked files
+    /// are no longer counted in any total unless there are too many to finish in time.</summary>
     public async ValueTask<FsError> SyncNamesAsync(CancellationToken cancellationToken)
     {
         if (_mount.Deletion.InodeCount > 0)
@@ -38,7 +35,7 @@ public sealed partial class FileSystem
                 _mount.Deletion.DrainAsync().AsTask(), Task.Delay(DeletionTimeout, _time, cancellationToken));
         }
 
-        return await SyncFileAsync(cancellationToken);
+        return await CloseAsync(Counter.TransCommitFsync, cancellationToken);
     }
 
     /// <summary>Implements fdatasync: makes durable a file's data and the metadata needed to read it, but not
@@ -89,13 +86,25 @@ public sealed partial class FileSystem
         {
             if (_mount.Transaction.IsIsolated)
                 return new(FsError.Isolated);
-            if (claim.DurableAt > _mount.Transaction.CommitStamp)
+
+            // Agents rely on a greater seq for every change after a commit.
+            var transaction = _mount.Transaction;
+            bool isPending = claim.DurableAt > transaction.CommitStamp;
+            if (claim.MetaSeq == transaction.TransSeq && (isPending || transaction.HasCheckpoint))
+                return CloseAsync(Counter.TransCommitFsync, cancellationToken);
+            if (isPending)
                 return SyncFileAsync(cancellationToken);
             if (claim.WriteStamp <= _mount.Data.Buffers.FlushedStamp)
                 return new(FsError.None);
         }
 
         return FlushDataAsync(claim.WriteStamp, cancellationToken);
+    }
+
+    private ValueTask<FsError> CloseAsync(Counter reason, CancellationToken cancellationToken)
+    {
+        _mount.Counters.Add(reason);
+        return _mount.Transaction.CloseAsync(cancellationToken);
     }
 
     private async ValueTask<FsError> FlushDataAsync(long stamp, CancellationToken cancellationToken)

@@ -111,7 +111,7 @@ public sealed partial class FileSystem
         lock (_mount.Gate)
         {
             if (renameLock is not null)
-                _mount.Locks.Release(renameLock, LockMode.Write, _mount.Transaction.Generation);
+                _mount.Locks.Release(renameLock, LockMode.Write, _mount.Transaction.TransSeq);
             _isRenaming = false;
             ended = _renameEnded;
             _renameEnded = null;

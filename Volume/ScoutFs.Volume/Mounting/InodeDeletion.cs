@@ -344,7 +344,7 @@ public sealed class InodeDeletion
         finally
         {
             lock (_mount.Gate)
-                _mount.Locks.Release(clusterLock!, LockMode.Write, _mount.Transaction.Generation);
+                _mount.Locks.Release(clusterLock!, LockMode.Write, _mount.Transaction.TransSeq);
         }
     }
 

@@ -385,23 +385,14 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         // Invalidate the OS caches concurrently with the commit, which takes longer.
         var invalidated = to == LockMode.Read ? Task.CompletedTask : InvalidateInodesAsync(clusterLock.Range);
 
-        // A reader of an index may take the versions at a seq as seen, so that seq must not be used afterward.
-        bool isIndex = clusterLock.Range.Start.Zone == KeyZone.InodeIndex;
-        ulong dirty;
+        // A checkpoint is not enough: the next holder may report seqs, which later changes must not have.
         bool mustCommit;
         lock (_gate)
-        {
-            dirty = clusterLock.DirtyGeneration;
-            mustCommit = from != LockMode.Read
-                && dirty >= (isIndex ? Transaction.FirstGeneration : Transaction.CommitStamp + 1);
-        }
-
+            mustCommit = from != LockMode.Read && clusterLock.DirtyTransSeq == Transaction.TransSeq;
         if (mustCommit)
         {
             Counters.Add(Counter.LockInvalidateSync);
-            _ = isIndex
-                ? await Transaction.CloseAsync(CancellationToken.None)
-                : await Transaction.SyncAsync(dirty, CancellationToken.None);
+            _ = await Transaction.CloseAsync(CancellationToken.None);
         }
 
         await invalidated;

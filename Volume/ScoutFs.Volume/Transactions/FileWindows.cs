@@ -112,7 +112,7 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
         }
     }
 
-    /// <summary>Gives up the blocks when a transaction ends, but remembers them for the files that are in use.</summary>
+    /// <summary>Gives up the blocks when a transaction ends, but remembers those of files that are in use.</summary>
     public void Suspend()
     {
         foreach (var (ino, window) in _windows)

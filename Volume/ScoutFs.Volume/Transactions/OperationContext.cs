@@ -84,7 +84,7 @@ public sealed class OperationContext
             if (!Covers(entry.Mode, mode))
             {
                 if (entry.Lock is not null && entry.IsCounted)
-                    _runner.Locks.Release(entry.Lock, entry.Mode, Transaction.Generation);
+                    _runner.Locks.Release(entry.Lock, entry.Mode, TransSeq);
                 entry = new Entry { Range = range, Mode = mode, Ino = ino };
             }
         }
@@ -263,9 +263,9 @@ public sealed class OperationContext
             if (entry.Lock is null)
                 continue;
             if (entry.IsCounted)
-                _runner.Locks.Release(entry.Lock, entry.Mode, Transaction.Generation);
+                _runner.Locks.Release(entry.Lock, entry.Mode, TransSeq);
             else if (entry.Mode != LockMode.Read)
-                LockClient.MarkDirty(entry.Lock, Transaction.Generation);
+                LockClient.MarkDirty(entry.Lock, TransSeq);
             entry = default;
         }
 
@@ -298,7 +298,7 @@ public sealed class OperationContext
             if (IsBorrowed(entry))
                 continue;
             if (entry.Lock is not null && entry.IsCounted)
-                _runner.Locks.Release(entry.Lock, entry.Mode, Transaction.Generation);
+                _runner.Locks.Release(entry.Lock, entry.Mode, TransSeq);
             entry.Lock = null;
             entry.IsCounted = false;
         }

@@ -75,7 +75,7 @@ public sealed partial class Transaction
     public bool IsCommitting => _phase != CommitPhase.None;
 
     /// <summary>Whether the open transaction has a checkpoint, which may still be running.</summary>
-    public bool HasCheckpoint => Generation > FirstGeneration;
+    public bool HasCheckpoint { get; private set; }
 
     /// <summary>The number of checkpoints that have become durable.</summary>
     public long CheckpointCount { get; private set; }
@@ -297,6 +297,7 @@ public sealed partial class Transaction
         if (!isCheckpoint)
             return false;
         Generation++;
+        HasCheckpoint = true;
         _frozenChangeCount = ChangeCount;
         _spareBlocks = spareBlocks;
         _maxLogBlocks = _writer.LogBlocks + neededBlocks;

@@ -101,9 +101,6 @@ public sealed partial class Transaction : IDisposable
     /// <summary>The number of the generation that receives changes, or that a closing commit is writing.</summary>
     public ulong Generation { get; private set; }
 
-    /// <summary>The first generation of the open transaction.</summary>
-    public ulong FirstGeneration { get; private set; }
-
     /// <summary>The last durable generation. Forest reads that started before it increased may be stale.</summary>
     public ulong CommitStamp { get; private set; }
 
@@ -334,7 +331,8 @@ public sealed partial class Transaction : IDisposable
         CountRefill(log);
         _writer.Begin(log);
         TransSeq = log.GetTransSeq;
-        FirstGeneration = Generation = CommitStamp + 1;
+        Generation = CommitStamp + 1;
+        HasCheckpoint = false;
         _freedBeforeTransaction = _freedDataBlocks;
         DataSpace.Begin();
     }

@@ -71,9 +71,11 @@ public sealed class MountCountRun(int mounts)
         await AddForAllAsync("change feed, all new files", mounts, ReadFeedAsync);
         await MeasureChangesAsync(directory);
 
-        // Only the measured mount has anything to commit.
+        // Only the measured mount has anything to commit. The first of the others may get a leader's commit of its own,
+        // with two list heads and the superblock.
         var idle = await World.MeasureAsync(1, _ => Task.Delay(TimeSpan.FromSeconds(10), World.Time));
-        _figures.Add(new ScaleFigure("10 s idle", idle) { Blocks = LogsRootBlocks, ChanceBlocks = AllocatorBlocks });
+        int chance = AllocatorBlocks + (LogsRootBlocks + AllocatorBlocks + 3);
+        _figures.Add(new ScaleFigure("10 s idle", idle) { Blocks = LogsRootBlocks, ChanceBlocks = chance });
         await MeasureMergeAsync();
         if (mounts > 1)
             await AddForAllAsync("failover", mounts - 1, () => World.FailOverAsync(_node, RandomDirectory()));

@@ -139,14 +139,17 @@ internal sealed class CheckpointTests : MountedFixture
     }
 
     [Test]
-    public async Task Sync_AfterACheckpoint_GivesLaterChangesAGreaterSeq()
+    public async Task SyncOrClaim_AfterACheckpoint_GivesLaterChangesAGreaterSeq([Values] bool isClaim)
     {
         await Checkpoints.ArmAsync(Node.Mount);
         ulong ino = await MakeFileAsync("f", Random(100));
         await Checkpoints.RunAsync(Node.Mount);
         ulong before = (await InodeAsync(ino)).DataSeq;
 
-        await SyncAsync();
+        var error = isClaim
+            ? await Fs.WaitUntilDurableAsync((await Fs.PinVersionAsync(ino, None)).Claim, None)
+            : await Fs.SyncAsync(None);
+        Assert.That(error, Is.EqualTo(FsError.None));
         await WriteAsync(ino, 100, Random(100));
 
         Assert.That((await InodeAsync(ino)).DataSeq.Value, Is.GreaterThan(before));
