@@ -321,8 +321,8 @@ internal static class PlantedFaults
             "LeaderServerTests",
             new SourceChange(
                 LogTrees,
-                "if (stored.CommitTransSeq == logTrees.GetTransSeq)",
-                "if (!PLANTED && stored.CommitTransSeq == logTrees.GetTransSeq)")),
+                "isCommitted = stored.CommitTransSeq == logTrees.GetTransSeq;",
+                "isCommitted = !PLANTED && stored.CommitTransSeq == logTrees.GetTransSeq;")),
         new(
             "H-34",
             "A mount commits in the name of another.",
