@@ -135,6 +135,9 @@ internal sealed class LeaderCommit : IDisposable
     /// <summary>Mounted clients of the uncommitted state. Holder only.</summary>
     public ImmutableSortedDictionary<ulong, MountedClient> Clients { get; set; }
 
+    /// <summary>Returns whether a kernel-module node may have a session with this leader.</summary>
+    public Func<bool> MayHaveLinux { get; set; } = static () => false;
+
     /// <summary>Records freed metadata blocks for discard; null: not tracked.</summary>
     public FreedRegions? FreedMeta { get; set; }
 
@@ -629,8 +632,15 @@ internal sealed class LeaderCommit : IDisposable
         await Task.Yield();
         var meta = _meta.Blocking;
         var error = await Writer.WriteAllAsync(CancellationToken.None);
+
+        // Kernel-module mounts neither flush their blocks nor write them through the cache.
         if (error == FsError.None)
-            error = await meta.FlushOwnWritesAsync(CancellationToken.None);
+        {
+            error = MayHaveLinux()
+                ? await meta.FlushAsync(CancellationToken.None)
+                : await meta.FlushOwnWritesAsync(CancellationToken.None);
+        }
+
         if (error != FsError.None)
             return error;
         var block = _superBlock.Memory[..FormatConstants.SmallBlockBytes];

@@ -86,7 +86,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     public Func<bool> MayHaveLinux
     {
         get => _logTrees.MayHaveLinux;
-        set => _logTrees.MayHaveLinux = value;
+        set => _logTrees.MayHaveLinux = _commit.MayHaveLinux = value;
     }
 
     /// <summary>Completes on an internal error. The leader then returns Isolated to all mounts and must be

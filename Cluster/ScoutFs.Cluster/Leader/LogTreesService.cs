@@ -89,7 +89,10 @@ internal sealed class LogTreesService
             var error = Accept(transaction, rid, ref logTrees, out bool isCommitted);
             if (error != FsError.None || isCommitted)
                 return (error.Or(FsError.Io), 0);
-            logTrees.MaxItemSeq = Math.Max(logTrees.MaxItemSeq, transaction.NextSeq());
+
+            // During lock recovery, items can have write seqs of an earlier leader that this one does not know yet.
+            _commit.RaiseSeq(logTrees.MaxItemSeq);
+            logTrees.MaxItemSeq = transaction.NextSeq();
             return (await transaction.StoreLogTreesAsync(logTrees), logTrees.MaxItemSeq);
         },
         cancellationToken);

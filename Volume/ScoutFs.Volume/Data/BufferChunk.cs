@@ -47,8 +47,8 @@ internal sealed class BufferChunk(ulong number, PooledBlock memory)
     /// <summary>The first block.</summary>
     public ulong First => Number * DataBuffers.ChunkBlocks;
 
-    /// <summary>Whether a copy into any block is pending.</summary>
-    public bool IsFilling => Volatile.Read(ref _filling) != 0;
+    /// <summary>Whether a copy into any of the blocks is pending.</summary>
+    public bool IsFilling(int blocks = ushort.MaxValue) => (Volatile.Read(ref _filling) & blocks) != 0;
 
     /// <summary>The buffer of consecutive blocks.</summary>
     public Span<byte> Blocks(ulong blkno, int count) => Memory.GetSpan().Slice(
@@ -64,7 +64,7 @@ internal sealed class BufferChunk(ulong number, PooledBlock memory)
     public void WaitForFill(int blocks = ushort.MaxValue)
     {
         var wait = default(SpinWait);
-        while ((Volatile.Read(ref _filling) & blocks) != 0)
+        while (IsFilling(blocks))
             wait.SpinOnce(sleep1Threshold: -1);
     }
 }

@@ -26,6 +26,13 @@ internal sealed class BufferFill : IDeferredWork
     /// <inheritdoc/>
     public void Run()
     {
+        CopyAll();
+        _isBusy = false;
+    }
+
+    /// <summary>Does the copies that were added so far.</summary>
+    public void CopyAll()
+    {
         foreach (var (chunk, offset, source) in _copies)
         {
             source.Span.CopyTo(chunk.Memory.GetSpan()[offset..]);
@@ -33,7 +40,6 @@ internal sealed class BufferFill : IDeferredWork
         }
 
         _copies.Clear();
-        _isBusy = false;
     }
 
     private static int BlocksOf(int offset, int bytes)

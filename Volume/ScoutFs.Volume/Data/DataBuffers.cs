@@ -143,14 +143,17 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <summary>Marks a block dirty and returns its buffer for the caller to fill or modify.</summary>
     /// <remarks>The caller must have checked <see cref="FreeChunks"/>. The data is undefined unless the block was
     /// already buffered.</remarks>
-    public Span<byte> Dirty(ulong blkno) => Dirty(blkno, 1);
+    public Span<byte> Dirty(ulong blkno) => Dirty(blkno, 1, fill: null);
 
     /// <summary>Like <see cref="Dirty(ulong)"/>, for as many consecutive blocks as are in the same chunk.</summary>
+    /// <param name="blkno">First block.</param>
+    /// <param name="maxBlocks">Maximum number of blocks.</param>
+    /// <param name="fill">The copies that the caller has deferred, or null.</param>
     /// <returns>The buffer of at least one block.</returns>
-    public Span<byte> Dirty(ulong blkno, ulong maxBlocks)
+    internal Span<byte> Dirty(ulong blkno, ulong maxBlocks, BufferFill? fill)
     {
         WriteStamp++;
-        var blocks = Hold(blkno, maxBlocks, out var chunk, out ushort bits);
+        var blocks = Hold(blkno, maxBlocks, fill, out var chunk, out ushort bits);
         chunk.Dirty |= bits;
         return blocks;
     }
@@ -168,7 +171,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return BeginFill();
     }
 
-    /// <summary>Adds a copy into blocks that <see cref="Dirty(ulong, ulong)"/> has just returned.</summary>
+    /// <summary>Adds a copy into blocks that <see cref="Dirty(ulong, ulong, BufferFill)"/> has just returned.</summary>
     /// <param name="fill">From <see cref="BeginFill"/>.</param>
     /// <param name="blkno">First block.</param>
     /// <param name="skipBytes">Offset in that block.</param>
@@ -342,7 +345,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         _pool.Dispose();
     }
 
-    private Span<byte> Hold(ulong blkno, ulong maxBlocks, out BufferChunk chunk, out ushort bits)
+    private Span<byte> Hold(ulong blkno, ulong maxBlocks, BufferFill? fill, out BufferChunk chunk, out ushort bits)
     {
         ulong number = blkno / ChunkBlocks;
         if (!_chunks.TryGetValue(number, out chunk!))
@@ -355,6 +358,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
         int count = (int)Math.Min(maxBlocks, (ulong)(ChunkBlocks - IndexOf(blkno)));
         bits = (ushort)(((1 << count) - 1) << IndexOf(blkno));
+
+        // The extents of a corrupt file can map one block twice, and the caller must not wait for its own copy.
+        if (chunk.IsFilling(bits))
+            fill?.CopyAll();
         chunk.WaitForFill(bits);
         chunk.Held |= bits;
         return chunk.Blocks(blkno, count);
@@ -382,7 +389,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     {
         if (TryGet(blkno, out _) || FreeChunks == 0)
             return;
-        contents.CopyTo(Hold(blkno, 1, out _, out _));
+        contents.CopyTo(Hold(blkno, 1, fill: null, out _, out _));
     }
 
     private void RemoveIfIdle(BufferChunk chunk)
@@ -572,7 +579,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         foreach (var chunk in _chunks.Values)
         {
             int taken = takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late;
-            if (taken != 0 && chunk.WritesInFlight == 0 && (isSync || !chunk.IsFilling))
+            if (taken != 0 && chunk.WritesInFlight == 0 && (isSync || !chunk.IsFilling()))
                 chunks.Add(chunk);
         }
 

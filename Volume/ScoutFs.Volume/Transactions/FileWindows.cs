@@ -22,7 +22,9 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
     // 64 MiB. A writer that skips more is taken to write a sparse file.
     private const ulong MaxSkippedBlocks = 16384;
     private const int MaxFiles = 32;
-    private const int MaxPiecesOfFile = 64;
+
+    // A commit reserves metadata blocks for each piece, and a mount may have as few as 512.
+    private const int MaxPieces = 64;
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<ulong, Window> _windows = [];
@@ -128,6 +130,9 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
         Blocks = 0;
     }
 
+    /// <summary>Forgets the remembered pieces.</summary>
+    public void ForgetSuspended() => _suspended.Clear();
+
     /// <summary>Gets a remembered piece, which a refill takes from the tree again if it is still free.</summary>
     public bool TryResume(out Piece piece)
     {
@@ -159,6 +164,14 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
         return oldest;
     }
 
+    private Window MostSplit()
+    {
+        Window? most = null;
+        foreach (var window in _windows.Values)
+            most = window.Pieces.Count > (most?.Pieces.Count ?? 0) ? window : most;
+        return most!;
+    }
+
     private void Close(ulong ino)
     {
         _ = _windows.Remove(ino, out var window);
@@ -170,8 +183,8 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
     {
         if (piece.Extent.Count == 0)
             return;
-        if (window.Pieces.Count == MaxPiecesOfFile)
-            release(RemoveAt(window, 0));
+        if (ExtentCount == MaxPieces)
+            release(RemoveAt(MostSplit(), 0));
         window.Pieces.Add(piece);
         ExtentCount++;
         Blocks += piece.Extent.Count;

@@ -188,8 +188,9 @@ public sealed partial class Transaction
         FsError error;
         try
         {
-            if (taking is not null)
-                _ = await taking;
+            // Only a closing commit gets more data blocks from the leader.
+            if (taking is not null && await taking != FsError.None)
+                CloseIfDataIsExhausted();
             do
                 error = await CommitStepsAsync();
             while (error == FsError.Unsupported);
@@ -213,6 +214,15 @@ public sealed partial class Transaction
         }
 
         return error;
+    }
+
+    private void CloseIfDataIsExhausted()
+    {
+        lock (_gate)
+        {
+            if (DataSpace.FreeBlocks < DataSpace.RefillThreshold)
+                _phase = CommitPhase.Closing;
+        }
     }
 
     // Returns Unsupported if a new leader has no checkpoints. The next call then ends the transaction.

@@ -76,6 +76,7 @@ public sealed partial class Transaction
     internal async ValueTask<FsError> TakeDataAsync(CancellationToken cancellationToken)
     {
         Task<FsError> awaited;
+        bool isOwn;
         lock (_gate)
         {
             if (IsIsolated)
@@ -84,10 +85,15 @@ public sealed partial class Transaction
                 return FsError.None;
 
             // Only one refill runs at a time, and never concurrently with a commit, which waits for it.
+            isOwn = _taking is null;
             awaited = _taking ?? _running ?? (_taking = TakeOnceAsync());
         }
 
         var error = await awaited.OrCancelledAsync(cancellationToken);
+
+        // An earlier refill may have left blocks in windows, because the pool still had enough.
+        if (error == FsError.NoSpace && !isOwn && DataSpace.Windows.Blocks > 0)
+            return FsError.None;
         if (error != FsError.WouldBlock)
             return error;
         _counters.Add(Counter.TransCommitDataAllocLow);
@@ -152,7 +158,12 @@ public sealed partial class Transaction
             FileWindows.Piece window;
             bool isWindow;
             lock (_gate)
+            {
+                if (_writer.AvailableBlocks < 4 * BaseBlocks)
+                    DataSpace.Windows.ForgetSuspended();
                 isWindow = DataSpace.Windows.TryResume(out window);
+            }
+
             var (error, taken) = isWindow
                 ? await _writer.TakeDataAsync(window.Extent.Count, window.Extent.Start)
                 : await _writer.TakeDataAsync(DataSpace.RefillBlocks);

@@ -87,6 +87,24 @@ internal sealed class LeaderServerTests
     }
 
     [Test]
+    public async Task Checkpoint_WithItemSeqsOfAnEarlierLeader_ReturnsGreaterSeqsAndLeavesTheTransactionOpen()
+    {
+        await using var world = await LeaderWorld.CreateAsync();
+        var mount = await world.MountAsync(Rid);
+        Assert.That(await mount.OpenAsync(world.Leader), Is.EqualTo(FsError.None));
+        var log = mount.Log;
+        log.MaxItemSeq = 1000;
+
+        var first = await world.Leader.CheckpointLogTreesAsync(Rid, log, CancellationToken.None);
+        var repeated = await world.Leader.CheckpointLogTreesAsync(Rid, log, CancellationToken.None);
+
+        Assert.That((first, repeated), Is.EqualTo(((FsError.None, 1001UL), (FsError.None, 1002UL))));
+        var (_, committed) = await world.Leader.GetLastSeqAsync(Rid, CancellationToken.None);
+        Assert.That(committed, Is.LessThan(log.GetTransSeq.Value));
+        await world.CheckAsync();
+    }
+
+    [Test]
     public async Task CommitLogTrees_OfAnotherMountOrTransaction_IsRefused()
     {
         await using var world = await LeaderWorld.CreateAsync();

@@ -71,6 +71,26 @@ internal sealed class ContiguityTests : MountedFixture
         Assert.That(error, Is.EqualTo(FsError.None));
     }
 
+    // Each skipped range splits a window, and a commit must reserve metadata blocks for every part.
+    [Test]
+    public async Task ScatteredWrites_ToManyLargeFiles_LeaveFewExtentsInMemoryAfterACommit()
+    {
+        byte[] block = new byte[Block];
+        ulong ino = 0;
+        for (int file = 0; file < 16; file++)
+        {
+            ino = await CreateAsync($"f{file}");
+            Assert.That((await Fs.TruncateAsync(ino, 16 * MiB, None)).Error, Is.EqualTo(FsError.None));
+            for (ulong i = 1; i <= 40; i++)
+                await WriteAsync(ino, i * 100 * Block, block);
+        }
+
+        await SyncAsync();
+        await WriteAsync(ino, 0, block);
+
+        Assert.That(Node.Mount.Transaction.DataSpace.ExtentCount, Is.InRange(2, 70));
+    }
+
     protected override async Task<(IBlockDevice Meta, IBlockDevice Data)> FormatAsync()
     {
         var meta = new MemoryBlockDevice("meta", 12L << 30);

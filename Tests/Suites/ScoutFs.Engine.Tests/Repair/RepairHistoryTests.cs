@@ -212,6 +212,27 @@ public sealed class RepairHistoryTests : MountedFixture
         Assert.That(await ContentsAsync(run, volume, last), Is.EqualTo(Random(5000, 2)));
     }
 
+    [Test]
+    public async Task Run_SuperBlockOlderThanCheckpoints_FindsThem()
+    {
+        await Checkpoints.ArmAsync(Node.Mount);
+        byte[] stale = VolumeEditor.ReadSmall((await SnapshotAsync()).Meta, FormatConstants.SuperBlkno);
+        ulong last = 0;
+        for (ulong i = 0; i < 3; i++)
+        {
+            last = await MakeFileAsync($"later{i}", Random(5000, i));
+            await Checkpoints.RunAsync(Node.Mount);
+        }
+
+        var volume = await SnapshotAsync();
+        volume.Meta.Write(65536, stale);
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(run.Report.AreRootsGuessed, Is.True);
+        Assert.That(await ContentsAsync(run, volume, last), Is.EqualTo(Random(5000, 2)));
+    }
+
     // All versions of the log trees item then have the same transaction seq.
     [Test]
     public async Task Run_SuperBlockLostAfterCheckpoints_FindsTheLast([Values] bool isLogRootLost)

@@ -4,6 +4,8 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Transactions;
@@ -192,6 +194,35 @@ internal sealed class CheckpointTests : MountedFixture
 
         Assert.That(Transaction.CheckpointCount, Is.InRange(380, 399));
         Assert.That(Transaction.TransSeq, Is.GreaterThan(first));
+    }
+
+    [Test]
+    public async Task Fsync_WhenTheMountHasNoDataBlocksLeft_EndsTheTransaction()
+    {
+        await Checkpoints.ArmAsync(Node.Mount);
+        ulong seq = Transaction.TransSeq;
+        ulong bytes = Transaction.GrantedDataBlocks * Block;
+        Assert.That(await Fs.FallocateAsync(await CreateAsync("f"), 0, bytes, false, None), Is.EqualTo(FsError.None));
+        Assert.That(Transaction.TransSeq, Is.EqualTo(seq));
+
+        Assert.That(await Fs.SyncFileAsync(None), Is.EqualTo(FsError.None));
+
+        Assert.That(Transaction.CheckpointCount, Is.Zero);
+    }
+
+    [Test]
+    public async Task Write_ToACorruptFileThatMapsBlocksTwice_Ends()
+    {
+        ulong ino = await MakeFileAsync("f", Random(32_768));
+        var extents = new List<DataExtent>();
+        _ = await Fs.ListExtentsAsync(ino, 0, ulong.MaxValue, extents, 1, None);
+        var item = new DataExtentItem { Blkno = extents[0].Blkno };
+        await Node.PutItemAsync(ino, Keys.DataExtent(ino, 15, 8), Disk.Bytes(in item).ToArray());
+
+        await WriteAsync(ino, 0, Random(65_536));
+
+        // The corruption must not reach the checker.
+        await CrashAndMountAsync();
     }
 
     protected override async Task<(IBlockDevice Meta, IBlockDevice Data)> FormatAsync()

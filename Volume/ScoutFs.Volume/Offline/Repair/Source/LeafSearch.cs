@@ -28,6 +28,9 @@ internal sealed class LeafSearch
 
     // The leaves of logs_root, and the items of the newest.
     private readonly BlockSet _logLeaves;
+
+    // The seq of each log tree's latest checkpoint.
+    private readonly Dictionary<(ulong Rid, ulong Nr), ulong> _checkpoints = [];
     private IReadOnlyList<LogTrees> _newestLogs = [];
     private bool _hasLogsParent;
 
@@ -47,7 +50,7 @@ internal sealed class LeafSearch
         _logLeaves = new BlockSet(blocks.TotalBlocks);
     }
 
-    /// <summary>The seq of the latest transaction that any unreachable version of logs_root shows as
+    /// <summary>The seq of the latest transaction or checkpoint that the unreachable versions of logs_root show as
     /// committed.</summary>
     public ulong MaxCommitSeq { get; private set; }
 
@@ -68,7 +71,7 @@ internal sealed class LeafSearch
         {
             if (await blocks.ReadAtAsync(blkno, block) == BlockState.Lost)
                 continue;
-            if (LogVersions.In(block.Span).Any(log => log.CommitTransSeq > superSeq)
+            if (LogVersions.In(block.Span).Any(log => IsLater(log, superSeq))
                 || (LeafSummary.IsItemLeaf(block.Span) && LeafSummary.Of(new BtreeBlock(block.Span)).MaxSeq > superSeq))
             {
                 return true;
@@ -210,17 +213,30 @@ internal sealed class LeafSearch
         }
     }
 
+    private static bool IsLater(in LogTrees log, ulong superSeq) =>
+        log.CommitTransSeq > superSeq || (LogVersions.IsCheckpoint(log) && log.MaxItemSeq > superSeq);
+
     private void VisitLogs(ulong location, BtreeBlock block)
     {
         _hasLogsParent |= block.Level > 0;
         var logs = block.Level > 0 ? [] : LogVersions.In(block);
         foreach (var log in logs)
-            MaxCommitSeq = Math.Max(MaxCommitSeq, log.CommitTransSeq);
+            MaxCommitSeq = Math.Max(MaxCommitSeq, Math.Max(log.CommitTransSeq, FindDurableCheckpoint(log)));
         if (logs.Count == 0 || LogVersions.SeqOf(logs) < _firstSeq)
             return;
         _logLeaves.Add(location);
         if (LogVersions.IsNewer(LogVersions.SumOf(logs), LogVersions.SumOf(_newestLogs)))
             _newestLogs = logs;
+    }
+
+    // A mount sends a checkpoint only when the one before is durable. Returns the seq of the earlier of two, or 0.
+    private ulong FindDurableCheckpoint(in LogTrees log)
+    {
+        if (!LogVersions.IsCheckpoint(log))
+            return 0;
+        ulong other = _checkpoints.GetValueOrDefault(LogVersions.IdentityOf(log));
+        _checkpoints[LogVersions.IdentityOf(log)] = Math.Max(other, log.MaxItemSeq);
+        return other == log.MaxItemSeq ? 0 : Math.Min(other, log.MaxItemSeq);
     }
 
     private void AddBloom(ReadOnlySpan<byte> bloom)

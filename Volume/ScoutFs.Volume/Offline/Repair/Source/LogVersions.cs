@@ -74,6 +74,10 @@ internal static class LogVersions
     /// <summary>The seq of the item's transaction, or a later one of its items. Each checkpoint raises it.</summary>
     public static ulong LastSeqOf(in LogTrees log) => Math.Max(log.GetTransSeq, log.MaxItemSeq);
 
+    /// <summary>Whether a checkpoint stored the version: its transaction is open, yet has items.</summary>
+    public static bool IsCheckpoint(in LogTrees log) =>
+        log.CommitTransSeq < log.GetTransSeq && log.MaxItemSeq > log.GetTransSeq;
+
     /// <summary>The greatest seq that the leader had issued to the item.</summary>
     public static ulong SeqOf(LogTrees log) => Math.Max(LastSeqOf(log), log.FinalizeSeq);
 
