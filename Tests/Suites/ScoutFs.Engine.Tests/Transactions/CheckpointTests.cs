@@ -21,6 +21,14 @@ internal sealed class CheckpointTests : MountedFixture
 
     private Transaction Transaction => Node.Mount.Transaction;
 
+    // After a failed assertion, the unmount would wait for a flush that is still held.
+    [TearDown]
+    public void ReleaseFlushes()
+    {
+        MetaDevice.Release();
+        DataDevice.Release();
+    }
+
     [Test]
     public async Task Changes_DuringACheckpoint_CompleteAndAreNotPartOfIt()
     {
