@@ -97,7 +97,7 @@ public sealed partial class FuseMount : IAsyncDisposable
             throw;
         }
 
-        point.RaiseReadAhead();
+        fs.OsReadsAhead = point.TryRaiseReadAhead();
         mount._utabEntry?.Leave();
         mount.LogRequestLimit(log);
         mount.Limits = [.. mount._operations.KernelLimits, .. ListProcessLimits(options)];

@@ -110,8 +110,14 @@ public sealed partial class RawBlockDevice
     }
 
     /// <summary>The device as <see cref="IBlockDevice.Blocking"/> describes it.</summary>
+    /// <remarks>Where a <see cref="BlockingAllowance"/> refuses, the request is asynchronous.</remarks>
     private sealed class BlockingView(RawBlockDevice device) : IBlockDevice
     {
+        // Separate, because a disk with a cache is quick for some kinds of request and slow for others.
+        private readonly BlockingAllowance _reads = new(TimeProvider.System);
+        private readonly BlockingAllowance _writes = new(TimeProvider.System);
+        private readonly BlockingAllowance _flushes = new(TimeProvider.System);
+
         public string Name => device.Name;
 
         public long SizeBytes => device.SizeBytes;
@@ -121,33 +127,55 @@ public sealed partial class RawBlockDevice
         public ValueTask<FsError> ReadAsync(
             long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken)
         {
+            if (!_reads.TryBegin(out long start))
+                return device.ReadAsync(offsetBytes, buffer, cancellationToken);
             var error = device.Check(offsetBytes, buffer.Span, isWrite: false, cancellationToken);
-            return new(error == FsError.None ? device.ReadHere(offsetBytes, buffer.Span) : error);
+            error = error == FsError.None ? device.ReadHere(offsetBytes, buffer.Span) : error;
+            _reads.End(start, buffer.Length);
+            return new(error);
         }
 
         public ValueTask<FsError> ReadAsync(
             long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken)
         {
+            if (!_reads.TryBegin(out long start))
+                return device.ReadAsync(offsetBytes, buffers, cancellationToken);
             var error = device.Check(offsetBytes, buffers, cancellationToken);
-            return new(error == FsError.None ? device.ReadHere(offsetBytes, buffers) : error);
+            error = error == FsError.None ? device.ReadHere(offsetBytes, buffers) : error;
+            _reads.End(start, buffers.Count * BlockPool.BlockBytes);
+            return new(error);
         }
 
         public ValueTask<FsError> WriteAsync(
             long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
         {
+            if (!_writes.TryBegin(out long start))
+                return device.WriteAsync(offsetBytes, buffer, cancellationToken);
             var error = device.Check(offsetBytes, buffer.Span, isWrite: true, cancellationToken);
-            return new(error == FsError.None ? device.ChangeHere(new(offsetBytes, Source: buffer)) : error);
+            error = error == FsError.None ? device.ChangeHere(new(offsetBytes, Source: buffer)) : error;
+            _writes.End(start, buffer.Length);
+            return new(error);
         }
 
         public ValueTask<FsError> WriteAsync(
             long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken)
         {
+            if (!_writes.TryBegin(out long start))
+                return device.WriteAsync(offsetBytes, buffers, cancellationToken);
             var error = device.Check(offsetBytes, buffers, cancellationToken);
-            return new(error == FsError.None ? device.ChangeHere(new(offsetBytes, Sources: buffers)) : error);
+            error = error == FsError.None ? device.ChangeHere(new(offsetBytes, Sources: buffers)) : error;
+            _writes.End(start, buffers.Count * BlockPool.BlockBytes);
+            return new(error);
         }
 
-        public ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) =>
-            new(device.IsWritable ? device.ChangeHere(default) : FsError.ReadOnly);
+        public ValueTask<FsError> FlushAsync(CancellationToken cancellationToken)
+        {
+            if (!_flushes.TryBegin(out long start))
+                return device.FlushAsync(cancellationToken);
+            var error = device.IsWritable ? device.ChangeHere(default) : FsError.ReadOnly;
+            _flushes.End(start, 0);
+            return new(error);
+        }
 
         public ValueTask DisposeAsync() => device.DisposeAsync();
     }

@@ -276,7 +276,7 @@ internal sealed class PageCacheCoherence(
             if (error == FsError.None && mode == LockMode.Write)
                 (error, _) = await fs.WriteAsync(file.Ino, offset, target, false, false, isAllThere, interrupted);
             if (error == FsError.None)
-                (error, read) = await fs.ReadAsync(file.Ino, offset, target, false, interrupted, isAccess);
+                (error, read) = await fs.ReadAsync(file.Ino, offset, target, false, interrupted, isAccess, true);
             if (error != FsError.None)
                 return (error, 0);
             await Sizes.SettleAsync(file, CancellationToken.None);

@@ -118,19 +118,21 @@ internal sealed class FuseMountPoint
 
     /// <summary>Raises the readahead window to several full requests. The kernel's default is sized for
     /// disks.</summary>
-    public void RaiseReadAhead()
+    /// <returns>False if that is not permitted.</returns>
+    public bool TryRaiseReadAhead()
     {
         if (!IsRoot || !IsMounted(out string device))
-            return;
+            return false;
         try
         {
             const int readAheadKiB = 4 * FuseWire.MaxTransferBytes / 1024;
             File.WriteAllText(
                 $"/sys/class/bdi/{device}/read_ahead_kb", readAheadKiB.ToString(CultureInfo.InvariantCulture));
+            return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // This only makes reads slower.
+            return false;
         }
     }
 

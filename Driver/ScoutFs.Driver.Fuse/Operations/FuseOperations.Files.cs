@@ -83,7 +83,7 @@ internal sealed partial class FuseOperations
         request.ReplyBuffered(read);
 
         ValueTask<(FsError Error, int Read)> FetchAsync(bool waitsForStaging) => pages is null
-            ? _fs.ReadAsync(ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess)
+            ? _fs.ReadAsync(ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess, !isDirect)
             : pages.ReadAsync(ino, wanted.Offset, target, waitsForStaging, isAccess, request.Interrupted);
     }
 

@@ -8,6 +8,7 @@ using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Platform.Linux;
+using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
@@ -71,6 +72,7 @@ internal sealed class FuseRingQueue : IDisposable
     /// <param name="ring">Created by the calling thread.</param>
     public void Run(IoUring ring)
     {
+        EventLoopThread.IsCurrent = true;
         try
         {
             Serve(ring);

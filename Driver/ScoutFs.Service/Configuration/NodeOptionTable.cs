@@ -194,8 +194,7 @@ internal static class NodeOptionTable
             "file_cache_mib", 0, 1 << 20,
             (options, value) => options with { FileCacheBytes = (long)value * Mebibyte },
             options => (ulong)(options.FileCacheBytes / Mebibyte),
-            "size of the read cache for file data in cluster mode; standalone mounts have none, and use the OS "
-                + "cache on Linux or with kernel_cache=1"),
+            "memory for readahead and, in cluster mode, for file data that was read; 0 turns both off"),
         NodeOption.Number(
             "request_timeout_s", 0, 65_535,
             (options, value) => options with { RequestTimeoutSec = (int)value },

@@ -33,7 +33,7 @@ internal sealed record NodeOptions
     /// <summary>Memory limit of the daemon, in MiB.</summary>
     public int MemoryMib { get; init; } = 1024;
 
-    /// <summary>Size of the read cache for file data in cluster mode, where the OS does not cache it.</summary>
+    /// <summary>Memory for readahead and, in cluster mode, for file data that was read.</summary>
     public long FileCacheBytes { get; init; } = 96 << 20;
 
     /// <summary>Quorum slot, 0..14; null: the first that is configured.</summary>

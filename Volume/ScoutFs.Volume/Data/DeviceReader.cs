@@ -13,8 +13,8 @@ namespace ScoutFs.Volume.Data;
 /// <remarks>
 /// <para>If the memory is aligned for the device, runs of whole blocks are read directly into it. Partial blocks and
 /// reads into unaligned memory use bounce buffers.</para>
-/// <para>The parts of one read run concurrently. The last part, usually the only one, blocks the calling thread
-/// (<see cref="IBlockDevice.Blocking"/>). Thread-safe; call without the mount-wide lock.</para>
+/// <para>The parts of one read run concurrently. On a fast device the last part, usually the only one, blocks the
+/// calling thread (<see cref="IBlockDevice.Blocking"/>). Thread-safe; call without the mount-wide lock.</para>
 /// </remarks>
 public sealed class DeviceReader : IDisposable
 {
@@ -22,13 +22,32 @@ public sealed class DeviceReader : IDisposable
     private const int BufferCount = 128;
 
     // Per caller, so that one fragmented file cannot fill the device queue.
-    private const int MaxInFlight = 16;
+    private const int MaxInFlight = 64;
 
     private readonly IBlockDevice _device;
+    private readonly ReadLatency _latency;
     private readonly BlockPool _buffers = new(BufferCount);
 
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
+    private readonly Queue<TaskCompletionSource<PooledBlock>> _waiting = new();
+
     /// <summary>Creates a reader of the data device.</summary>
-    public DeviceReader(IBlockDevice device) => _device = device;
+    /// <param name="device">The device.</param>
+    /// <param name="latency">Receives the time of each read.</param>
+    public DeviceReader(IBlockDevice device, ReadLatency latency) => (_device, _latency) = (device, latency);
+
+    /// <summary>Zeroes the holes among the parts of a read, and removes them from the list.</summary>
+    public static void ClearHoles(List<DeviceRead> reads, Memory<byte> target)
+    {
+        foreach (var read in reads)
+        {
+            if (read.DeviceOffset == DeviceRead.Hole)
+                target.Span.Slice(read.TargetOffset, read.Bytes).Clear();
+        }
+
+        _ = reads.RemoveAll(static read => read.DeviceOffset == DeviceRead.Hole);
+    }
 
     /// <summary>Reads all parts.</summary>
     /// <param name="reads">At least one part. Only the last may end mid-block with buffer space after it.</param>
@@ -43,8 +62,11 @@ public sealed class DeviceReader : IDisposable
         int skew = pinned.SkewBytes;
         Queue<Task<FsError>>? inFlight = null;
         var result = FsError.None;
+        int bytes = 0;
+        var timed = _latency.Begin();
         for (int i = 0; i < reads.Count && result == FsError.None; i++)
         {
+            bytes += reads[i].Bytes;
             for (var rest = reads[i]; rest.Bytes > 0 && result == FsError.None;)
             {
                 var part = FirstPart(rest, skew, target.Length, out bool isDirect);
@@ -52,7 +74,8 @@ public sealed class DeviceReader : IDisposable
                     rest.TargetOffset + part.Bytes, rest.DeviceOffset + part.Bytes, rest.Bytes - part.Bytes);
                 if (rest.Bytes == 0 && i == reads.Count - 1)
                 {
-                    result = await ReadPartAsync(_device.Blocking, part, isDirect, target, cancellationToken);
+                    var device = _latency.IsSlow ? _device : _device.Blocking;
+                    result = await ReadPartAsync(device, part, isDirect, target, cancellationToken);
                     break;
                 }
 
@@ -70,6 +93,7 @@ public sealed class DeviceReader : IDisposable
             result = result == FsError.None ? error : result;
         }
 
+        _latency.End(timed, bytes);
         return result;
     }
 
@@ -122,20 +146,37 @@ public sealed class DeviceReader : IDisposable
     private async ValueTask<FsError> ReadThroughBufferAsync(
         IBlockDevice device, DeviceRead part, Memory<byte> target, CancellationToken cancellationToken)
     {
-        var buffer = _buffers.TryRent();
-        while (buffer is null)
-        {
-            // Cannot deadlock: other reads return their buffers without waiting for this one.
-            await Task.Yield();
-            buffer = _buffers.TryRent();
-        }
-
+        var buffer = await RentAsync();
         int skip = (int)(part.DeviceOffset % BlockBytes);
         var error = await device.ReadAsync(
             part.DeviceOffset - skip, buffer.Memory[..RoundUp(skip + part.Bytes)], cancellationToken);
         if (error == FsError.None)
             buffer.Memory.Span.Slice(skip, part.Bytes).CopyTo(target.Span[part.TargetOffset..]);
-        _buffers.Return(buffer);
+        Return(buffer);
         return error;
+    }
+
+    // Cannot deadlock: other reads return their buffers without waiting for this one.
+    private ValueTask<PooledBlock> RentAsync()
+    {
+        lock (_mutex)
+        {
+            if (_buffers.TryRent() is { } buffer)
+                return new(buffer);
+            var waiter = new TaskCompletionSource<PooledBlock>(TaskCreationOptions.RunContinuationsAsynchronously);
+            _waiting.Enqueue(waiter);
+            return new(waiter.Task);
+        }
+    }
+
+    private void Return(PooledBlock buffer)
+    {
+        lock (_mutex)
+        {
+            if (_waiting.TryDequeue(out var waiter))
+                waiter.SetResult(buffer);
+            else
+                _buffers.Return(buffer);
+        }
     }
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Threading;
+using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 
@@ -41,13 +42,13 @@ public readonly record struct ContentState(ulong Ino, ulong Version, ulong DataV
     public bool HasSameItem(in ContentState other) => this with { LockGeneration = other.LockGeneration } == other;
 }
 
-/// <summary>A read cache of file data, for front ends that cannot use the OS page cache in cluster mode.</summary>
+/// <summary>A cache of file data that was read ahead, or read where the OS cannot cache it.</summary>
 /// <remarks>
 /// <para>Each cached chunk is tagged with the state of its file. A reader first gets the current state under the
 /// cluster lock and never matches an older one, so nothing has to be invalidated when a lock is released or a file
 /// changes. Chunks from an earlier grant of the lock are used only after <see cref="Revalidate"/>.</para>
-/// <para>Chunks are 64 KiB, aligned within the file, and evicted in LRU order. Thread-safe, with or without the
-/// mount-wide lock.</para>
+/// <para>Chunks are 64 KiB, aligned within the file, and evicted in LRU order. A chunk is pinned while it is loaded or
+/// copied, which happens outside the cache's lock. Thread-safe, with or without the mount-wide lock.</para>
 /// </remarks>
 public sealed class FileCache : IDisposable
 {
@@ -58,9 +59,10 @@ public sealed class FileCache : IDisposable
 
     private readonly Lock _lock = new();
     private readonly BlockPool _pool;
-    private readonly Dictionary<(ulong Ino, ulong Nr), LinkedListNode<Piece>> _pieces = [];
+    private readonly Dictionary<(ulong Ino, ulong Nr), Piece> _pieces = [];
+    private readonly Stack<Piece> _free = new();
 
-    // Least recently used last.
+    // Least recently used last. Chunks that are loading are not listed.
     private readonly LinkedList<Piece> _order = [];
 
     // Direct-mapped history of where reads ended and which chunks they touched. A collision replaces the entry.
@@ -71,18 +73,14 @@ public sealed class FileCache : IDisposable
     /// <param name="capacityBytes">Capacity, at least 1 MiB; allocated on demand.</param>
     public FileCache(long capacityBytes) => _pool = new BlockPool((int)(capacityBytes / PieceBytes));
 
+    /// <summary>The capacity in bytes.</summary>
+    public long CapacityBytes => (long)_pool.CapacityBlocks * PieceBytes;
+
     /// <summary>Memory used by cached data, in bytes.</summary>
-    public long MemoryBytes
-    {
-        get
-        {
-            lock (_lock)
-                return (long)_pieces.Count * PieceBytes;
-        }
-    }
+    public long MemoryBytes => (long)_pool.RentedBlocks * PieceBytes;
 
     /// <summary>Whether a file is small enough to be cached whole without displacing all other files.</summary>
-    public bool Fits(ulong fileBytes) => fileBytes <= (ulong)_pool.CapacityBlocks * PieceBytes / 4;
+    public bool Fits(ulong fileBytes) => fileBytes <= (ulong)CapacityBytes / 4;
 
     /// <summary>Copies a range if all of it is cached.</summary>
     /// <param name="state">Current state of the file.</param>
@@ -90,27 +88,26 @@ public sealed class FileCache : IDisposable
     /// <param name="target">Receives the bytes; must not extend past EOF. Undefined after a miss.</param>
     public bool TryRead(in ContentState state, ulong offset, Span<byte> target)
     {
+        if (target.Length > PieceBytes && !HasAll(state, offset, target.Length))
+            return false;
         while (!target.IsEmpty)
         {
             int skip = (int)(offset % PieceBytes);
             int count = Math.Min(target.Length, PieceBytes - skip);
+            Piece? piece;
             lock (_lock)
             {
-                if (!_pieces.TryGetValue((state.Ino, offset / PieceBytes), out var node))
+                piece = Find(state, offset / PieceBytes);
+                if (piece is not { IsLoading: false })
                     return false;
-                var piece = node.Value;
-                if (piece.State != state)
-                {
-                    if (!piece.State.HasSameItem(state))
-                        Remove(node);
-                    return false;
-                }
-
-                _order.Remove(node);
-                _order.AddFirst(node);
-                piece.Block.GetSpan().Slice(skip, count).CopyTo(target);
+                _order.Remove(piece.Node);
+                _order.AddFirst(piece.Node);
+                piece.UseCount++;
             }
 
+            piece.Block.GetSpan().Slice(skip, count).CopyTo(target);
+            lock (_lock)
+                Release(piece);
             target = target[count..];
             offset += (ulong)count;
         }
@@ -118,11 +115,56 @@ public sealed class FileCache : IDisposable
         return true;
     }
 
-    /// <summary>Whether a chunk is cached for the file's current state.</summary>
+    /// <summary>Whether a chunk is cached or loading for the file's current state.</summary>
     public bool Has(in ContentState state, ulong nr)
     {
         lock (_lock)
-            return _pieces.TryGetValue((state.Ino, nr), out var node) && node.Value.State == state;
+            return _pieces.TryGetValue((state.Ino, nr), out var piece) && piece.State == state;
+    }
+
+    /// <summary>Returns a task that completes when the last loading chunk of a range has been loaded or dropped. Null
+    /// if none is loading, or if a chunk is missing.</summary>
+    internal Task? FindLoad(in ContentState state, ulong offset, int bytes)
+    {
+        lock (_lock)
+        {
+            Piece? loading = null;
+            for (ulong nr = offset / PieceBytes; nr * PieceBytes < offset + (ulong)bytes; nr++)
+            {
+                if (Find(state, nr) is not { } piece)
+                    return null;
+                loading = piece.IsLoading ? piece : loading;
+            }
+
+            return loading is null
+                ? null
+                : (loading.Loaded ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
+    /// <summary>Records that a range was read, and returns whether any of it had been read ahead.</summary>
+    /// <param name="state">Current state of the file.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="bytes">Length.</param>
+    /// <param name="keeps">False to drop the chunks that were read ahead and have now been read to their end.</param>
+    internal bool Consume(in ContentState state, ulong offset, int bytes, bool keeps)
+    {
+        ulong end = offset + (ulong)bytes;
+        bool wasAhead = false;
+        lock (_lock)
+        {
+            for (ulong nr = offset / PieceBytes; nr * PieceBytes < end; nr++)
+            {
+                if (Find(state, nr) is not { IsAhead: true } piece)
+                    continue;
+                wasAhead = true;
+                piece.IsAhead = Math.Min(state.Size, (nr + 1) * PieceBytes) > end;
+                if (!piece.IsAhead && !keeps)
+                    Remove(piece);
+            }
+        }
+
+        return wasAhead;
     }
 
     /// <summary>Whether a range has a chunk whose state differs only in the lock generation.</summary>
@@ -174,16 +216,13 @@ public sealed class FileCache : IDisposable
     /// <remarks>Pass the memory to <see cref="Add"/> or <see cref="Relinquish"/>.</remarks>
     public PooledBlock? Rent()
     {
-        var block = _pool.TryRent();
-        if (block is not null)
-            return block;
         lock (_lock)
         {
-            if (_order.Last is { } last)
-                Remove(last);
+            var block = _pool.TryRent();
+            for (; block is null && _order.Last is { } last; block = _pool.TryRent())
+                Remove(last.Value);
+            return block;
         }
-
-        return _pool.TryRent();
     }
 
     /// <summary>Returns rented memory that was not filled.</summary>
@@ -196,10 +235,38 @@ public sealed class FileCache : IDisposable
     public void Add(in ContentState state, ulong nr, PooledBlock block)
     {
         lock (_lock)
+            _order.AddFirst(Insert(state, nr, block).Node);
+    }
+
+    /// <summary>Adds a chunk that is being read ahead. It cannot be read or evicted until
+    /// <see cref="EndLoad"/>.</summary>
+    internal Piece BeginLoad(in ContentState state, ulong nr, PooledBlock block)
+    {
+        lock (_lock)
         {
-            if (_pieces.TryGetValue((state.Ino, nr), out var old))
-                Remove(old);
-            _pieces.Add((state.Ino, nr), _order.AddFirst(new Piece(state, nr, block)));
+            var piece = Insert(state, nr, block);
+            piece.IsLoading = piece.IsAhead = true;
+            piece.UseCount++;
+            return piece;
+        }
+    }
+
+    /// <summary>Makes a loading chunk readable, or drops it, and wakes its readers.</summary>
+    internal void EndLoad(Piece piece, bool isValid)
+    {
+        lock (_lock)
+        {
+            piece.IsLoading = false;
+            if (_pieces.GetValueOrDefault((piece.State.Ino, piece.Nr)) == piece)
+            {
+                _order.AddFirst(piece.Node);
+                if (!isValid)
+                    Remove(piece);
+            }
+
+            piece.Loaded?.SetResult();
+            piece.Loaded = null;
+            Release(piece);
         }
     }
 
@@ -226,27 +293,98 @@ public sealed class FileCache : IDisposable
         lock (_lock)
         {
             while (_order.Last is { } last)
-                Remove(last);
+                Remove(last.Value);
         }
 
         _pool.Dispose();
     }
 
-    private Piece? FindOfOtherGrant(in ContentState state, ulong nr) =>
-        _pieces.TryGetValue((state.Ino, nr), out var node) && node.Value.State != state
-            && node.Value.State.HasSameItem(state)
-            ? node.Value
-            : null;
-
-    private void Remove(LinkedListNode<Piece> node)
+    private bool HasAll(in ContentState state, ulong offset, int bytes)
     {
-        _ = _pieces.Remove((node.Value.State.Ino, node.Value.Nr));
-        _order.Remove(node);
-        _pool.Return(node.Value.Block);
+        lock (_lock)
+        {
+            for (ulong nr = offset / PieceBytes; nr * PieceBytes < offset + (ulong)bytes; nr++)
+            {
+                if (Find(state, nr) is not { IsLoading: false })
+                    return false;
+            }
+
+            return true;
+        }
     }
 
-    private sealed record Piece(ContentState State, ulong Nr, PooledBlock Block)
+    // Drops a chunk of another version of the file.
+    private Piece? Find(in ContentState state, ulong nr)
     {
-        public ContentState State { get; set; } = State;
+        if (!_pieces.TryGetValue((state.Ino, nr), out var piece) || piece.State == state)
+            return piece;
+        if (!piece.State.HasSameItem(state))
+            Remove(piece);
+        return null;
+    }
+
+    // A chunk that is loading has not been verified under its own grant, and never will be.
+    private Piece? FindOfOtherGrant(in ContentState state, ulong nr) =>
+        _pieces.TryGetValue((state.Ino, nr), out var piece) && !piece.IsLoading && piece.State != state
+            && piece.State.HasSameItem(state)
+            ? piece
+            : null;
+
+    private Piece Insert(in ContentState state, ulong nr, PooledBlock block)
+    {
+        if (_pieces.TryGetValue((state.Ino, nr), out var old))
+            Remove(old);
+        if (!_free.TryPop(out var piece))
+            piece = new Piece(block);
+        (piece.State, piece.Nr, piece.Block, piece.UseCount, piece.IsAhead) = (state, nr, block, 1, false);
+        _pieces.Add((state.Ino, nr), piece);
+        return piece;
+    }
+
+    private void Remove(Piece piece)
+    {
+        _ = _pieces.Remove((piece.State.Ino, piece.Nr));
+        if (!piece.IsLoading)
+            _order.Remove(piece.Node);
+        Release(piece);
+    }
+
+    private void Release(Piece piece)
+    {
+        if (--piece.UseCount > 0)
+            return;
+        _pool.Return(piece.Block);
+        _free.Push(piece);
+    }
+
+    /// <summary>A chunk. Pooled, and guarded by the cache's lock.</summary>
+    internal sealed class Piece
+    {
+        /// <summary>Creates a chunk that is in no list.</summary>
+        public Piece(PooledBlock block) => (Block, Node) = (block, new LinkedListNode<Piece>(this));
+
+        /// <summary>Its node in the LRU list.</summary>
+        public LinkedListNode<Piece> Node { get; }
+
+        /// <summary>The state of the file that the data belongs to. Constant while it is loading.</summary>
+        public ContentState State { get; set; }
+
+        /// <summary>Index in the file.</summary>
+        public ulong Nr { get; set; }
+
+        /// <summary>The data.</summary>
+        public PooledBlock Block { get; set; }
+
+        /// <summary>One while it is in the cache, and one for each load or copy in progress.</summary>
+        public int UseCount { get; set; }
+
+        /// <summary>Whether it is being read from the device.</summary>
+        public bool IsLoading { get; set; }
+
+        /// <summary>Whether it was read ahead, and no reader has reached its end.</summary>
+        public bool IsAhead { get; set; }
+
+        /// <summary>Null unless a reader waits for the load.</summary>
+        public TaskCompletionSource? Loaded { get; set; }
     }
 }

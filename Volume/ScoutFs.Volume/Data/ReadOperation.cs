@@ -8,24 +8,31 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>A part of a read that must come from the device.</summary>
+/// <summary>A part of a read that must come from the device, or be zeroed.</summary>
 /// <param name="TargetOffset">Byte offset in the caller's buffer.</param>
-/// <param name="DeviceOffset">First byte on the data device.</param>
+/// <param name="DeviceOffset">First byte on the data device, or <see cref="Hole"/>.</param>
 /// <param name="Bytes">Length.</param>
-public readonly record struct DeviceRead(int TargetOffset, long DeviceOffset, int Bytes);
+public readonly record struct DeviceRead(int TargetOffset, long DeviceOffset, int Bytes)
+{
+    /// <summary>The device offset of a part that reads as zeros.</summary>
+    public const long Hole = long.MinValue;
+}
 
-/// <summary>Copies the buffered parts of a range and lists the device reads needed for the rest.</summary>
+/// <summary>Copies the buffered parts of a range and lists the holes and device reads of the rest.</summary>
 /// <remarks>
-/// If device reads remain, <see cref="FileIoContext.BeginRead"/> has been called for the inode. The caller performs the
-/// reads and then calls <c>EndRead</c>.
+/// The caller calls <see cref="DeviceReader.ClearHoles"/>. If device reads remain,
+/// <see cref="FileIoContext.BeginRead"/> has been called for the inode. The caller performs the reads and then calls
+/// <c>EndRead</c>.
 /// </remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="offset">First byte.</param>
 /// <param name="target">Receives the bytes.</param>
-/// <param name="reads">Receives the remaining device reads.</param>
+/// <param name="reads">Receives the remaining parts.</param>
 /// <param name="waits">True to wait for offline data to be staged; false to fail with Offline.</param>
 /// <param name="data">The mount's file I/O context.</param>
 /// <param name="accessed">The time to record as atime, or null to leave atime unchanged.</param>
+/// <param name="holdsBlocks">False to omit <c>BeginRead</c>. The caller must then discard the data unless the file still
+/// has the same state after the reads.</param>
 public struct ReadOperation(
     ulong ino,
     ulong offset,
@@ -33,7 +40,8 @@ public struct ReadOperation(
     List<DeviceRead> reads,
     bool waits,
     FileIoContext data,
-    Timespec? accessed = null) : IOperation
+    Timespec? accessed = null,
+    bool holdsBlocks = true) : IOperation
 {
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
@@ -83,7 +91,7 @@ public struct ReadOperation(
                 return false;
             ulong from = isFound ? Math.Max(at, extent.Start * BlockBytes) : end;
             ulong holeEnd = Math.Min(from, end);
-            target.Span[(int)(at - offset)..(int)(holeEnd - offset)].Clear();
+            AddHole(at, holeEnd);
             at = holeEnd;
             if (at >= end)
                 break;
@@ -91,12 +99,12 @@ public struct ReadOperation(
             if (extent.IsOnline)
                 Map(extent, at, to);
             else
-                target.Span[(int)(at - offset)..(int)(to - offset)].Clear();
+                AddHole(at, to);
             at = to;
         }
 
         Bytes = (int)(end - offset);
-        if (reads.Count > 0)
+        if (holdsBlocks && reads.Exists(static read => read.DeviceOffset != DeviceRead.Hole))
             data.BeginRead(ino);
         if (accessed is { } now)
             context.AccessTimes.Note(ino, inode.Item, now);
@@ -119,6 +127,12 @@ public struct ReadOperation(
                 block.Slice(skip, length).CopyTo(target.Span[targetOffset..]);
             at += (ulong)length;
         }
+    }
+
+    private readonly void AddHole(ulong from, ulong end)
+    {
+        if (from < end)
+            reads.Add(new DeviceRead((int)(from - offset), DeviceRead.Hole, (int)(end - from)));
     }
 
     // Merges reads, because consecutive extents can be contiguous on the device.

@@ -113,6 +113,7 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
         if (plan.Count == 0)
             return;
         plan.Clear();
+        inode.Lock.RelocationCount++;
         InodeAccess.Store(context, ref inode, changesData: false, isCounted: false);
         data.Versions.Changed(ino, before);
     }

@@ -15,6 +15,9 @@ public struct GetParentOperation(ulong ino) : IOperation
     /// <summary>The parent.</summary>
     public ulong Parent { get; private set; }
 
+    /// <summary>The position of the inode's entry in the parent.</summary>
+    public ulong Pos { get; private set; }
+
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
     {
@@ -25,7 +28,7 @@ public struct GetParentOperation(ulong ino) : IOperation
         if (!context.Next(clusterLock, from, last, out bool isFound, out var key, out _))
             return false;
         Error = isFound ? FsError.None : FsError.NotFound;
-        Parent = key.Second;
+        (Parent, Pos) = (key.Second, key.Third);
         return true;
     }
 }

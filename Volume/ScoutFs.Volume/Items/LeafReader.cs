@@ -14,13 +14,15 @@ namespace ScoutFs.Volume.Items;
 /// <summary>Reads the forest items around a key, to fill the item cache.</summary>
 /// <remarks>
 /// Reads the one leaf that covers the key from fs_root and from each log tree that its bloom filter does not exclude.
-/// The result is valid for the intersection of those leaves' ranges and the lock's range. Not thread-safe.
+/// The result is valid for the intersection of those leaves' ranges and the lock's range. While it waits for a block of
+/// one tree, it starts the reads of the others. Not thread-safe.
 /// </remarks>
 public sealed class LeafReader
 {
-    private const int BloomReadAhead = 32;
+    private const int MaxTreesAhead = 32;
 
     private readonly BlockCache _cache;
+    private readonly ScanDetector _scans;
     private readonly List<Source> _logs = [];
     private readonly List<Leaf> _leaves = [];
     private readonly PriorityQueue<Leaf, Leaf> _heap = new(Comparer<Leaf>.Create(Leaf.Compare));
@@ -28,7 +30,9 @@ public sealed class LeafReader
     private bool _hasLogs;
 
     /// <summary>Creates a reader over the metadata device's cache.</summary>
-    public LeafReader(BlockCache cache) => _cache = cache;
+    /// <param name="cache">The cache.</param>
+    /// <param name="scans">Shared by all readers of the mount.</param>
+    public LeafReader(BlockCache cache, ScanDetector scans) => (_cache, _scans) = (cache, scans);
 
     /// <summary>Describes the corruption after Corrupt or Stale.</summary>
     public Corruption Fault { get; private set; }
@@ -47,15 +51,17 @@ public sealed class LeafReader
         _cache.Counters.Add(Counter.ForestReadItems);
         try
         {
+            if (!HasLogsOf(roots.LogsRoot))
+                PrefetchPath(roots.FsRoot, key, 0);
             var error = await LoadLogsAsync(roots.LogsRoot, cancellationToken);
             var probe = new BloomProbe(range.Start);
             if (error == FsError.None)
-                error = await AddLeafAsync(roots.FsRoot, key, cancellationToken);
+                error = await AddLeafAsync(roots.FsRoot, 0, key, probe, cancellationToken);
             for (int i = 0; i < _logs.Count && error == FsError.None; i++)
             {
-                (error, bool mayHave) = await TestBloomAsync(i, probe, cancellationToken);
+                (error, bool mayHave) = await TestBloomAsync(i, key, probe, cancellationToken);
                 if (error == FsError.None && mayHave)
-                    error = await AddLeafAsync(_logs[i].ItemRoot, key, cancellationToken);
+                    error = await AddLeafAsync(_logs[i].ItemRoot, i + 1, key, probe, cancellationToken);
             }
 
             if (error != FsError.None)
@@ -68,6 +74,7 @@ public sealed class LeafReader
                 end = leaf.End < end ? leaf.End : end;
             }
 
+            ReadAhead(key, end, _scans.OnRead(start, end));
             Merge(start, end, items);
             return (FsError.None, start, end);
         }
@@ -80,9 +87,11 @@ public sealed class LeafReader
     }
 
     // The list of log trees changes only when logs_root does.
+    private bool HasLogsOf(in BtreeRoot logsRoot) => _hasLogs && _logsRoot.Ref.SameAs(logsRoot.Ref);
+
     private async ValueTask<FsError> LoadLogsAsync(BtreeRoot logsRoot, CancellationToken cancellationToken)
     {
-        if (_hasLogs && _logsRoot.Ref.SameAs(logsRoot.Ref))
+        if (HasLogsOf(logsRoot))
             return FsError.None;
         _hasLogs = false;
         _logs.Clear();
@@ -111,17 +120,14 @@ public sealed class LeafReader
     }
 
     private async ValueTask<(FsError Error, bool MayHave)> TestBloomAsync(
-        int index, BloomProbe probe, CancellationToken cancellationToken)
+        int index, ItemKey key, BloomProbe probe, CancellationToken cancellationToken)
     {
         var bloomRef = _logs[index].BloomRef;
         BlockLease lease;
         while (!_cache.TryGet(bloomRef, BlockMagic.Bloom, out lease))
         {
-            // Each mount has a bloom block, and all of them are needed, so they are read concurrently.
             var loading = _cache.LoadAsync(bloomRef, BlockMagic.Bloom, cancellationToken);
-            int end = Math.Min(_logs.Count, index + Math.Min(BloomReadAhead, _cache.CapacityBlocks / 8));
-            for (int next = index + 1; next < end; next++)
-                _cache.Prefetch(_logs[next].BloomRef, BlockMagic.Bloom);
+            PrefetchLogs(index + 1, key, probe);
             var result = await loading;
             Fault = result.Corruption;
             if (result.Error != FsError.None)
@@ -134,7 +140,48 @@ public sealed class LeafReader
         return (FsError.None, mayHave);
     }
 
-    private async ValueTask<FsError> AddLeafAsync(BtreeRoot root, ItemKey key, CancellationToken cancellationToken)
+    // Starts to read the next missing block of each log tree from the given one.
+    private void PrefetchLogs(int first, in ItemKey key, in BloomProbe probe)
+    {
+        int end = Math.Min(_logs.Count, first + Math.Min(MaxTreesAhead, _cache.CapacityBlocks / 8));
+        for (int i = first; i < end; i++)
+        {
+            if (!_cache.TryGet(_logs[i].BloomRef, BlockMagic.Bloom, out var bloom))
+            {
+                _cache.Prefetch(_logs[i].BloomRef, BlockMagic.Bloom);
+                continue;
+            }
+
+            bool mayHave = probe.MayBeIn(bloom.Bytes);
+            bloom.Dispose();
+            if (mayHave)
+                PrefetchPath(_logs[i].ItemRoot, key, 0);
+        }
+    }
+
+    private void PrefetchPath(in BtreeRoot root, in ItemKey key, int leavesAhead)
+    {
+        var status = BtreeDescent.Descend(
+            _cache, null, root, key, leavesAhead, out var lease, out _, out _, out var needed, out _);
+        if (status == BtreeStatus.Found)
+            lease.Dispose();
+        else if (status == BtreeStatus.NeedBlock)
+            _cache.Prefetch(needed, BlockMagic.Btree);
+    }
+
+    // Only trees whose leaf a scan is about to leave need their next leaves.
+    private void ReadAhead(in ItemKey key, in ItemKey end, int leaves)
+    {
+        leaves = Math.Min(leaves, _cache.CapacityBlocks / 8 / Math.Max(1, _leaves.Count));
+        foreach (var leaf in _leaves)
+        {
+            if (leaves > 0 && leaf.End == end)
+                PrefetchPath(leaf.Root, key, leaves);
+        }
+    }
+
+    private async ValueTask<FsError> AddLeafAsync(
+        BtreeRoot root, int nextLog, ItemKey key, BloomProbe probe, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -143,7 +190,7 @@ public sealed class LeafReader
             switch (status)
             {
                 case BtreeStatus.Found:
-                    _leaves.Add(new Leaf(lease, start, end, _leaves.Count));
+                    _leaves.Add(new Leaf(root, lease, start, end, _leaves.Count));
                     return FsError.None;
                 case BtreeStatus.End:
                     return FsError.None;
@@ -151,7 +198,9 @@ public sealed class LeafReader
                     Fault = fault;
                     return FsError.Corrupt;
                 default:
-                    var result = await _cache.LoadAsync(needed, BlockMagic.Btree, cancellationToken);
+                    var loading = _cache.LoadAsync(needed, BlockMagic.Btree, cancellationToken);
+                    PrefetchLogs(nextLog, key, probe);
+                    var result = await loading;
                     Fault = result.Corruption;
                     if (result.Error != FsError.None)
                         return result.Error;
@@ -188,10 +237,12 @@ public sealed class LeafReader
 
     private readonly record struct Source(BtreeRoot ItemRoot, BlockRef BloomRef);
 
-    private sealed class Leaf(BlockLease lease, ItemKey start, ItemKey end, int rank) : IDisposable
+    private sealed class Leaf(BtreeRoot root, BlockLease lease, ItemKey start, ItemKey end, int rank) : IDisposable
     {
         private readonly int _rank = rank;
         private BlockLease _lease = lease;
+
+        public BtreeRoot Root { get; } = root;
 
         public ItemKey Start { get; } = start;
 

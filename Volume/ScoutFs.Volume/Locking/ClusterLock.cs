@@ -58,6 +58,10 @@ public sealed class ClusterLock
     /// commit.</summary>
     internal int MovableBlocks;
 
+    /// <summary>The number of relocations under this lock. They free a file's blocks without changing its
+    /// state.</summary>
+    internal int RelocationCount;
+
     /// <summary>The page cache's lease on this lock, or null.</summary>
     internal PageCacheLease? Lease;
 

@@ -90,6 +90,10 @@ public sealed partial class LockClient : ILockMessages
     public bool TryFind(in LockRange range, LockMode mode, out ClusterLock clusterLock) =>
         _locks.TryGetValue(range.Start, out clusterLock!) && Satisfies(clusterLock, mode);
 
+    /// <summary>Finds a lock that is granted for reading and that no other mount wants; otherwise null.</summary>
+    public ClusterLock? FindUncontended(in LockRange range) =>
+        _locks.GetValueOrDefault(range.Start) is { IsContended: false } held && IsReadable(held.Mode) ? held : null;
+
     /// <summary>Becomes a user of a lock that <see cref="TryFind"/> returned. The mount lock must have been held since
     /// then.</summary>
     public void Enter(ClusterLock clusterLock, LockMode mode)

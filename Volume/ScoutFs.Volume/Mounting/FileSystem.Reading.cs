@@ -11,6 +11,9 @@ namespace ScoutFs.Volume.Mounting;
 /// <content>Reading files.</content>
 public sealed partial class FileSystem
 {
+    /// <summary>Whether the OS reads far enough ahead into its page cache that the engine need not.</summary>
+    public bool OsReadsAhead { get; set; }
+
     /// <summary>Reads from a file, waiting for offline data to be staged.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
@@ -32,6 +35,7 @@ public sealed partial class FileSystem
     /// <param name="waitsForStaging">True to wait for offline data; false to fail immediately with Offline.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <param name="isAccess">True for an application's read, which updates atime if that is due.</param>
+    /// <param name="isPaging">True if the read fills the page cache; see <see cref="OsReadsAhead"/>.</param>
     /// <returns>None and the bytes read, which are fewer than requested at EOF; otherwise the error.</returns>
     public ValueTask<(FsError Error, int Read)> ReadAsync(
         ulong ino,
@@ -39,9 +43,11 @@ public sealed partial class FileSystem
         Memory<byte> target,
         bool waitsForStaging,
         CancellationToken cancellationToken,
-        bool isAccess = false) => _mount.Files is { } cache
-        ? ReadCachedAsync(cache, ino, offset, target, waitsForStaging, isAccess, cancellationToken)
-        : ReadOnceAsync(ino, offset, target, waitsForStaging, isAccess, null, cancellationToken);
+        bool isAccess = false,
+        bool isPaging = false) =>
+        _mount.Files is { } cache && (_mount.Options.KeepsReadData || _readLatency.IsSlow || cache.MemoryBytes > 0)
+            ? ReadCachedAsync(cache, ino, offset, target, waitsForStaging, isAccess, isPaging, cancellationToken)
+            : ReadOnceAsync(ino, offset, target, waitsForStaging, isAccess, null, cancellationToken);
 
     /// <summary>Reads from the volume, bypassing the file cache. Waits for staging even if the data is
     /// cached.</summary>
@@ -53,6 +59,9 @@ public sealed partial class FileSystem
     public ValueTask<(FsError Error, int Read)> ReadStagedAsync(
         ulong ino, ulong offset, Memory<byte> target, CancellationToken cancellationToken) =>
         ReadOnceAsync(ino, offset, target, waitsForStaging: true, isAccess: false, null, cancellationToken);
+
+    /// <summary>Ends readahead, and waits for the reads that it has in flight.</summary>
+    internal Task StopReadaheadAsync() => _readahead?.StopAsync() ?? Task.CompletedTask;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<(FsError Error, int Read)> ReadOnceAsync(
@@ -75,6 +84,8 @@ public sealed partial class FileSystem
             new ReadOperation(
                 ino, offset, target, reads, waitsForStaging, _mount.Data, isAccess ? Now : null),
             cancellationToken);
+        if (error == FsError.None)
+            DeviceReader.ClearHoles(reads, target);
         if (error == FsError.None && reads.Count > 0)
         {
             error = await _dataReader.ReadAsync(reads, target, cancellationToken);
@@ -94,6 +105,7 @@ public sealed partial class FileSystem
     }
 
     // A state identifies the file's data, so all chunks cached for the current state are consistent with each other.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<(FsError Error, int Read)> ReadCachedAsync(
         FileCache cache,
         ulong ino,
@@ -101,6 +113,7 @@ public sealed partial class FileSystem
         Memory<byte> target,
         bool waitsForStaging,
         bool isAccess,
+        bool isPaging,
         CancellationToken cancellationToken)
     {
         var (error, seen) = await _runner.RunAsync(
@@ -109,17 +122,40 @@ public sealed partial class FileSystem
         if (error != FsError.None || offset >= state.Size)
             return (error, 0);
         int bytes = (int)Math.Min((ulong)target.Length, state.Size - offset);
-        if (cache.TryRead(state, offset, target.Span[..bytes]))
-            return (FsError.None, bytes);
+        bool keeps = _mount.Options.KeepsReadData && cache.Fits(state.Size);
+        bool isHit = cache.TryRead(state, offset, target.Span[..bytes]);
 
         // A Linux node that held the lock in between may have overwritten blocks and crashed before its commit.
-        if (cache.NeedsRevalidation(state, offset, bytes) && !await _mount.CheckForLinuxAsync(cancellationToken))
+        if (!isHit && cache.NeedsRevalidation(state, offset, bytes)
+            && !await _mount.CheckForLinuxAsync(cancellationToken))
         {
             cache.Revalidate(state, offset, bytes);
-            if (cache.TryRead(state, offset, target.Span[..bytes]))
-                return (FsError.None, bytes);
+            isHit = cache.TryRead(state, offset, target.Span[..bytes]);
         }
 
+        // A load may have ended since the miss.
+        bool isLoading = !isHit && cache.FindLoad(state, offset, bytes) is not null;
+        isHit = isHit || (!isLoading && cache.TryRead(state, offset, target.Span[..bytes]));
+        var source = !isHit ? isLoading ? ReadSource.Loading : ReadSource.Device
+            : cache.Consume(state, offset, bytes, keeps) ? ReadSource.Prefetched
+            : ReadSource.Cached;
+        _readahead!.OnRead(state, offset, bytes, source, isPaging && OsReadsAhead);
+        if (isHit)
+            return (FsError.None, bytes);
+        while (cache.FindLoad(state, offset, bytes) is { } load)
+        {
+            if (await load.OrCancelledAsync(cancellationToken) != FsError.None)
+                return (FsError.Cancelled, 0);
+        }
+
+        if (cache.TryRead(state, offset, target.Span[..bytes]))
+        {
+            _ = cache.Consume(state, offset, bytes, keeps);
+            return (FsError.None, bytes);
+        }
+
+        if (!_mount.Options.KeepsReadData)
+            return await ReadOnceAsync(ino, offset, target, waitsForStaging, isAccess: false, null, cancellationToken);
         if (!seen.IsOffline && bytes < FileCache.PieceBytes && cache.IsWorthWhole(ino, offset, bytes)
             && await FillAsync(cache, state, offset, bytes, cancellationToken)
             && cache.TryRead(state, offset, target.Span[..bytes]))

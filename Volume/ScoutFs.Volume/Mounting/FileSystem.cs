@@ -24,6 +24,8 @@ public sealed partial class FileSystem : IDisposable
     private readonly Mount _mount;
     private readonly OperationRunner _runner;
     private readonly DeviceReader _dataReader;
+    private readonly ReadLatency _readLatency;
+    private readonly Readahead? _readahead;
     private readonly TimeProvider _time;
     private readonly Stack<List<DeviceRead>> _readLists = new();
 
@@ -32,7 +34,10 @@ public sealed partial class FileSystem : IDisposable
     {
         _mount = mount;
         _runner = mount.Runner;
-        _dataReader = new DeviceReader(dataDevice);
+        _readLatency = new ReadLatency(time, mount.Options.ReadaheadLatency);
+        _dataReader = new DeviceReader(dataDevice, _readLatency);
+        if (mount.Files is { } cache)
+            _readahead = new Readahead(new Prefetcher(_runner, mount.Data, cache, dataDevice), _readLatency, time);
         _time = time;
     }
 
@@ -392,7 +397,11 @@ public sealed partial class FileSystem : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _dataReader.Dispose();
+    public void Dispose()
+    {
+        _dataReader.Dispose();
+        _readahead?.Dispose();
+    }
 
     private async ValueTask<(FsError Error, InodeItem Item)> GetAttributesSlowAsync(
         ulong ino, CancellationToken cancellationToken)

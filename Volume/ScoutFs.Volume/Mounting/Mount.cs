@@ -319,6 +319,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         _unmountStep = UnmountStepKind.Loops;
         CancelLoops();
         await Task.WhenAll(_loops);
+        await FileSystem.StopReadaheadAsync();
         _unmountStep = UnmountStepKind.Commit;
         await StoreAccessTimesAsync();
         Counters.Add(Counter.TransCommitSyncFs);
@@ -437,6 +438,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             await Task.WhenAll(_loops);
         }
 
+        await FileSystem.StopReadaheadAsync();
         await Deletion.StopAsync();
         await Transaction.StopAsync();
         await _buffers.DrainAsync();

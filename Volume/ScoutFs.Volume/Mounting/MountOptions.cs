@@ -45,9 +45,14 @@ public sealed partial record MountOptions
     /// <summary>Memory for write-back buffers of file data, bytes, at least 4 MiB.</summary>
     public long DataBufferBytes { get; init; } = 64 << 20;
 
-    /// <summary>Memory for the read cache of file data, bytes, at least 1 MiB; 0 disables it, for front ends that cache
-    /// data themselves.</summary>
+    /// <summary>Memory for readahead and the read cache of file data, bytes, at least 1 MiB; 0 disables both.</summary>
     public long FileCacheBytes { get; init; }
+
+    /// <summary>Whether file data stays cached after it was read. If false, the cache holds only readahead.</summary>
+    public bool KeepsReadData { get; init; } = true;
+
+    /// <summary>The latency of the data device from which the mount reads ahead; zero: always.</summary>
+    public TimeSpan ReadaheadLatency { get; init; } = TimeSpan.FromMicroseconds(250);
 
     /// <summary>Which reads update atime.</summary>
     public AccessTimeRule AccessTimes { get; init; }

@@ -30,6 +30,7 @@ public sealed class OperationRunner
     private readonly ILeader _leader;
     private readonly Stack<OperationContext> _contexts = new();
     private readonly Stack<(LeafReader Reader, ItemBatch Batch)> _readers = new();
+    private readonly ScanDetector _scans = new();
 
     // Guarded by Gate: the cached roots, and the grants and commits that they are known to include.
     private WireRoots _roots;
@@ -248,7 +249,7 @@ public sealed class OperationRunner
         lock (Gate)
         {
             if (!_readers.TryPop(out tools))
-                tools = (new LeafReader(_cache), new ItemBatch());
+                tools = (new LeafReader(_cache, _scans), new ItemBatch());
         }
 
         var error = await FillWithAsync(tools.Reader, tools.Batch, clusterLock, key, cancellationToken);

@@ -137,6 +137,7 @@ public sealed class ClusterMachine(ClusterOptions options)
                     ItemCacheBytes = 4 << 20,
                     DataBufferBytes = 8 << 20,
                     FileCacheBytes = 1 << 20,
+                    ReadaheadLatency = TimeSpan.Zero,
                     DataPreallocBlocks = 16,
                     LockIdleCount = _isBusy ? 32 : 10_000,
                     InoAllocPerLock = _isBusy ? 8UL : 1024,

@@ -271,6 +271,15 @@ public sealed class FileSystemDriver
     private async Task<FsAnswer> ReadAsync(ReadOp op)
     {
         byte[] bytes = new byte[op.Length];
+
+        // Half of the reads continue a stream, so that they and later reads get data that was read ahead.
+        const ulong streamReads = 3;
+        for (ulong i = 0; i < streamReads && op.Length % 2 == 1; i++)
+        {
+            ulong at = Math.Max(op.Offset, streamReads) - streamReads + i;
+            _ = await Fs.ReadAsync(InoOf(op.Id), at, bytes.AsMemory(0, 1), waitsForStaging: false, None);
+        }
+
         bytes.AsSpan().Fill(0xa5);
         var (error, read) = await Fs.ReadAsync(InoOf(op.Id), op.Offset, bytes, None);
         return new FsAnswer { Error = error, Bytes = bytes[..read] };

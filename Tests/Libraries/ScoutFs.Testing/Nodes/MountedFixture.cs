@@ -77,12 +77,12 @@ public abstract class MountedFixture
         await StartAsync(options);
     }
 
-    protected async Task StartAsync(MountOptions? options = null) =>
-        Node = await TestNode.StartAsync(Meta, Data, ++_mounts, options, isQuiet: true);
+    protected async Task StartAsync(MountOptions? options = null, TimeProvider? time = null) =>
+        Node = await TestNode.StartAsync(Meta, Data, ++_mounts, options, time, isQuiet: true);
 
     /// <summary>Runs a test on a mount in simulated time, where the mount's timeouts do not depend on the load of the
     /// machine.</summary>
-    protected async Task SimulateAsync(Func<TimeProvider, Task> test)
+    protected async Task SimulateAsync(Func<TimeProvider, Task> test, MountOptions? options = null)
     {
         await Node.UnmountAsync();
         var scheduler = new SimScheduler();
@@ -91,7 +91,7 @@ public abstract class MountedFixture
         {
             scheduler.Run(async () =>
             {
-                Node = await TestNode.StartAsync(Meta, Data, ++_mounts, time: time);
+                Node = await TestNode.StartAsync(Meta, Data, ++_mounts, options, time);
                 await test(time);
                 await Node.UnmountAsync();
             });

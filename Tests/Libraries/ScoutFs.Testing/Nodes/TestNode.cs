@@ -38,6 +38,10 @@ public sealed class TestNode : IAsyncDisposable
     /// <summary>Why the node was cut off from the volume; empty while it works.</summary>
     public string IsolationReason => _node.IsolationReason;
 
+    /// <summary>Moves a block of a file to another place on the device, as before an overwrite.</summary>
+    public async Task<FsError> RelocateAsync(ulong ino, ulong block) =>
+        (await Mount.Runner.RunAsync(new RelocateBlocksOperation(ino, block, block + 1, Data), default)).Error;
+
     /// <summary>Makes an empty volume in memory.</summary>
     /// <param name="metaBlocks">64 KiB blocks.</param>
     /// <param name="dataBlocks">4 KiB blocks.</param>

@@ -16,7 +16,11 @@ internal sealed class FileCacheTests : MountedFixture
 {
     private const int Piece = FileCache.PieceBytes;
 
-    private static readonly MountOptions Caching = new() { FileCacheBytes = 1 << 20 };
+    private static readonly MountOptions Caching = new()
+    {
+        FileCacheBytes = 1 << 20,
+        ReadaheadLatency = TimeSpan.MaxValue,
+    };
 
     private RecordingDevice Device => (RecordingDevice)Data;
 

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
@@ -30,6 +31,7 @@ internal sealed class EngineModelTests
         BlockCacheBytes = 4 << 20,
         DataBufferBytes = 4 << 20,
         FileCacheBytes = 1 << 20,
+        ReadaheadLatency = TimeSpan.Zero,
     };
 
     private static IEnumerable<TestCaseData> Profiles =>

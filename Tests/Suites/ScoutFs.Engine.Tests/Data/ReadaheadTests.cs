@@ -1,0 +1,368 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Engine.Tests.Data;
+
+/// <summary>Readahead of file data and metadata on devices with latency, in simulated time.</summary>
+internal sealed class ReadaheadTests : MountedFixture
+{
+    private const int Chunk = FileCache.PieceBytes;
+    private const int Mebibyte = 1 << 20;
+
+    private static readonly MountOptions Standalone = new() { FileCacheBytes = 96 << 20, KeepsReadData = false };
+    private static readonly MountOptions Eager = Standalone with { ReadaheadLatency = TimeSpan.Zero };
+    private static readonly byte[] Contents = Random(64 * Mebibyte);
+
+    private TimeProvider _time = TimeProvider.System;
+
+    public enum Change
+    {
+        Write,
+        WriteAndSync,
+        Punch,
+        Truncate,
+    }
+
+    private ArrayDevice Device => (ArrayDevice)Data;
+
+    private ArrayDevice MetaDevice => (ArrayDevice)Meta;
+
+    protected override async Task<(IBlockDevice Meta, IBlockDevice Data)> FormatAsync()
+    {
+        var (meta, data) = await base.FormatAsync();
+        return (new ArrayDevice(meta), new ArrayDevice(data));
+    }
+
+    [TestCase(Chunk, false)]
+    [TestCase(Chunk, true)]
+    [TestCase(Mebibyte, false)]
+    [TestCase(50_000, true)]
+    public async Task SequentialReads_OnASlowDevice_ReachItsBandwidthAndReadEachBlockOnce(int length, bool keeps)
+    {
+        ulong ino = await MakeFileAsync("f", Contents);
+        await RunAsync(Standalone with { KeepsReadData = keeps }, async () =>
+        {
+            _ = await InodeAsync(ino);
+            long start = _time.GetTimestamp();
+            await ReadInOrderAsync(ino, 0, Contents.Length, length);
+            double rate = Contents.Length / _time.GetElapsedTime(start).TotalSeconds;
+            Assert.That(rate / ArrayDevice.BytesPerSecond, Is.GreaterThan(0.7), "including the ramp-up");
+            Assert.That(Device.ReadBytes, Is.LessThan(Contents.Length + (4 * Chunk)));
+            Assert.That(Device.ReadCount, Is.LessThan(120));
+            Assert.That(Node.Mount.Memory.Files, Is.LessThanOrEqualTo(keeps ? 4 * Chunk : 0));
+        });
+    }
+
+    [Test]
+    public async Task Reads_ThatNeedNoReadahead_ReadOnlyTheirBytes([Values("random", "fast", "paging")] string kind)
+    {
+        const int count = 200;
+        ulong ino = await MakeFileAsync("f", Contents[..(16 * Mebibyte)]);
+        await RunAsync(Standalone, async () =>
+        {
+            if (kind == "fast")
+                Device.Latency = TimeSpan.FromMicroseconds(100);
+            Fs.OsReadsAhead = true;
+            var prng = new Prng(1);
+            byte[] bytes = new byte[8192];
+            for (int i = 0; i < count; i++)
+            {
+                ulong at = (ulong)((kind == "random" ? prng.NextInt32(2048) : i) * bytes.Length);
+                var read = await Fs.ReadAsync(ino, at, bytes, true, None, isPaging: kind == "paging");
+                Assert.That(read, Is.EqualTo((FsError.None, bytes.Length)));
+            }
+
+            Assert.That(Device.ReadBytes, Is.EqualTo(count * bytes.Length));
+        });
+    }
+
+    [Test]
+    public async Task Streams_MoreThanTheCacheCanServe_StayWithinItAndReadLittleTwice()
+    {
+        const int streams = 8;
+        const int each = 4 * Mebibyte;
+        ulong ino = await MakeFileAsync("f", Contents[..(streams * each)]);
+        await RunAsync(Eager with { FileCacheBytes = 4 * Mebibyte }, async () =>
+        {
+            var reading = Task.WhenAll(Enumerable.Range(0, streams)
+                .Select(i => ReadInOrderAsync(ino, i * each, (i + 1) * each, Chunk)));
+            long most = 0;
+            for (; !reading.IsCompleted; await Task.Delay(TimeSpan.FromMilliseconds(1), _time))
+                most = Math.Max(most, Node.Mount.Memory.Files);
+            await reading;
+            Assert.That(most, Is.InRange(Mebibyte, 3 * Mebibyte));
+            Assert.That(Device.ReadBytes, Is.LessThan(streams * each * 1.1));
+        });
+    }
+
+    [Test]
+    public async Task Change_OfDataThatWasReadAhead_IsSeenAndNotDelayed([Values] Change change, [Values] bool isInFlight)
+    {
+        const int at = 3 * Chunk;
+        byte[] expected = Contents[..Mebibyte];
+        ulong ino = await MakeFileAsync("f", expected);
+        await RunAsync(Eager, async () =>
+        {
+            var stall = await StartReadaheadAsync(ino);
+            if (!isInFlight)
+                await FinishAsync(stall);
+            if (change is Change.Write or Change.WriteAndSync)
+            {
+                expected.AsSpan(at, 4096).Fill(7);
+                await WriteAsync(ino, at, expected[at..(at + 4096)]);
+            }
+            else if (change == Change.Punch)
+            {
+                expected.AsSpan(at, Chunk).Clear();
+                Assert.That(await Fs.PunchAsync(ino, at, Chunk, None), Is.EqualTo(FsError.None));
+            }
+            else
+            {
+                expected.AsSpan(at).Clear();
+                Assert.That((await Fs.TruncateAsync(ino, at, None)).Error, Is.EqualTo(FsError.None));
+                Assert.That((await Fs.TruncateAsync(ino, Mebibyte, None)).Error, Is.EqualTo(FsError.None));
+            }
+
+            if (change == Change.WriteAndSync)
+                await SyncAsync();
+            await FinishAsync(stall);
+            await ReadInOrderAsync(ino, 2 * Chunk, Mebibyte, Chunk, expected);
+        });
+    }
+
+    [Test]
+    public async Task Reader_ThatWaitsWhileTheBlockIsFreedAndReused_DoesNotGetIt([Values] bool isRelocated)
+    {
+        ulong ino = await MakeFileAsync("f", Contents[..Mebibyte]);
+        await RunAsync(Eager, async () =>
+        {
+            long offset = await DeviceOffsetAsync(ino, 3 * Chunk);
+            var stall = await StartReadaheadAsync(ino);
+            var reading = ReadAsync(ino, 3 * Chunk, 4096);
+            var error = isRelocated
+                ? await Node.RelocateAsync(ino, 3 * Chunk / Block)
+                : await Fs.PunchAsync(ino, 3 * Chunk, Chunk, None);
+            Assert.That(error, Is.EqualTo(FsError.None));
+            await SyncAsync();
+
+            // As another file would that gets the freed block.
+            var foreign = AlignedBuffer.Create(4096);
+            foreign.Span.Fill(9);
+            Assert.That(await Data.WriteAsync(offset, foreign, None), Is.EqualTo(FsError.None));
+            Assert.That(reading.IsCompleted, Is.False);
+            await FinishAsync(stall);
+            Assert.That(await reading, Is.EqualTo(isRelocated ? Contents[(3 * Chunk)..][..4096] : new byte[4096]));
+        });
+    }
+
+    [Test]
+    public async Task OfflineData_AheadOfTheReader_IsNeitherRecalledNorServed([Values] bool isReleasedFirst)
+    {
+        const int at = 4 * Chunk;
+        ulong ino = await MakeFileAsync("f", Contents[..Mebibyte]);
+        await RunAsync(Eager, async () =>
+        {
+            if (!isReleasedFirst)
+                await FinishAsync(await StartReadaheadAsync(ino));
+            Assert.That(await Fs.ReleaseAsync(ino, at, Chunk, await VersionAsync(ino), None), Is.EqualTo(FsError.None));
+            await ReadInOrderAsync(ino, 0, at, Chunk);
+            await Task.Delay(TimeSpan.FromMilliseconds(50), _time);
+            Assert.That(Fs.ListWaiting(0, 0, 10), Is.Empty);
+            Assert.That(await Fs.ReadAsync(ino, at, new byte[Chunk], false, None), Is.EqualTo((FsError.Offline, 0)));
+        });
+    }
+
+    [Test]
+    public async Task DeviceError_DuringReadahead_FailsOnlyTheReadOfThatBlock()
+    {
+        const int bad = (2 * Mebibyte) + (5 * 4096);
+        ulong ino = await MakeFileAsync("f", Contents[..(4 * Mebibyte)]);
+        await RunAsync(Eager, async () =>
+        {
+            Device.BadOffset = await DeviceOffsetAsync(ino, bad);
+            await ReadInOrderAsync(ino, 0, bad, 4096);
+            Assert.That(await Fs.ReadAsync(ino, bad, new byte[4096], None), Is.EqualTo((FsError.Io, 0)));
+            await ReadInOrderAsync(ino, bad + 4096, 4 * Mebibyte, 4096);
+            Assert.That(Device.ReadCount, Is.LessThan(100));
+        });
+    }
+
+    [Test]
+    public async Task Unmount_WithReadaheadInFlight_WaitsForIt([Values] bool isIsolated)
+    {
+        ulong ino = await MakeFileAsync("f", Contents[..Mebibyte]);
+        await RunAsync(Eager, async () =>
+        {
+            var stall = await StartReadaheadAsync(ino);
+            var reading = Fs.ReadAsync(ino, 3 * Chunk, new byte[Chunk], None).AsTask();
+            if (isIsolated)
+                Fs.Isolate("test");
+            var ending = isIsolated ? Node.DisposeAsync().AsTask() : Node.UnmountAsync();
+            await Task.Delay(TimeSpan.FromSeconds(1), _time);
+            Assert.That(ending.IsCompleted, Is.False);
+            stall.SetResult();
+            await ending;
+            Assert.That((await reading).Error, Is.EqualTo(isIsolated ? FsError.Isolated : FsError.None));
+            await StartAsync(time: _time);
+        });
+    }
+
+    [Test]
+    public async Task SmallFiles_AreReadAheadOnlyInDirectoryOrder([Values] bool isInOrder)
+    {
+        var files = await MakeFilesAsync(1500, 4096);
+        if (!isInOrder)
+            files = [.. Enumerable.Range(0, 300).Select(i => files[i * 611 % files.Count])];
+        await RunAsync(Standalone, async () =>
+        {
+            long start = _time.GetTimestamp();
+            foreach (var (directory, nr) in files)
+            {
+                var (_, ino, _) = await Fs.LookupAsync(directory, Name($"f{nr}"), None);
+                Assert.That((await ReadAsync(ino, 0, 4096)).AsSpan().SequenceEqual(Contents.AsSpan(nr, 4096)));
+            }
+
+            Assert.That(Device.ReadBytes, Is.EqualTo(files.Count * 4096));
+            if (isInOrder)
+                Assert.That(files.Count / _time.GetElapsedTime(start).TotalSeconds, Is.GreaterThan(8000));
+        });
+    }
+
+    [Test]
+    public async Task Headers_ReadInDirectoryOrder_DoNotReadWholeFiles()
+    {
+        var files = await MakeFilesAsync(40, 8 * Chunk);
+        await RunAsync(Eager, async () =>
+        {
+            foreach (var (directory, nr) in files)
+                _ = await ReadAsync((await Fs.LookupAsync(directory, Name($"f{nr}"), None)).Ino, 0, 512);
+            Assert.That(Device.ReadBytes, Is.InRange(30 * Chunk, 40 * Chunk));
+        });
+    }
+
+    [Test]
+    public async Task InodeScan_OnASlowDevice_WaitsForFewOfItsLeaves()
+    {
+        var inos = new List<ulong>();
+        for (int i = 0; i < 12_000; i++)
+            inos.Add(await CreateAsync($"f{i}"));
+        await RunAsync(Standalone, async () =>
+        {
+            long start = _time.GetTimestamp();
+            foreach (ulong ino in inos)
+                _ = await InodeAsync(ino);
+            Assert.That(MetaDevice.ReadCount, Is.GreaterThan(40));
+            Assert.That(_time.GetElapsedTime(start) / MetaDevice.Latency, Is.LessThan(MetaDevice.ReadCount / 3));
+        });
+    }
+
+    [Test]
+    public async Task Inode_InSeveralLogTrees_IsReadFromAllConcurrently()
+    {
+        ulong ino = await CreateAsync("f");
+        for (int i = 0; i < 3; i++)
+        {
+            await RemountAsync();
+            await SetXattrAsync(ino, "user.a", $"{i}");
+        }
+
+        await RunAsync(Standalone, async () =>
+        {
+            Node.Mount.Cache.DropClean();
+            long start = _time.GetTimestamp();
+            _ = await InodeAsync(ino);
+            Assert.That(MetaDevice.ReadCount, Is.GreaterThan(6));
+            Assert.That(_time.GetElapsedTime(start) / MetaDevice.Latency, Is.LessThan(3));
+        });
+    }
+
+    [Test]
+    public async Task UnalignedReads_ThatExhaustTheBounceBuffers_WaitForThem()
+    {
+        ulong ino = await MakeFileAsync("f", Contents[..(16 * Mebibyte)]);
+        await RunAsync(new MountOptions(), async () =>
+        {
+            // Simulated time would not advance while a reader spins.
+            await Task.WhenAll(Enumerable.Range(0, 3).Select(async i =>
+            {
+                int at = (i * 5 * Mebibyte) + 1;
+                byte[] bytes = await ReadAsync(ino, (ulong)at, 5 * Mebibyte);
+                Assert.That(bytes.AsSpan().SequenceEqual(Contents.AsSpan(at, 5 * Mebibyte)));
+            }));
+            Assert.That(Device.MaxInFlight, Is.InRange(128, 134));
+        });
+    }
+
+    private Task RunAsync(MountOptions options, Func<Task> test) => SimulateAsync(
+        async time =>
+        {
+            Device.Time = MetaDevice.Time = _time = time;
+            try
+            {
+                await test();
+            }
+            finally
+            {
+                Device.Time = MetaDevice.Time = null;
+            }
+        },
+        options);
+
+    // The files of two directories have alternating inode numbers. Returns those of the first.
+    private async Task<List<(ulong Directory, int Nr)>> MakeFilesAsync(int count, int length)
+    {
+        ulong[] directories = [await MakeDirectoryAsync("a"), await MakeDirectoryAsync("b")];
+        for (int nr = 0; nr < count; nr++)
+        {
+            await WriteAsync(await CreateAsync($"f{nr}", directories[0]), 0, Contents[nr..(nr + length)]);
+            if (nr % 10 == 0)
+                await WriteAsync(await CreateAsync($"f{nr}", directories[1]), 0, [1]);
+        }
+
+        return [.. Enumerable.Range(0, count).Select(nr => (directories[0], nr))];
+    }
+
+    private async Task<long> DeviceOffsetAsync(ulong ino, ulong offset)
+    {
+        var extents = new List<DataExtent>();
+        _ = await Fs.ListExtentsAsync(ino, offset, Block, extents, 1, None);
+        return (long)(((extents[0].Blkno - extents[0].Start) * Block) + offset);
+    }
+
+    // Reads the first two chunks. The reads of the following ones stay in flight until the result is completed.
+    private async Task<TaskCompletionSource> StartReadaheadAsync(ulong ino)
+    {
+        var stall = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await ReadInOrderAsync(ino, 0, Chunk, Chunk);
+        Device.VectoredStall = stall.Task;
+        await ReadInOrderAsync(ino, Chunk, 2 * Chunk, Chunk);
+        Device.VectoredStall = Task.CompletedTask;
+        Assert.That(Device.InFlight, Is.Positive);
+        return stall;
+    }
+
+    private async Task FinishAsync(TaskCompletionSource stall)
+    {
+        _ = stall.TrySetResult();
+        await Task.Delay(TimeSpan.FromMilliseconds(20), _time);
+    }
+
+    private async Task ReadInOrderAsync(ulong ino, int from, int end, int length, byte[]? expected = null)
+    {
+        var buffer = AlignedBuffer.Create(Mebibyte);
+        for (int at = from; at < end; at += length)
+        {
+            int count = Math.Min(length, end - at);
+            Assert.That(await Fs.ReadAsync(ino, (ulong)at, buffer[..count], None), Is.EqualTo((FsError.None, count)));
+            Assert.That(buffer.Span[..count].SequenceEqual((expected ?? Contents).AsSpan(at, count)), $"at {at}");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using System;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Volume.Data;
+
+/// <summary>Decides from a mount's reads what to read ahead (docs/internals/storage.md).</summary>
+/// <remarks>Thread-safe; call without the mount-wide lock.</remarks>
+/// <param name="prefetcher">Reads the data; owned by this instance.</param>
+/// <param name="latency">The latency of the data device.</param>
+/// <param name="time">Clock.</param>
+internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, TimeProvider time) : IDisposable
+{
+    private readonly StreamReadahead _streams = new(prefetcher, time);
+    private readonly DirectoryReadahead _directories = new(prefetcher, time);
+
+    /// <summary>Records a read.</summary>
+    /// <param name="state">The file's current state.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="bytes">Length, which ends at or before EOF.</param>
+    /// <param name="source">Where its data is.</param>
+    /// <param name="osReadsAhead">Whether the OS reads ahead within the file.</param>
+    public void OnRead(in ContentState state, ulong offset, int bytes, ReadSource source, bool osReadsAhead)
+    {
+        // On a fast device the extra copy costs more than the wait. Readahead that has started continues.
+        bool isSlow = latency.IsSlow;
+        if (bytes == 0 || (!isSlow && source is ReadSource.Cached or ReadSource.Device))
+            return;
+        if (!osReadsAhead)
+            _streams.OnRead(state, offset, (ulong)bytes, source, mayStart: isSlow);
+        if (source != ReadSource.Cached)
+            _directories.OnRead(state.Ino, offset, (ulong)bytes);
+    }
+
+    /// <inheritdoc cref="Prefetcher.StopAsync"/>
+    public Task StopAsync() => prefetcher.StopAsync();
+
+    /// <inheritdoc/>
+    public void Dispose() => prefetcher.Dispose();
+}
