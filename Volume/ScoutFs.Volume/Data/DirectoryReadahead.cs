@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Recognizes that the files of a directory are read in readdir order, and reads the next ones ahead.</summary>
+/// <summary>Recognizes that a directory's files are read in readdir order, and reads the next ones ahead.</summary>
 /// <remarks>It reads as much of each file as the reader has read of the last ones, so a scan of headers stays cheap.
 /// Thread-safe; call without the mount-wide lock.</remarks>
 /// <param name="prefetcher">Reads the data.</param>

@@ -20,9 +20,9 @@ internal enum ReadSource
 }
 
 /// <summary>Recognizes sequential reads of a file, and keeps a window of data in flight ahead of each reader.</summary>
-/// <remarks>A stream is identified by its file and offset, so one file can have several. Its window grows only while the
-/// reader has to wait, and in proportion to what it has read, which bounds the waste when it stops. Thread-safe; call
-/// without the mount-wide lock.</remarks>
+/// <remarks>A stream is identified by its file and offset, so one file can have several. Its window grows only while
+/// the reader has to wait, and in proportion to what it has read, which bounds the waste when it stops. Thread-safe;
+/// call without the mount-wide lock.</remarks>
 /// <param name="prefetcher">Reads the data.</param>
 /// <param name="time">Clock.</param>
 internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
@@ -111,7 +111,7 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
     // The OS splits a large random read into consecutive ones, so a stream that starts inside a file is trusted less.
     private static void Grow(ref Stream stream, ulong bytes)
     {
-        if (stream.ReadCount < (stream.IsFromStart ? 2 : 3))
+        if (stream.ReadCount < (stream.IsFromStart ? 2 : 4))
             return;
         ulong window = stream.IsFromStart ? 4 * stream.RunBytes : stream.RunBytes;
         if (stream.Window != 0)

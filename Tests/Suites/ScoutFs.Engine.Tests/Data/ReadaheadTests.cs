@@ -279,7 +279,7 @@ internal sealed class ReadaheadTests : MountedFixture
             Node.Mount.Cache.DropClean();
             long start = _time.GetTimestamp();
             _ = await InodeAsync(ino);
-            Assert.That(MetaDevice.ReadCount, Is.GreaterThan(6));
+            Assert.That(MetaDevice.ReadCount, Is.GreaterThan(4));
             Assert.That(_time.GetElapsedTime(start) / MetaDevice.Latency, Is.LessThan(3));
         });
     }
