@@ -24,6 +24,7 @@ public sealed class LeafReader
     private readonly BlockCache _cache;
     private readonly ScanDetector _scans;
     private readonly List<Source> _logs = [];
+    private readonly List<BtreeRoot> _trees = [];
     private readonly List<Leaf> _leaves = [];
     private readonly PriorityQueue<Leaf, Leaf> _heap = new(Comparer<Leaf>.Create(Leaf.Compare));
     private BtreeRoot _logsRoot;
@@ -36,6 +37,8 @@ public sealed class LeafReader
 
     /// <summary>Describes the corruption after Corrupt or Stale.</summary>
     public Corruption Fault { get; private set; }
+
+    private int TreesAhead => Math.Min(MaxTreesAhead, _cache.CapacityBlocks / 8);
 
     /// <summary>Reads the items around a key.</summary>
     /// <param name="roots">Committed roots, not older than the lock's grant and the mount's last commit.</param>
@@ -51,19 +54,19 @@ public sealed class LeafReader
         _cache.Counters.Add(Counter.ForestReadItems);
         try
         {
-            if (!HasLogsOf(roots.LogsRoot))
-                PrefetchPath(roots.FsRoot, key, 0);
             var error = await LoadLogsAsync(roots.LogsRoot, cancellationToken);
             var probe = new BloomProbe(range.Start);
-            if (error == FsError.None)
-                error = await AddLeafAsync(roots.FsRoot, 0, key, probe, cancellationToken);
+            _trees.Clear();
+            _trees.Add(roots.FsRoot);
             for (int i = 0; i < _logs.Count && error == FsError.None; i++)
             {
-                (error, bool mayHave) = await TestBloomAsync(i, key, probe, cancellationToken);
-                if (error == FsError.None && mayHave)
-                    error = await AddLeafAsync(_logs[i].ItemRoot, i + 1, key, probe, cancellationToken);
+                (error, bool mayHave) = await TestBloomAsync(i, probe, cancellationToken);
+                if (mayHave)
+                    _trees.Add(_logs[i].ItemRoot);
             }
 
+            for (int i = 0; i < _trees.Count && error == FsError.None; i++)
+                error = await AddLeafAsync(i, key, cancellationToken);
             if (error != FsError.None)
                 return (error, default, default);
             var start = range.Start;
@@ -87,11 +90,9 @@ public sealed class LeafReader
     }
 
     // The list of log trees changes only when logs_root does.
-    private bool HasLogsOf(in BtreeRoot logsRoot) => _hasLogs && _logsRoot.Ref.SameAs(logsRoot.Ref);
-
     private async ValueTask<FsError> LoadLogsAsync(BtreeRoot logsRoot, CancellationToken cancellationToken)
     {
-        if (HasLogsOf(logsRoot))
+        if (_hasLogs && _logsRoot.Ref.SameAs(logsRoot.Ref))
             return FsError.None;
         _hasLogs = false;
         _logs.Clear();
@@ -120,14 +121,17 @@ public sealed class LeafReader
     }
 
     private async ValueTask<(FsError Error, bool MayHave)> TestBloomAsync(
-        int index, ItemKey key, BloomProbe probe, CancellationToken cancellationToken)
+        int index, BloomProbe probe, CancellationToken cancellationToken)
     {
         var bloomRef = _logs[index].BloomRef;
         BlockLease lease;
         while (!_cache.TryGet(bloomRef, BlockMagic.Bloom, out lease))
         {
+            // Each mount has a bloom block, and all of them are needed, so they are read concurrently.
             var loading = _cache.LoadAsync(bloomRef, BlockMagic.Bloom, cancellationToken);
-            PrefetchLogs(index + 1, key, probe);
+            int end = Math.Min(_logs.Count, index + TreesAhead);
+            for (int next = index + 1; next < end; next++)
+                _cache.Prefetch(_logs[next].BloomRef, BlockMagic.Bloom);
             var result = await loading;
             Fault = result.Corruption;
             if (result.Error != FsError.None)
@@ -140,26 +144,8 @@ public sealed class LeafReader
         return (FsError.None, mayHave);
     }
 
-    // Starts to read the next missing block of each log tree from the given one.
-    private void PrefetchLogs(int first, in ItemKey key, in BloomProbe probe)
-    {
-        int end = Math.Min(_logs.Count, first + Math.Min(MaxTreesAhead, _cache.CapacityBlocks / 8));
-        for (int i = first; i < end; i++)
-        {
-            if (!_cache.TryGet(_logs[i].BloomRef, BlockMagic.Bloom, out var bloom))
-            {
-                _cache.Prefetch(_logs[i].BloomRef, BlockMagic.Bloom);
-                continue;
-            }
-
-            bool mayHave = probe.MayBeIn(bloom.Bytes);
-            bloom.Dispose();
-            if (mayHave)
-                PrefetchPath(_logs[i].ItemRoot, key, 0);
-        }
-    }
-
-    private void PrefetchPath(in BtreeRoot root, in ItemKey key, int leavesAhead)
+    // Starts to read the first missing block on the path to the key, and the leaves after the key's.
+    private void Prefetch(in BtreeRoot root, in ItemKey key, int leavesAhead)
     {
         var status = BtreeDescent.Descend(
             _cache, null, root, key, leavesAhead, out var lease, out _, out _, out var needed, out _);
@@ -172,17 +158,17 @@ public sealed class LeafReader
     // Only trees whose leaf a scan is about to leave need their next leaves.
     private void ReadAhead(in ItemKey key, in ItemKey end, int leaves)
     {
-        leaves = Math.Min(leaves, _cache.CapacityBlocks / 8 / Math.Max(1, _leaves.Count));
+        leaves = Math.Min(leaves, _cache.CapacityBlocks / 8 / _trees.Count);
         foreach (var leaf in _leaves)
         {
             if (leaves > 0 && leaf.End == end)
-                PrefetchPath(leaf.Root, key, leaves);
+                Prefetch(leaf.Root, key, leaves);
         }
     }
 
-    private async ValueTask<FsError> AddLeafAsync(
-        BtreeRoot root, int nextLog, ItemKey key, BloomProbe probe, CancellationToken cancellationToken)
+    private async ValueTask<FsError> AddLeafAsync(int index, ItemKey key, CancellationToken cancellationToken)
     {
+        var root = _trees[index];
         while (true)
         {
             var status = BtreeDescent.Descend(
@@ -199,7 +185,8 @@ public sealed class LeafReader
                     return FsError.Corrupt;
                 default:
                     var loading = _cache.LoadAsync(needed, BlockMagic.Btree, cancellationToken);
-                    PrefetchLogs(nextLog, key, probe);
+                    for (int next = index + 1; next < Math.Min(_trees.Count, index + TreesAhead); next++)
+                        Prefetch(_trees[next], key, 0);
                     var result = await loading;
                     Fault = result.Corruption;
                     if (result.Error != FsError.None)

@@ -34,6 +34,28 @@ internal sealed class WinFspContentTests : WinFspFixture
     }
 
     [Test]
+    public async Task Reads_InOrder_AreReadAhead()
+    {
+        const int chunk = FileCache.PieceBytes;
+        byte[] contents = Random(16 * chunk);
+        _ = await MakeFileAsync("f", contents);
+        await RemountAsync(new() { FileCacheBytes = 8 << 20, KeepsReadData = false, ReadaheadLatency = TimeSpan.Zero });
+        InitializeWindows();
+        var file = await OpenAsync(@"\f");
+        byte[] read = new byte[contents.Length];
+        for (int at = 0; at < read.Length; at += chunk)
+        {
+            var result = await Windows.Contents.ReadAsync(file, (ulong)at, read.AsMemory(at, chunk), None);
+            Assert.That(result, Is.EqualTo((NtResult<int>)chunk));
+            if (at == chunk)
+                Assert.That(Node.Mount.Memory.Files, Is.EqualTo(8 * chunk));
+        }
+
+        Assert.That(read.AsSpan().SequenceEqual(contents), Is.True);
+        await CloseAsync(file);
+    }
+
+    [Test]
     public async Task Write_OfMappedPages_DoesNotGrowTheFile()
     {
         var file = await MakeAsync(@"\f");

@@ -55,9 +55,9 @@ internal sealed class ReadaheadTests : MountedFixture
             await ReadInOrderAsync(ino, 0, Contents.Length, length);
             double rate = Contents.Length / _time.GetElapsedTime(start).TotalSeconds;
             Assert.That(rate / ArrayDevice.BytesPerSecond, Is.GreaterThan(0.7), "including the ramp-up");
-            Assert.That(Device.ReadBytes, Is.LessThan(Contents.Length + (4 * Chunk)));
+            Assert.That(Device.ReadBytes, Is.LessThan(Contents.Length + Mebibyte));
             Assert.That(Device.ReadCount, Is.LessThan(120));
-            Assert.That(Node.Mount.Memory.Files, Is.LessThanOrEqualTo(keeps ? 4 * Chunk : 0));
+            Assert.That(Node.Mount.Memory.Files, Is.LessThanOrEqualTo(keeps ? Mebibyte : 0));
         });
     }
 
