@@ -122,9 +122,9 @@ public sealed class FileCache : IDisposable
             return _pieces.TryGetValue((state.Ino, nr), out var piece) && piece.State == state;
     }
 
-    /// <summary>Returns a task that completes when the last loading chunk of a range has been loaded or dropped. Null
-    /// if none is loading, or if a chunk is missing.</summary>
-    internal Task? FindLoad(in ContentState state, ulong offset, int bytes)
+    /// <summary>Returns what is completed when the last loading chunk of a range has been loaded or dropped. Null if
+    /// none is loading, or if a chunk is missing.</summary>
+    internal TaskCompletionSource? FindLoad(in ContentState state, ulong offset, int bytes)
     {
         lock (_lock)
         {
@@ -136,9 +136,7 @@ public sealed class FileCache : IDisposable
                 loading = piece.IsLoading ? piece : loading;
             }
 
-            return loading is null
-                ? null
-                : (loading.Loaded ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            return loading is null ? null : loading.Loaded ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
     }
 

@@ -31,8 +31,8 @@ public readonly record struct DeviceRead(int TargetOffset, long DeviceOffset, in
 /// <param name="waits">True to wait for offline data to be staged; false to fail with Offline.</param>
 /// <param name="data">The mount's file I/O context.</param>
 /// <param name="accessed">The time to record as atime, or null to leave atime unchanged.</param>
-/// <param name="holdsBlocks">False to omit <c>BeginRead</c>. The caller must then discard the data unless the file still
-/// has the same state after the reads.</param>
+/// <param name="holdsBlocks">False to omit <c>BeginRead</c>. The caller must then discard the data unless the file
+/// still has the same state after the reads.</param>
 public struct ReadOperation(
     ulong ino,
     ulong offset,

@@ -144,7 +144,7 @@ public sealed partial class FileSystem
             return (FsError.None, bytes);
         while (cache.FindLoad(state, offset, bytes) is { } load)
         {
-            if (await load.OrCancelledAsync(cancellationToken) != FsError.None)
+            if (await load.Task.OrCancelledAsync(cancellationToken) != FsError.None)
                 return (FsError.Cancelled, 0);
         }
 

@@ -104,7 +104,7 @@ internal sealed class ReadaheadTests : MountedFixture
     }
 
     [Test]
-    public async Task Change_OfDataThatWasReadAhead_IsSeenAndNotDelayed([Values] Change change, [Values] bool isInFlight)
+    public async Task Change_OfDataReadAhead_IsSeenAndNotDelayed([Values] Change change, [Values] bool isInFlight)
     {
         const int at = 3 * Chunk;
         byte[] expected = Contents[..Mebibyte];
