@@ -23,21 +23,15 @@ public sealed partial class FileSystem : IDisposable
 {
     private readonly Mount _mount;
     private readonly OperationRunner _runner;
-    private readonly DeviceReader _dataReader;
-    private readonly ReadLatency _readLatency;
-    private readonly Readahead? _readahead;
+    private readonly FileReader _reader;
     private readonly TimeProvider _time;
-    private readonly Stack<List<DeviceRead>> _readLists = new();
 
     /// <summary>Creates the filesystem API of a mount.</summary>
     internal FileSystem(Mount mount, IBlockDevice dataDevice, TimeProvider time)
     {
         _mount = mount;
         _runner = mount.Runner;
-        _readLatency = new ReadLatency(time, mount.Options.ReadaheadLatency);
-        _dataReader = new DeviceReader(dataDevice, _readLatency);
-        if (mount.Files is { } cache)
-            _readahead = new Readahead(new Prefetcher(_runner, mount.Data, cache, dataDevice), _readLatency, time);
+        _reader = new FileReader(mount, dataDevice);
         _time = time;
     }
 
@@ -397,11 +391,7 @@ public sealed partial class FileSystem : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _dataReader.Dispose();
-        _readahead?.Dispose();
-    }
+    public void Dispose() => _reader.Dispose();
 
     private async ValueTask<(FsError Error, InodeItem Item)> GetAttributesSlowAsync(
         ulong ino, CancellationToken cancellationToken)

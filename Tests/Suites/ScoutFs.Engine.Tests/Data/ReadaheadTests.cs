@@ -216,7 +216,7 @@ internal sealed class ReadaheadTests : MountedFixture
     }
 
     [Test]
-    public async Task SmallFiles_AreReadAheadOnlyInDirectoryOrder([Values] bool isInOrder)
+    public async Task SmallFiles_OnASlowDevice_AreReadAheadOnlyInDirectoryOrder([Values] bool isInOrder)
     {
         var files = await MakeFilesAsync(1500, 4096);
         if (!isInOrder)
