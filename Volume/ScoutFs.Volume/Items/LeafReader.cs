@@ -14,24 +14,31 @@ namespace ScoutFs.Volume.Items;
 /// <summary>Reads the forest items around a key, to fill the item cache.</summary>
 /// <remarks>
 /// Reads the one leaf that covers the key from fs_root and from each log tree that its bloom filter does not exclude.
-/// The result is valid for the intersection of those leaves' ranges and the lock's range. Not thread-safe.
+/// The result is valid for the intersection of those leaves' ranges and the lock's range. While it waits for a block of
+/// one tree, it starts the reads of the others. Not thread-safe.
 /// </remarks>
 public sealed class LeafReader
 {
-    private const int BloomReadAhead = 32;
+    private const int MaxTreesAhead = 32;
 
     private readonly BlockCache _cache;
+    private readonly ScanDetector _scans;
     private readonly List<Source> _logs = [];
+    private readonly List<BtreeRoot> _trees = [];
     private readonly List<Leaf> _leaves = [];
     private readonly PriorityQueue<Leaf, Leaf> _heap = new(Comparer<Leaf>.Create(Leaf.Compare));
     private BtreeRoot _logsRoot;
     private bool _hasLogs;
 
     /// <summary>Creates a reader over the metadata device's cache.</summary>
-    public LeafReader(BlockCache cache) => _cache = cache;
+    /// <param name="cache">The cache.</param>
+    /// <param name="scans">Shared by all readers of the mount.</param>
+    public LeafReader(BlockCache cache, ScanDetector scans) => (_cache, _scans) = (cache, scans);
 
     /// <summary>Describes the corruption after Corrupt or Stale.</summary>
     public Corruption Fault { get; private set; }
+
+    private int TreesAhead => Math.Min(MaxTreesAhead, _cache.CapacityBlocks / 8);
 
     /// <summary>Reads the items around a key.</summary>
     /// <param name="roots">Committed roots, not older than the lock's grant and the mount's last commit.</param>
@@ -49,15 +56,17 @@ public sealed class LeafReader
         {
             var error = await LoadLogsAsync(roots.LogsRoot, cancellationToken);
             var probe = new BloomProbe(range.Start);
-            if (error == FsError.None)
-                error = await AddLeafAsync(roots.FsRoot, key, cancellationToken);
+            _trees.Clear();
+            _trees.Add(roots.FsRoot);
             for (int i = 0; i < _logs.Count && error == FsError.None; i++)
             {
                 (error, bool mayHave) = await TestBloomAsync(i, probe, cancellationToken);
-                if (error == FsError.None && mayHave)
-                    error = await AddLeafAsync(_logs[i].ItemRoot, key, cancellationToken);
+                if (mayHave)
+                    _trees.Add(_logs[i].ItemRoot);
             }
 
+            for (int i = 0; i < _trees.Count && error == FsError.None; i++)
+                error = await AddLeafAsync(i, key, cancellationToken);
             if (error != FsError.None)
                 return (error, default, default);
             var start = range.Start;
@@ -68,6 +77,7 @@ public sealed class LeafReader
                 end = leaf.End < end ? leaf.End : end;
             }
 
+            ReadAhead(key, end, _scans.OnRead(start, end));
             Merge(start, end, items);
             return (FsError.None, start, end);
         }
@@ -119,7 +129,7 @@ public sealed class LeafReader
         {
             // Each mount has a bloom block, and all of them are needed, so they are read concurrently.
             var loading = _cache.LoadAsync(bloomRef, BlockMagic.Bloom, cancellationToken);
-            int end = Math.Min(_logs.Count, index + Math.Min(BloomReadAhead, _cache.CapacityBlocks / 8));
+            int end = Math.Min(_logs.Count, index + TreesAhead);
             for (int next = index + 1; next < end; next++)
                 _cache.Prefetch(_logs[next].BloomRef, BlockMagic.Bloom);
             var result = await loading;
@@ -134,8 +144,31 @@ public sealed class LeafReader
         return (FsError.None, mayHave);
     }
 
-    private async ValueTask<FsError> AddLeafAsync(BtreeRoot root, ItemKey key, CancellationToken cancellationToken)
+    // Starts to read the first missing block on the path to the key, and the leaves after the key's.
+    private void Prefetch(in BtreeRoot root, in ItemKey key, int leavesAhead)
     {
+        var status = BtreeDescent.Descend(
+            _cache, null, root, key, leavesAhead, out var lease, out _, out _, out var needed, out _);
+        if (status == BtreeStatus.Found)
+            lease.Dispose();
+        else if (status == BtreeStatus.NeedBlock)
+            _cache.Prefetch(needed, BlockMagic.Btree);
+    }
+
+    // Only trees whose leaf a scan is about to leave need their next leaves.
+    private void ReadAhead(in ItemKey key, in ItemKey end, int leaves)
+    {
+        leaves = Math.Min(leaves, _cache.CapacityBlocks / 8 / _trees.Count);
+        foreach (var leaf in _leaves)
+        {
+            if (leaves > 0 && leaf.End == end)
+                Prefetch(leaf.Root, key, leaves);
+        }
+    }
+
+    private async ValueTask<FsError> AddLeafAsync(int index, ItemKey key, CancellationToken cancellationToken)
+    {
+        var root = _trees[index];
         while (true)
         {
             var status = BtreeDescent.Descend(
@@ -143,7 +176,7 @@ public sealed class LeafReader
             switch (status)
             {
                 case BtreeStatus.Found:
-                    _leaves.Add(new Leaf(lease, start, end, _leaves.Count));
+                    _leaves.Add(new Leaf(root, lease, start, end, _leaves.Count));
                     return FsError.None;
                 case BtreeStatus.End:
                     return FsError.None;
@@ -151,7 +184,10 @@ public sealed class LeafReader
                     Fault = fault;
                     return FsError.Corrupt;
                 default:
-                    var result = await _cache.LoadAsync(needed, BlockMagic.Btree, cancellationToken);
+                    var loading = _cache.LoadAsync(needed, BlockMagic.Btree, cancellationToken);
+                    for (int next = index + 1; next < Math.Min(_trees.Count, index + TreesAhead); next++)
+                        Prefetch(_trees[next], key, 0);
+                    var result = await loading;
                     Fault = result.Corruption;
                     if (result.Error != FsError.None)
                         return result.Error;
@@ -188,10 +224,12 @@ public sealed class LeafReader
 
     private readonly record struct Source(BtreeRoot ItemRoot, BlockRef BloomRef);
 
-    private sealed class Leaf(BlockLease lease, ItemKey start, ItemKey end, int rank) : IDisposable
+    private sealed class Leaf(BtreeRoot root, BlockLease lease, ItemKey start, ItemKey end, int rank) : IDisposable
     {
         private readonly int _rank = rank;
         private BlockLease _lease = lease;
+
+        public BtreeRoot Root { get; } = root;
 
         public ItemKey Start { get; } = start;
 
