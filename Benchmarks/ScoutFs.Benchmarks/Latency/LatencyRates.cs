@@ -75,14 +75,16 @@ internal static class LatencyRates
 
         async Task WithMountAsync(Func<WorkloadRunner, WinFspMount, FileSystem, Task> work)
         {
+            // The defaults of the daemon.
+            var options = new MountOptions { FileCacheBytes = 96 << 20, KeepsReadData = isCluster };
             if (isCluster)
             {
-                await using var cluster = await ClusterInProcess.MountAsync(volume, ClusterNodes);
+                await using var cluster = await ClusterInProcess.MountAsync(volume, ClusterNodes, mount: options);
                 await WithDriveAsync(cluster.Nodes[^1].Fs, cluster.Nodes[^1].Mount.Gate, isCluster, work);
                 return;
             }
 
-            var node = await TestNode.StartAsync(meta, data);
+            var node = await TestNode.StartAsync(meta, data, options: options);
             await WithDriveAsync(node.Fs, node.Mount.Gate, isCluster, work);
             await node.UnmountAsync();
         }
