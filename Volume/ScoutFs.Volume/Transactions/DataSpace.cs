@@ -34,6 +34,10 @@ public sealed class DataSpace : IPrerequisite
     private readonly ExtentSet _new = new();
     private int _idleCommits = MaxIdleCommits;
 
+    // The mount's free blocks, and its count of allocated ones, when the transaction began.
+    private ulong _grantedBlocks;
+    private long _allocatedBefore;
+
     // The file that last took blocks from outside a window.
     private ulong _lastIno;
 
@@ -56,6 +60,9 @@ public sealed class DataSpace : IPrerequisite
 
     /// <summary>The free blocks that are set aside for large files.</summary>
     internal FileWindows Windows { get; }
+
+    /// <summary>Whether the transaction has allocated 256 MiB, after which the leader refills the mount.</summary>
+    internal bool IsRefillDue => AllocatedBlocks - _allocatedBefore >= 65536;
 
     /// <summary>Whether writers could exhaust the pool during a checkpoint.</summary>
     internal bool IsLow => _idleCommits < MaxIdleCommits && FreeBlocks < RefillBlocks / 2;
@@ -112,8 +119,10 @@ public sealed class DataSpace : IPrerequisite
     }
 
     /// <summary>Empties the pool for a new transaction. The leader may have reassigned its extents.</summary>
-    internal void Begin()
+    internal void Begin(ulong grantedBlocks)
     {
+        _grantedBlocks = grantedBlocks;
+        _allocatedBefore = AllocatedBlocks;
         _free.Clear();
         _new.Clear();
         FreeBlocks = 0;
@@ -165,7 +174,7 @@ public sealed class DataSpace : IPrerequisite
         var (start, count) = Windows.Plan(ino, item, block, want, isInterrupted: ino != _lastIno);
         if (count == 0 || FreeBlocks <= 2 * RefillThreshold)
             return false;
-        count = Math.Min(count, Math.Min(_transaction.GrantedDataBlocks / 16, FreeBlocks - (2 * RefillThreshold)));
+        count = Math.Min(count, Math.Min(_grantedBlocks / 16, FreeBlocks - (2 * RefillThreshold)));
         int best = _free.Count - 1;
         for (int i = best - 1; i >= 0 && _free[best].Count < count; i--)
             best = _free[i].Count > _free[best].Count ? i : best;

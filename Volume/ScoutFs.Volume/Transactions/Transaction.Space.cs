@@ -184,12 +184,12 @@ public sealed partial class Transaction
 
         lock (_gate)
         {
-            if (DataSpace.FreeBlocks < DataSpace.RefillThreshold && DataSpace.Windows.CloseAll())
-                return FsError.None;
-
             // A commit obtains more blocks unless the leader has none left and this mount has freed none.
             bool isLow = (_writer.Log.DataAvail.Flags.Value & AllocRoot.FlagLow) != 0
                 && _freedData.Count == 0 && _writer.Log.DataFreed.TotalLen == 0UL;
+            bool needsWindows = DataSpace.FreeBlocks < DataSpace.RefillThreshold && (isLow || !DataSpace.IsRefillDue);
+            if (needsWindows && DataSpace.Windows.CloseAll())
+                return FsError.None;
             return isLow ? FsError.NoSpace : FsError.WouldBlock;
         }
     }

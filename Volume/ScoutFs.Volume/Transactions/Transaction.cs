@@ -334,6 +334,6 @@ public sealed partial class Transaction : IDisposable
         Generation = CommitStamp + 1;
         HasCheckpoint = false;
         _freedBeforeTransaction = _freedDataBlocks;
-        DataSpace.Begin();
+        DataSpace.Begin(log.DataAvail.TotalLen);
     }
 }

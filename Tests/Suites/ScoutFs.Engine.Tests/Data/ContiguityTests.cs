@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
@@ -31,6 +32,24 @@ internal sealed class ContiguityTests : MountedFixture
 
         foreach (ulong ino in files)
             Assert.That(await CountExtentsAsync(ino), Is.LessThanOrEqualTo(7));
+    }
+
+    // More than the leader grants at a time.
+    [Test]
+    [Category(TestCategories.Large)]
+    public async Task Appends_OfEightFilesOfOneGiB_MakeAtMostSixteenExtentsEach()
+    {
+        var files = new List<ulong>();
+        for (int i = 0; i < 8; i++)
+            files.Add(await CreateAsync($"f{i}"));
+        for (ulong at = 0; at < 1024; at++)
+        {
+            foreach (ulong ino in files)
+                await WriteAsync(ino, at * MiB, Piece);
+        }
+
+        foreach (ulong ino in files)
+            Assert.That(await CountExtentsAsync(ino), Is.LessThanOrEqualTo(16));
     }
 
     [Test]
@@ -94,7 +113,7 @@ internal sealed class ContiguityTests : MountedFixture
     protected override async Task<(IBlockDevice Meta, IBlockDevice Data)> FormatAsync()
     {
         var meta = new MemoryBlockDevice("meta", 12L << 30);
-        var data = new HollowDevice("data", 8L << 30);
+        var data = new HollowDevice("data", 16L << 30);
         await TestNode.FormatAsync(meta, data);
         return (meta, data);
     }
