@@ -484,7 +484,9 @@ internal static class Program
                         PausePerMille = 10,
                         RecoverPerMille = 100,
                     };
-                    var filling = crash with { Profile = WorkloadProfile.Filling, IsFilling = true };
+
+                    // In a short run, the removed half of the files may have no blocks.
+                    var filling = crash with { Profile = WorkloadProfile.Filling, IsFilling = true, ComesBack = false };
                     CrashMachine[] machines =
                     [
                         new(subject, crash with { FailPerMillion = 2000 }),
