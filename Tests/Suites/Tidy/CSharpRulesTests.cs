@@ -24,7 +24,6 @@ public sealed class CSharpRulesTests
         ["ScoutFs.Driver.Fuse.Operations.FuseOperations"] = 1950,
         ["ScoutFs.Devices.RawBlockDevice"] = 1100,
         ["ScoutFs.Volume.Btrees.BtreeWriter"] = 1000,
-        ["ScoutFs.Volume.Transactions.Transaction"] = 920,
     };
 
     private static IEnumerable<SourceFile> Core => SourceTree.CSharp.Where(file => file.IsBelow(TreeRules.CoreFolder));

@@ -188,9 +188,14 @@ public sealed partial class Transaction
         FsError error;
         try
         {
-            // Only a closing commit gets more data blocks from the leader.
-            if (taking is not null && await taking != FsError.None)
-                CloseIfDataIsExhausted();
+            bool isRefused = taking is not null && await taking != FsError.None;
+            lock (_gate)
+            {
+                // Only a closing commit gets more data blocks from the leader.
+                if (isRefused && DataSpace.FreeBlocks < DataSpace.RefillThreshold)
+                    _phase = CommitPhase.Closing;
+            }
+
             do
                 error = await CommitStepsAsync();
             while (error == FsError.Unsupported);
@@ -214,15 +219,6 @@ public sealed partial class Transaction
         }
 
         return error;
-    }
-
-    private void CloseIfDataIsExhausted()
-    {
-        lock (_gate)
-        {
-            if (DataSpace.FreeBlocks < DataSpace.RefillThreshold)
-                _phase = CommitPhase.Closing;
-        }
     }
 
     // Returns Unsupported if a new leader has no checkpoints. The next call then ends the transaction.
@@ -270,6 +266,7 @@ public sealed partial class Transaction
         lock (_gate)
         {
             _isCommitSent = false;
+            _budget.EndCheckpoint();
             if (error != FsError.None)
             {
                 _phase = CommitPhase.Closing;
@@ -278,7 +275,7 @@ public sealed partial class Transaction
 
             _items.CommitDone();
             _hasFrozenBlocks = false;
-            _durableCounts = _frozenCounts;
+            _counts.CommitDone();
             CommitStamp = isCheckpoint ? Generation - 1 : Generation;
             CheckpointCount += isCheckpoint ? 1 : 0;
             _counters.AddGated(Counter.TransCommitWritten);
@@ -293,7 +290,7 @@ public sealed partial class Transaction
     // Hands the open generation to the commit. Returns whether the next generation accepts changes meanwhile.
     private bool Freeze(int neededBlocks, int spareBlocks)
     {
-        bool isCheckpoint = _phase == CommitPhase.Starting && HasChanges && spareBlocks >= 3 * BaseBlocks
+        bool isCheckpoint = _phase == CommitPhase.Starting && HasChanges && spareBlocks >= 3 * CommitBudget.BaseBlocks
             && !IsMetaLow && _writer.Log.MetaFreed.TotalNr < MaxCheckpointFreedBlocks;
         _items.Freeze(_frozen.Items, _minItemSeq);
         (_frozen.SrchEntries, _srchEntries) = (_srchEntries, _frozen.SrchEntries);
@@ -301,16 +298,14 @@ public sealed partial class Transaction
         _srchEntries.Clear();
         _freedData.Clear();
         DataSpace.Freeze(_frozen.UnusedData);
-        _writer.Log.InodeCountDelta = _writer.Log.InodeCountDelta.Value + _addedInodes - _frozenCounts.Inodes;
-        _frozenCounts = Counts;
+        _writer.Log.InodeCountDelta = _writer.Log.InodeCountDelta.Value + _counts.Freeze();
         _phase = isCheckpoint ? CommitPhase.Checkpoint : CommitPhase.Closing;
         if (!isCheckpoint)
             return false;
         Generation++;
         HasCheckpoint = true;
         _frozenChangeCount = ChangeCount;
-        _spareBlocks = spareBlocks;
-        _maxLogBlocks = _writer.LogBlocks + neededBlocks;
+        _budget.BeginCheckpoint(neededBlocks, spareBlocks, _frozen.UnusedData.Count);
         FrozenData = new PendingEvent();
         return true;
     }

@@ -9,12 +9,7 @@ namespace ScoutFs.Volume.Transactions;
 /// <content>Free space: counting it with uncommitted changes, and requesting more.</content>
 public sealed partial class Transaction
 {
-    // Counted since the mount began: up to now, as of the last freeze, and as of the last durable commit.
-    private long _freedDataBlocks;
-    private long _addedInodes;
-    private (long FreeBlocks, long Inodes) _frozenCounts;
-    private (long FreeBlocks, long Inodes) _durableCounts;
-    private long _freedBeforeTransaction;
+    private readonly UncommittedCounts _counts;
 
     // The leader may or may not have counted the frozen changes.
     private bool _isCommitSent;
@@ -30,9 +25,7 @@ public sealed partial class Transaction
     internal bool IsDataExhausted => _writer.UntakenDataBlocks < DataSpace.RefillThreshold;
 
     /// <summary>Data blocks of 4 KiB that were freed in the open transaction.</summary>
-    internal long FreedDataBlocks => _freedDataBlocks - _freedBeforeTransaction;
-
-    private (long FreeBlocks, long Inodes) Counts => (_freedDataBlocks - DataSpace.AllocatedBlocks, _addedInodes);
+    internal long FreedDataBlocks { get; private set; }
 
     /// <summary>Returns the leader's counts, adjusted for this mount's uncommitted data blocks and inodes. Called
     /// without the mount lock.</summary>
@@ -52,7 +45,7 @@ public sealed partial class Transaction
             {
                 // Under constant commits the error is one small transaction.
                 if ((stamp == CommitStamp && !_isCommitSent) || attempt == attempts || RetryError != FsError.None)
-                    return (error, WithUncommitted(counts));
+                    return (error, _counts.AddTo(counts));
                 committed = _isCommitSent ? _durable.Task : Task.CompletedTask;
             }
 
@@ -130,7 +123,7 @@ public sealed partial class Transaction
         await Task.Yield();
         try
         {
-            var error = await TakePieceAsync();
+            var error = await DataRefill.RunAsync(_gate, _writer, DataSpace, () => _freedData.Count > 0);
             if (error is FsError.None or FsError.NoSpace or FsError.WouldBlock)
                 return error;
             Isolate($"Cannot read this mount's free data extents: {FsErrorTable.TextOf(error)}; {_writer.Fault}."
@@ -147,59 +140,6 @@ public sealed partial class Transaction
             lock (_gate)
                 _taking = null;
         }
-    }
-
-    // Returns NoSpace if the volume is full, or WouldBlock if a commit could obtain more blocks.
-    private async ValueTask<FsError> TakePieceAsync()
-    {
-        while (_writer.UntakenDataBlocks > 0)
-        {
-            // The windows of the last transaction come first, or other files would get their blocks.
-            FileWindows.Piece window;
-            bool isWindow;
-            lock (_gate)
-            {
-                if (_writer.AvailableBlocks < 4 * BaseBlocks)
-                    DataSpace.Windows.ForgetSuspended();
-                isWindow = DataSpace.Windows.TryResume(out window);
-            }
-
-            var (error, taken) = isWindow
-                ? await _writer.TakeDataAsync(window.Extent.Count, window.Extent.Start)
-                : await _writer.TakeDataAsync(DataSpace.RefillBlocks);
-            if (error != FsError.None)
-                return error == FsError.NoSpace && _writer.DirtyBlocks > 0 ? FsError.WouldBlock : error;
-            lock (_gate)
-            {
-                if (!isWindow)
-                {
-                    DataSpace.Add(taken);
-                    return FsError.None;
-                }
-
-                if (taken.Count > 0)
-                    DataSpace.Resume(window, taken);
-            }
-        }
-
-        lock (_gate)
-        {
-            // A commit obtains more blocks unless the leader has none left and this mount has freed none.
-            bool isLow = (_writer.Log.DataAvail.Flags.Value & AllocRoot.FlagLow) != 0
-                && _freedData.Count == 0 && _writer.Log.DataFreed.TotalLen == 0UL;
-            bool needsWindows = DataSpace.FreeBlocks < DataSpace.RefillThreshold && (isLow || !DataSpace.IsRefillDue);
-            if (needsWindows && DataSpace.Windows.CloseAll())
-                return FsError.None;
-            return isLow ? FsError.NoSpace : FsError.WouldBlock;
-        }
-    }
-
-    private WireStatFs WithUncommitted(WireStatFs counts)
-    {
-        long free = (long)counts.FreeDataBlocks.Value + Counts.FreeBlocks - _durableCounts.FreeBlocks;
-        counts.FreeDataBlocks = Math.Min((ulong)Math.Max(free, 0), counts.TotalDataBlocks.Value);
-        counts.InodeCount = (ulong)Math.Max((long)counts.InodeCount.Value + _addedInodes - _durableCounts.Inodes, 0);
-        return counts;
     }
 
     // A mount requests blocks by committing an exhausted allocator without the low flag (docs/internals/protocol.md).

@@ -35,21 +35,6 @@ public enum HoldResult
 /// </remarks>
 public sealed partial class Transaction : IDisposable
 {
-    // The fixed block overhead of a commit: the bloom block, the srch tail and its parents, the two data extent trees,
-    // the allocator heads and btree paths.
-    private const int BaseBlocks = 96;
-
-    // Thresholds that force a commit before the interval expires, to bound memory use and commit latency.
-    private const int MaxDirtyItems = 256 * 1024;
-    private const long MaxDirtyBytes = 48 << 20;
-
-    // Each scattered item dirties a 64 KiB leaf, and the process keeps the memory that the writer has touched.
-    private const int LikelyMaxBlocks = 1536;
-
-    // A split leaves each leaf at least a quarter full, counting the per-item overhead.
-    private const int MinLeafBytes = FormatConstants.LargeBlockBytes / 4;
-    private const int ItemOverheadBytes = 64;
-
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate;
@@ -59,12 +44,9 @@ public sealed partial class Transaction : IDisposable
     private readonly IDataWriteback _dataWriteback;
     private readonly TimeProvider _time;
     private readonly LogTreeWriter _writer;
+    private readonly CommitBudget _budget;
     private List<SrchEntry> _srchEntries = [];
     private ExtentSet _freedData = new();
-
-    // During a checkpoint: the blocks that it is certain to leave, and the size that the log tree may reach.
-    private int _spareBlocks;
-    private long _maxLogBlocks;
     private bool _mustNotifyIsolated;
 
     /// <summary>Creates a transaction that is not open yet.</summary>
@@ -86,7 +68,9 @@ public sealed partial class Transaction : IDisposable
         _time = time;
         CommitTimes = new LatencyHistogram(time);
         _writer = new LogTreeWriter(cache, metaDevice, prng);
+        _budget = new CommitBudget(items, _writer, _counters);
         DataSpace = new DataSpace(this, _counters, time);
+        _counts = new UncommittedCounts(DataSpace);
     }
 
     /// <summary>The flush pair shared with a leader in the same process, or null.</summary>
@@ -177,18 +161,10 @@ public sealed partial class Transaction : IDisposable
             return HoldResult.Again;
         if (isAllocating && IsMetaLow)
             return HoldResult.NoSpace;
-        int needed = NeededBlocks();
-        bool isFull = _items.DirtyCount > MaxDirtyItems || _items.DirtyBytes > MaxDirtyBytes
-            || LikelyBlocks() > LikelyMaxBlocks || needed > AvailableBlocks()
-            || needed > FreedListSlots() || needed > DirtyCapacity();
-        if (!isFull)
-        {
-            ChangeCount++;
-            return HoldResult.Held;
-        }
-
-        CountDeferral(needed);
-        return IsClean ? HoldResult.NoSpace : HoldResult.Again;
+        if (_budget.IsFull(NeededBlocks()))
+            return IsClean ? HoldResult.NoSpace : HoldResult.Again;
+        ChangeCount++;
+        return HoldResult.Held;
     }
 
     /// <summary>Waits for the commit that <see cref="TryHold"/> required. May be called with the mount lock held, but
@@ -222,11 +198,12 @@ public sealed partial class Transaction : IDisposable
         // Coalesce the extents: files deleted together are often adjacent, and the commit updates two indexes per
         // extent.
         _freedData.Add(extent);
-        _freedDataBlocks += (long)extent.Count;
+        _counts.AddFreedBlocks((long)extent.Count);
+        FreedDataBlocks += (long)extent.Count;
     }
 
     /// <summary>Counts a created or deleted inode.</summary>
-    public void AddInodes(long delta) => _addedInodes += delta;
+    public void AddInodes(long delta) => _counts.AddInodes(delta);
 
     /// <summary>Isolates the mount: every operation and commit fails with Isolated. May be called with or without the
     /// mount lock.</summary>
@@ -281,48 +258,9 @@ public sealed partial class Transaction : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _writer.Dispose();
 
-    private void CountDeferral(int neededBlocks)
-    {
-        bool isAvailLow = neededBlocks > AvailableBlocks();
-        bool isFreedHigh = neededBlocks > FreedListSlots();
-        if (isAvailLow)
-            _counters.AddGated(Counter.AllocListAvailLo);
-        if (isFreedHigh)
-            _counters.AddGated(Counter.AllocListFreedHi);
-        _counters.AddGated(
-            isAvailLow || isFreedHigh ? Counter.TransCommitMetaAllocLow : Counter.TransCommitDirtyMetaFull);
-    }
-
-    private int AvailableBlocks() => IsCheckpointing ? _spareBlocks : _writer.AvailableBlocks;
-
-    private int FreedListSlots() => IsCheckpointing ? _spareBlocks : _writer.FreedListSlots;
-
-    private int DirtyCapacity() => LogTreeWriter.CapacityBlocks - (IsCheckpointing ? 0 : _writer.DirtyBlocks);
-
-    private long LogBlocks() => IsCheckpointing ? _maxLogBlocks : _writer.LogBlocks;
-
-    // An upper bound on the blocks that a commit needs, regardless of the shape of the trees.
     private int NeededBlocks() => IsClean
-        ? BaseBlocks / 4
-        : BaseBlocks + NeededItemBlocks() + (2 * (_freedData.Count + DataSpace.ExtentCount + LentExtents()))
-            + (_srchEntries.Count / 2048);
-
-    private int LentExtents() => IsCheckpointing ? _frozen.UnusedData.Count : _writer.LentExtents;
-
-    // Returns the smaller of two bounds. By pages: a page's items span two leaves and modify one parent, and each blind
-    // write may land in a different leaf. By log size: each log block is copied and split once, and new items fill new
-    // leaves. The second is tighter when many files are created in sequence, which dirties many pages but few blocks.
-    private int NeededItemBlocks()
-    {
-        long byPages = (3L * _items.DirtyPages) + (2L * _items.ScatteredCount);
-        long byLog = (2 * LogBlocks()) + (DirtyTreeBytes / MinLeafBytes);
-        return (int)Math.Min(byPages, byLog + (byLog / 64) + 8);
-    }
-
-    private long LikelyBlocks() => Math.Min(
-        _items.DirtyPages, LogBlocks() + (DirtyTreeBytes / (FormatConstants.LargeBlockBytes / 2)));
-
-    private long DirtyTreeBytes => _items.DirtyBytes + ((long)_items.DirtyCount * ItemOverheadBytes);
+        ? CommitBudget.BaseBlocks / 4
+        : _budget.NeededBlocks(_freedData.Count + DataSpace.ExtentCount, _srchEntries.Count);
 
     private void Begin(in LogTrees log)
     {
@@ -333,7 +271,7 @@ public sealed partial class Transaction : IDisposable
         TransSeq = log.GetTransSeq;
         Generation = CommitStamp + 1;
         HasCheckpoint = false;
-        _freedBeforeTransaction = _freedDataBlocks;
+        FreedDataBlocks = 0;
         DataSpace.Begin(log.DataAvail.TotalLen);
     }
 }
