@@ -72,10 +72,6 @@ public interface IBlockDevice : IAsyncDisposable
     /// <returns>None, Io or ReadOnly.</returns>
     ValueTask<FsError> FlushAsync(CancellationToken cancellationToken);
 
-    /// <summary>Like <see cref="FlushAsync"/>, but only for the writes that were made through this instance.</summary>
-    ValueTask<FsError> FlushOwnWritesAsync(CancellationToken cancellationToken) =>
-        IsWriteThrough ? new(FsError.None) : FlushAsync(cancellationToken);
-
     /// <summary>Discards a range (TRIM, UNMAP or hole punching). Its contents are undefined until it is written again,
     /// and the device may release its backing storage.</summary>
     /// <param name="offsetBytes">Start of the range.</param>
