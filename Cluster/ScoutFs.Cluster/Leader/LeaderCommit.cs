@@ -135,7 +135,7 @@ internal sealed class LeaderCommit : IDisposable
     /// <summary>Mounted clients of the uncommitted state. Holder only.</summary>
     public ImmutableSortedDictionary<ulong, MountedClient> Clients { get; set; }
 
-    /// <summary>Returns whether a kernel-module node may have a session with this leader.</summary>
+    /// <summary>Returns whether a kernel-module node may have a session with this leader or succeed it.</summary>
     public Func<bool> MayHaveLinux { get; set; } = static () => false;
 
     /// <summary>Records freed metadata blocks for discard; null: not tracked.</summary>

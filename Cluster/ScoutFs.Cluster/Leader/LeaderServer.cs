@@ -85,8 +85,8 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     /// leader serves requests.</summary>
     public Func<bool> MayHaveLinux
     {
-        get => _logTrees.MayHaveLinux;
-        set => _logTrees.MayHaveLinux = _commit.MayHaveLinux = value;
+        get => _commit.MayHaveLinux;
+        set => _commit.MayHaveLinux = value;
     }
 
     /// <summary>Completes on an internal error. The leader then returns Isolated to all mounts and must be

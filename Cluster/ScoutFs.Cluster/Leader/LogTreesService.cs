@@ -45,9 +45,6 @@ internal sealed class LogTreesService
     /// <summary>Returns whether there is work that requires a mount to have no open transaction.</summary>
     public Func<bool> MustPause { get; set; } = static () => false;
 
-    /// <summary>Returns whether a kernel-module node may have a session with this leader or succeed it.</summary>
-    public Func<bool> MayHaveLinux { get; set; } = static () => false;
-
     /// <summary>Opens a mount's next transaction, or returns the one that is already open.</summary>
     /// <returns>None; Isolated if the mount has been reclaimed; Invalid for an inconsistent item; NoSpace; or a device
     /// or corruption error.</returns>
@@ -158,7 +155,7 @@ internal sealed class LogTreesService
     // kernel-module nodes: a Linux successor fails a repeated commit with EIO once the item has a newer get_trans_seq,
     // and Linux mounts retry it forever.
     private bool MayOpen(LeaderTransaction transaction, ulong rid) =>
-        _opensAhead && !MayHaveLinux() && !MustPause() && _recovery.LocksRecovered.IsCompletedSuccessfully
+        _opensAhead && !_commit.MayHaveLinux() && !MustPause() && _recovery.LocksRecovered.IsCompletedSuccessfully
         && transaction.TryLastLogTrees(rid, out var log) && log.GetTransSeq == log.CommitTransSeq
         && transaction.FreeBlocks > 2 * transaction.ReservedBlocks
         && !_mergeStart.MayBeDue(transaction, rid) && !SpaceRebalancer.IsDue(transaction, rid);
@@ -193,7 +190,7 @@ internal sealed class LogTreesService
         if (error == FsError.None)
             (error, log.DataFreed) = await transaction.FreeDataAsync(log.DataFreed, LogTreesRelease.DataBudgetBlocks);
         bool isDone = log.DataFreed.TotalLen == 0;
-        var limits = DataLimits.Of(transaction.Super, MayHaveLinux());
+        var limits = DataLimits.Of(transaction.Super, _commit.MayHaveLinux());
         if (error == FsError.None && isDone)
             (error, log, isDone) = await RefillAsync(transaction, log, limits);
         if (error == FsError.None && isDone)

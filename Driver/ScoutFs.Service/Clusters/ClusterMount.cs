@@ -77,7 +77,7 @@ internal static class ClusterMount
             Rid = rid,
             Slot = slot,
             MountPoint = plan.MountPoint,
-            Mount = plan.Options.Engine with { FileCacheBytes = plan.Options.FileCacheBytes },
+            Mount = plan.Options.Engine,
             Waiting = waiting,
             Joining = joining,
             RequiresClusterFileLocks = plan.Options.FileLocks == FileLockScope.Cluster,

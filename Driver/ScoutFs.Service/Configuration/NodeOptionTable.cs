@@ -192,8 +192,8 @@ internal static class NodeOptionTable
             "size of the write buffers for file data"),
         NodeOption.Number(
             "file_cache_mib", 0, 1 << 20,
-            (options, value) => options with { FileCacheBytes = (long)value * Mebibyte },
-            options => (ulong)(options.FileCacheBytes / Mebibyte),
+            (options, value) => options.WithEngine(engine => engine with { FileCacheBytes = (long)value * Mebibyte }),
+            options => (ulong)(options.Engine.FileCacheBytes / Mebibyte),
             "memory for readahead and, in cluster mode, for file data that was read; 0 turns both off"),
         NodeOption.Number(
             "request_timeout_s", 0, 65_535,
@@ -459,11 +459,12 @@ internal static class NodeOptionTable
     private static NodeOptions WithMemory(this NodeOptions options, int mebibytes)
     {
         long bytes = (mebibytes - 448) * Mebibyte / 9;
-        return (options with { MemoryMib = mebibytes, FileCacheBytes = bytes / 2 * 3 }).WithEngine(engine => engine with
+        return (options with { MemoryMib = mebibytes }).WithEngine(engine => engine with
         {
             ItemCacheBytes = 2 * bytes,
             BlockCacheBytes = 2 * bytes,
             DataBufferBytes = bytes,
+            FileCacheBytes = bytes / 2 * 3,
         });
     }
 

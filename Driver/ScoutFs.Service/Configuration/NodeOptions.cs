@@ -28,13 +28,10 @@ internal enum FenceKind
 internal sealed record NodeOptions
 {
     /// <summary>Options of the engine.</summary>
-    public MountOptions Engine { get; init; } = new();
+    public MountOptions Engine { get; init; } = new() { FileCacheBytes = 96 << 20 };
 
     /// <summary>Memory limit of the daemon, in MiB.</summary>
     public int MemoryMib { get; init; } = 1024;
-
-    /// <summary>Memory for readahead and, in cluster mode, for file data that was read.</summary>
-    public long FileCacheBytes { get; init; } = 96 << 20;
 
     /// <summary>Quorum slot, 0..14; null: the first that is configured.</summary>
     public int? QuorumSlot { get; init; }

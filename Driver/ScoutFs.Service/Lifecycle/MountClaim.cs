@@ -91,7 +91,7 @@ internal sealed class MountClaim(
             {
                 Rid = Rid,
                 Slot = _options.QuorumSlot,
-                Mount = _options.Engine with { FileCacheBytes = _options.FileCacheBytes, KeepsReadData = false },
+                Mount = _options.Engine with { KeepsReadData = false },
                 StampsDisks = true,
                 AcceptsOlderDisk = RunningNodes.IsCopy,
                 Fencing = (holder, token) => IsDeadAsync(holder, proof, token),

@@ -52,9 +52,6 @@ public sealed class BlockWriter : IDisposable
     /// <summary>Blocks that can still be made dirty.</summary>
     public int DirtyCapacity => _pool.CapacityBlocks - _dirty.Count;
 
-    /// <summary>The memory used by dirty blocks, in bytes.</summary>
-    public long MemoryBytes => (long)_dirty.Count * BlockPool.BlockBytes;
-
     /// <summary>Blocks that are dirty now.</summary>
     public int DirtyBlocks => _dirty.Count;
 

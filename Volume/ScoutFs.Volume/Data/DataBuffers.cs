@@ -545,7 +545,14 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         for (int minChunks = 1; result == FsError.None; minChunks = Math.Min(_pool.CapacityBlocks / 16, ContinueChunks))
         {
             lock (_gate)
-                TakeDirty(chunks, _isWaiting ? int.MaxValue : minChunks, isSync: false);
+            {
+                // A sync that waits for this writeback takes the remaining chunks itself.
+                if (_isWaiting)
+                    chunks.Clear();
+                else
+                    TakeDirty(chunks, minChunks, isSync: false);
+            }
+
             if (chunks.Count > 0)
                 result = await WriteRunsAsync(chunks, writes, mayBlock: false);
             else if (writes.TryDequeue(out var oldest))

@@ -1,9 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.Threading;
-using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
@@ -124,7 +124,7 @@ public sealed class FileCache : IDisposable
 
     /// <summary>Returns what is completed when the last loading chunk of a range has been loaded or dropped. Null if
     /// none is loading, or if a chunk is missing.</summary>
-    internal TaskCompletionSource? FindLoad(in ContentState state, ulong offset, int bytes)
+    internal PendingEvent? FindLoad(in ContentState state, ulong offset, int bytes)
     {
         lock (_lock)
         {
@@ -136,7 +136,7 @@ public sealed class FileCache : IDisposable
                 loading = piece.IsLoading ? piece : loading;
             }
 
-            return loading is null ? null : loading.Loaded ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return loading is null ? null : loading.Loaded ??= new PendingEvent();
         }
     }
 
@@ -262,7 +262,7 @@ public sealed class FileCache : IDisposable
                     Remove(piece);
             }
 
-            piece.Loaded?.SetResult();
+            piece.Loaded?.Complete();
             piece.Loaded = null;
             Release(piece);
         }
@@ -383,6 +383,6 @@ public sealed class FileCache : IDisposable
         public bool IsAhead { get; set; }
 
         /// <summary>Null unless a reader waits for the load.</summary>
-        public TaskCompletionSource? Loaded { get; set; }
+        public PendingEvent? Loaded { get; set; }
     }
 }

@@ -38,7 +38,9 @@ public sealed class LeafReader
     /// <summary>Describes the corruption after Corrupt or Stale.</summary>
     public Corruption Fault { get; private set; }
 
-    private int TreesAhead => Math.Min(MaxTreesAhead, _cache.CapacityBlocks / 8);
+    private int MaxBlocksAhead => _cache.CapacityBlocks / 8;
+
+    private int TreesAhead => Math.Min(MaxTreesAhead, MaxBlocksAhead);
 
     /// <summary>Reads the items around a key.</summary>
     /// <param name="roots">Committed roots, not older than the lock's grant and the mount's last commit.</param>
@@ -158,7 +160,7 @@ public sealed class LeafReader
     // Only trees whose leaf a scan is about to leave need their next leaves.
     private void ReadAhead(in ItemKey key, in ItemKey end, int leaves)
     {
-        leaves = Math.Min(leaves, _cache.CapacityBlocks / 8 / _trees.Count);
+        leaves = Math.Min(leaves, MaxBlocksAhead / _trees.Count);
         foreach (var leaf in _leaves)
         {
             if (leaves > 0 && leaf.End == end)

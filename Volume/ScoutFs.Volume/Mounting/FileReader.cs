@@ -131,15 +131,15 @@ internal sealed class FileReader : IDisposable
         // A load may have ended since the miss.
         bool isLoading = !isHit && cache.FindLoad(state, offset, bytes) is not null;
         isHit = isHit || (!isLoading && cache.TryRead(state, offset, target.Span[..bytes]));
-        var source = !isHit ? isLoading ? ReadSource.Loading : ReadSource.Device
-            : cache.Consume(state, offset, bytes, keeps) ? ReadSource.Prefetched
-            : ReadSource.Cached;
+        var source = isLoading ? ReadSource.Loading : ReadSource.Device;
+        if (isHit)
+            source = cache.Consume(state, offset, bytes, keeps) ? ReadSource.Prefetched : ReadSource.Cached;
         _readahead!.OnRead(state, offset, bytes, source, osReadsAhead);
         if (isHit)
             return (FsError.None, bytes);
         while (cache.FindLoad(state, offset, bytes) is { } load)
         {
-            if (await load.Task.OrCancelledAsync(cancellationToken) != FsError.None)
+            if (await load.ResolveAsync(cancellationToken) != FsError.None)
                 return (FsError.Cancelled, 0);
         }
 

@@ -76,6 +76,8 @@ public sealed class DataSpace : IPrerequisite
     /// <returns>False if the pool is empty. The operation then makes this instance its prerequisite.</returns>
     public bool TryTake(ulong ino, in InodeItem item, ulong block, ulong want, out FreeExtent extent)
     {
+        // The next transaction may not own these extents.
+        Invariant.Require(!_transaction.IsClosing);
         _idleCommits = 0;
         if (!Windows.TryTake(ino, block, want, out extent)
             && !(TryOpenWindow(ino, item, block, want) && Windows.TryTake(ino, block, want, out extent)))

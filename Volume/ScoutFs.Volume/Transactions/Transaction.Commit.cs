@@ -43,20 +43,6 @@ public sealed partial class Transaction
     // Issued by the last checkpoint, so that the items of each generation are newer than those of the one before.
     private ulong _minItemSeq;
 
-    private enum CommitPhase
-    {
-        None,
-
-        /// <summary>A checkpoint has begun, and still accepts changes.</summary>
-        Starting,
-
-        /// <summary>A checkpoint writes the frozen generation, while the next one accepts changes.</summary>
-        Checkpoint,
-
-        /// <summary>A commit ends the transaction. Nothing may change until the next one is open.</summary>
-        Closing,
-    }
-
     /// <summary>The durations of all commits, including their retries. May be read from any thread.</summary>
     public LatencyHistogram CommitTimes { get; }
 
@@ -79,6 +65,9 @@ public sealed partial class Transaction
 
     /// <summary>The number of checkpoints that have become durable.</summary>
     public long CheckpointCount { get; private set; }
+
+    /// <summary>Whether a commit that ends the transaction is running.</summary>
+    internal bool IsClosing => _phase == CommitPhase.Closing;
 
     /// <summary>What to wait for until a checkpoint's file data is durable; null if it is.</summary>
     internal PendingEvent? FrozenData { get; private set; }
@@ -134,7 +123,7 @@ public sealed partial class Transaction
     {
         bool mayMeanNext;
         lock (_gate)
-            mayMeanNext = _phase == CommitPhase.Closing && (_isCommitSent || _durable.Task.IsCompleted);
+            mayMeanNext = IsClosing && (_isCommitSent || _durable.Task.IsCompleted);
         if (await CommitAsync(CancellationToken.None) == FsError.None && mayMeanNext)
             _ = await CommitAsync(CancellationToken.None);
     }

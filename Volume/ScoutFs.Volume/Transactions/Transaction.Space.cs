@@ -74,7 +74,7 @@ public sealed partial class Transaction
         {
             if (IsIsolated)
                 return FsError.Isolated;
-            if (_phase != CommitPhase.Closing && DataSpace.FreeBlocks >= DataSpace.RefillThreshold)
+            if (!IsClosing && DataSpace.FreeBlocks >= DataSpace.RefillThreshold)
                 return FsError.None;
 
             // Only one refill runs at a time, and never concurrently with a commit, which waits for it.

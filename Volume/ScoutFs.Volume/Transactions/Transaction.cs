@@ -157,7 +157,7 @@ public sealed partial class Transaction : IDisposable
     public HoldResult TryHold(bool isAllocating)
     {
         _hasConcurrentWriters |= IsCommitting && !_durable.Task.IsCompleted;
-        if (_phase == CommitPhase.Closing || TransSeq == 0 || IsIsolated)
+        if (IsClosing || TransSeq == 0 || IsIsolated)
             return HoldResult.Again;
         if (isAllocating && IsMetaLow)
             return HoldResult.NoSpace;

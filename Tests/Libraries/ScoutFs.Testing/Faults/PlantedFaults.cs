@@ -558,7 +558,9 @@ internal static class PlantedFaults
             "A commit opens the next transaction, so that a Linux successor rejects its repetition.",
             "LinuxSuccessorTests",
             new SourceChange(
-                LogTrees, "_opensAhead && !MayHaveLinux()", "_opensAhead && (PLANTED || !MayHaveLinux())")),
+                LogTrees,
+                "_opensAhead && !_commit.MayHaveLinux()",
+                "_opensAhead && (PLANTED || !_commit.MayHaveLinux())")),
         new(
             "C-1",
             "Nodes compare only the metadata disk, so that one with a clone of the data disk joins.",
