@@ -110,7 +110,8 @@ public sealed partial class RawBlockDevice
     }
 
     /// <summary>The device as <see cref="IBlockDevice.Blocking"/> describes it.</summary>
-    /// <remarks>Where a <see cref="BlockingAllowance"/> refuses, the request is asynchronous.</remarks>
+    /// <remarks>Where a <see cref="BlockingAllowance"/> refuses, the request is asynchronous. So is each
+    /// write-through write; see <see cref="TransferThreads"/>.</remarks>
     private sealed class BlockingView(RawBlockDevice device) : IBlockDevice
     {
         // Separate, because a disk with a cache is quick for some kinds of request and slow for others.
@@ -151,7 +152,7 @@ public sealed partial class RawBlockDevice
         public ValueTask<FsError> WriteAsync(
             long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
         {
-            if (!_writes.TryBegin(out long start))
+            if (IsWriteThrough || !_writes.TryBegin(out long start))
                 return device.WriteAsync(offsetBytes, buffer, cancellationToken);
             var error = device.Check(offsetBytes, buffer.Span, isWrite: true, cancellationToken);
             error = error == FsError.None ? device.ChangeHere(new(offsetBytes, Source: buffer)) : error;
@@ -162,7 +163,7 @@ public sealed partial class RawBlockDevice
         public ValueTask<FsError> WriteAsync(
             long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken)
         {
-            if (!_writes.TryBegin(out long start))
+            if (IsWriteThrough || !_writes.TryBegin(out long start))
                 return device.WriteAsync(offsetBytes, buffers, cancellationToken);
             var error = device.Check(offsetBytes, buffers, cancellationToken);
             error = error == FsError.None ? device.ChangeHere(new(offsetBytes, Sources: buffers)) : error;

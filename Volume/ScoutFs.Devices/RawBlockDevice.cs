@@ -55,7 +55,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         Blocking = this;
         if (OperatingSystem.IsLinux())
         {
-            _threads = new TransferThreads(path, note is null ? handle : null, RunHere);
+            _threads = new TransferThreads(path, note is null ? handle : null, IsWriteThrough, RunHere);
             Blocking = new BlockingView(this);
         }
     }

@@ -35,8 +35,11 @@ internal readonly record struct TransferRequest(
 /// </remarks>
 /// <param name="name">Name of the device.</param>
 /// <param name="direct">Its O_DIRECT handle, for use with <see cref="LinuxTransferBatch"/>; otherwise null.</param>
+/// <param name="isWriteThrough">Whether that handle has O_DSYNC. Even a single write is then a batch, because Linux
+/// follows each synchronous FUA write with a flush of the whole disk cache.</param>
 /// <param name="run">Performs a request synchronously.</param>
-internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<TransferRequest, FsError> run)
+internal sealed class TransferThreads(
+    string name, SafeFileHandle? direct, bool isWriteThrough, Func<TransferRequest, FsError> run)
 {
     // Sufficient queue depth: sixteen 1 MiB requests saturate any disk.
     private const int MaxThreads = 16;
@@ -145,6 +148,9 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
         return true;
     }
 
+    private bool NeedsBatch(in TransferRequest request) => isWriteThrough && Volatile.Read(ref _hasBatches)
+        && request is { Source: not null } or { Sources: not null } && LinuxTransferBatch.Accepts(request);
+
     private FsError RunHere(in TransferRequest request) => run(request);
 
     private void GiveUpBatches()
@@ -179,7 +185,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
 
         public void Run()
         {
-            if (Taken.Count == 1 || !TryRunTogether())
+            if ((Taken.Count == 1 && !_owner.NeedsBatch(Taken[0].Request)) || !TryRunTogether())
                 Taken.ForEach(static transfer => transfer.Run());
             Taken.Clear();
         }

@@ -118,6 +118,9 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     /// <summary>Decides when log merges start.</summary>
     internal LogMergeStart MergeStart => _mergeStart;
 
+    /// <summary>The cache of the metadata device.</summary>
+    internal BlockCache Cache => _commit.Cache;
+
     /// <summary>Frees the log trees that have been merged.</summary>
     internal LogTreeFreer LogTreeFreer => _logFreeing;
 

@@ -182,6 +182,9 @@ internal sealed class LogTreesService
             error = await transaction.OpenAsync();
         if (log.MetaFreed.TotalNr >= minGivenBlocks)
         {
+            // The mount has written both lists, so read them concurrently.
+            if (LeaderCommit.IsShort(log.MetaAvail, transaction.MountListBlocks))
+                _commit.Cache.Prefetch(log.MetaAvail.Ref, BlockMagic.AllocList);
             if (error == FsError.None)
                 error = await transaction.ReclaimListAsync(log.MetaFreed);
             log.MetaFreed = default;

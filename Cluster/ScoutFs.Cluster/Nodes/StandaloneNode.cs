@@ -284,6 +284,7 @@ public sealed class StandaloneNode : IMountedNode
             },
         };
         _mount.Trim = TrimAsync;
+        _mount.Cache.ShareWith(leader.Cache);
         var messages = new MountMessageDispatcher(_mount);
         _channel.Attach(messages, messages);
         var address = super.QuorumConfig.Slots[slot];

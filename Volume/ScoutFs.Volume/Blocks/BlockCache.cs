@@ -45,6 +45,7 @@ public sealed class BlockCache : IDisposable
     private readonly Dictionary<ulong, (ulong Seq, BlockMagic Magic, Task<BlockReadResult> Done)> _loads = [];
     private int _clockHand;
     private bool _isDisposed;
+    private volatile BlockCache? _peer;
 
     // Non-null while a caller waits for a slot. Set under _mutex; cleared without it.
     private TaskCompletionSource<FsError>? _slotFreed;
@@ -175,6 +176,8 @@ public sealed class BlockCache : IDisposable
     }
 
     /// <summary>Waits until a slot is neither leased nor loading. Another caller may take the slot first.</summary>
+    /// <remarks>While reads are in flight, it also waits for the next of them if less than a quarter of the slots is
+    /// free: a caller that needs several would fail again at once.</remarks>
     /// <returns>None or Cancelled.</returns>
     public async ValueTask<FsError> WaitForSlotAsync(CancellationToken cancellationToken)
     {
@@ -191,7 +194,7 @@ public sealed class BlockCache : IDisposable
                 _ = Interlocked.Exchange(ref _slotFreed, slotFreed);
             }
 
-            if (HasFreeSlot())
+            if (HasFreeSlots(_loads.Count == 0 ? 1 : _slots.Length / 4))
                 return FsError.None;
             waiting = slotFreed.Task;
         }
@@ -247,6 +250,10 @@ public sealed class BlockCache : IDisposable
         }
     }
 
+    /// <summary>Makes two caches of one device copy missing blocks from each other before they read the device.
+    /// </summary>
+    public void ShareWith(BlockCache peer) => (_peer, peer._peer) = (peer, this);
+
     /// <summary>Raises the limit on valid blknos after the volume has grown.</summary>
     public void Grow(ulong totalMetaBlocks)
     {
@@ -260,14 +267,8 @@ public sealed class BlockCache : IDisposable
     /// <summary>Evicts every block that is not leased, so that later lookups read from the device.</summary>
     public void DropClean()
     {
-        lock (_mutex)
-        {
-            foreach (var slot in _slots)
-            {
-                if (!slot.IsLoading && Volatile.Read(ref slot.LeaseCount) == 0)
-                    Forget(slot);
-            }
-        }
+        DropOwn();
+        _peer?.DropOwn();
     }
 
     /// <summary>Frees the memory. All leases must have been released. Reads in flight free their slots on
@@ -298,11 +299,23 @@ public sealed class BlockCache : IDisposable
             Interlocked.Exchange(ref _slotFreed, null)?.SetResult(FsError.None);
     }
 
-    private bool HasFreeSlot()
+    private void DropOwn()
+    {
+        lock (_mutex)
+        {
+            foreach (var slot in _slots)
+            {
+                if (!slot.IsLoading && Volatile.Read(ref slot.LeaseCount) == 0)
+                    Forget(slot);
+            }
+        }
+    }
+
+    private bool HasFreeSlots(int count)
     {
         foreach (var slot in _slots)
         {
-            if (!slot.IsLoading && Volatile.Read(ref slot.LeaseCount) == 0)
+            if (!slot.IsLoading && Volatile.Read(ref slot.LeaseCount) == 0 && --count == 0)
                 return true;
         }
 
@@ -368,6 +381,13 @@ public sealed class BlockCache : IDisposable
         BlockMagic magic,
         TaskCompletionSource<BlockReadResult> done)
     {
+        if (_peer?.TryCopy(blockRef, magic, slot.Block.GetSpan()) == true)
+        {
+            Complete(slot, blockRef, magic, isValid: true, isRead: false);
+            done.SetResult(default);
+            return;
+        }
+
         BlockReadResult result;
         try
         {
@@ -389,6 +409,17 @@ public sealed class BlockCache : IDisposable
         done.SetResult(result);
     }
 
+    private bool TryCopy(in BlockRef blockRef, BlockMagic magic, Span<byte> target)
+    {
+        lock (_mutex)
+        {
+            if (_isDisposed || !_byBlkno.TryGetValue(blockRef.Blkno, out var slot) || !Matches(slot, blockRef, magic))
+                return false;
+            slot.Block.GetSpan().CopyTo(target);
+            return true;
+        }
+    }
+
     private void CountFailure(FsError error, BlockMagic magic)
     {
         if (error is FsError.None or FsError.Corrupt)
@@ -402,11 +433,11 @@ public sealed class BlockCache : IDisposable
         });
     }
 
-    private void Complete(CachedBlock slot, in BlockRef blockRef, BlockMagic magic, bool isValid)
+    private void Complete(CachedBlock slot, in BlockRef blockRef, BlockMagic magic, bool isValid, bool isRead = true)
     {
         lock (_mutex)
         {
-            BlocksRead++;
+            BlocksRead += isRead ? 1 : 0;
             slot.IsLoading = false;
             _ = _loads.Remove(blockRef.Blkno);
             NotifySlotFreed();

@@ -130,6 +130,8 @@ public sealed class BlockWriter : IDisposable
         _order.Clear();
         _order.AddRange(_dirty.Keys);
         _order.Sort();
+        foreach (var dirty in _dirty.Values)
+            Seal(dirty.Block.GetSpan());
         var result = FsError.None;
         for (int i = 0; i < _order.Count && result == FsError.None;)
         {
@@ -141,7 +143,7 @@ public sealed class BlockWriter : IDisposable
             var vector = isLast ? _lastVector : new List<ReadOnlyMemory<byte>>(end - i);
             vector.Clear();
             for (; i < end; i++)
-                vector.Add(Seal(_dirty[_order[i]]));
+                vector.Add(_dirty[_order[i]].Block.Memory);
             long offset = (long)(first * FormatConstants.LargeBlockBytes);
             if (isLast && mayBlock)
                 result = await _device.Blocking.WriteAsync(offset, vector, cancellationToken);
@@ -163,9 +165,16 @@ public sealed class BlockWriter : IDisposable
     /// <summary>Copies all dirty blocks into a cache and drops them. They must have been written already.</summary>
     public void MoveTo(BlockCache cache)
     {
+        CopyTo(cache);
+        Forget();
+    }
+
+    /// <summary>Copies all dirty blocks into a cache. Their write must have started, and they must not change
+    /// again.</summary>
+    public void CopyTo(BlockCache cache)
+    {
         foreach (var dirty in _dirty.Values)
             cache.Adopt(dirty.Block.GetSpan());
-        Forget();
     }
 
     /// <summary>Drops all dirty blocks, either after a commit or to abort.</summary>
@@ -183,12 +192,7 @@ public sealed class BlockWriter : IDisposable
         _pool.Dispose();
     }
 
-    private static ReadOnlyMemory<byte> Seal(CachedBlock dirty)
-    {
-        var block = dirty.Block.GetSpan();
-        Disk.Ref<BlockHeader>(block).Crc = Crc32C.Compute(block[4..]);
-        return dirty.Block.Memory;
-    }
+    private static void Seal(Span<byte> block) => Disk.Ref<BlockHeader>(block).Crc = Crc32C.Compute(block[4..]);
 
     private void Return(CachedBlock dirty)
     {

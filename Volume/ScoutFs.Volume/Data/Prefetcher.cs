@@ -56,14 +56,20 @@ internal sealed class Prefetcher(OperationRunner runner, FileIoContext data, Fil
     /// <returns>The start of the first chunk that cannot be read now, or an offset at or past the end.</returns>
     public ulong Add(ref Batch? batch, in ContentState state, ulong from, ulong end)
     {
-        for (; from < end; from += FileCache.PieceBytes)
+        while (from < end)
         {
             if (cache.Has(state, from / FileCache.PieceBytes))
+            {
+                from += FileCache.PieceBytes;
                 continue;
+            }
+
             batch ??= TryBegin();
-            if (batch is null || !TryAdd(batch, state, from))
+            ulong reached = batch is null ? from : AddRun(batch, state, from, end);
+            if (reached == from)
                 break;
-            if (batch.Chunks.Count < BatchChunks && batch.RequestCount < MaxRequests / 4)
+            from = reached;
+            if (!batch!.IsFull)
                 continue;
             Submit(batch);
             batch = null;
@@ -131,32 +137,36 @@ internal sealed class Prefetcher(OperationRunner runner, FileIoContext data, Fil
         }
     }
 
-    private bool TryAdd(Batch batch, in ContentState state, ulong offset)
+    // Adds consecutive uncached chunks, and takes the mount-wide lock once for all of them. Returns their end.
+    private ulong AddRun(Batch batch, in ContentState state, ulong from, ulong end)
     {
-        if (cache.Rent() is not { } block)
-            return false;
+        int bytes = (int)Math.Min(
+            (end - from + FileCache.PieceBytes - 1) / FileCache.PieceBytes, (ulong)(BatchChunks - batch.Chunks.Count))
+            * FileCache.PieceBytes;
         var held = new HeldLockOperation<ReadOperation>(
             runner.Locks,
             state.Ino,
-            new ReadOperation(state.Ino, offset, block.Memory, batch.Parts, waits: false, data, holdsBlocks: false));
-        bool hasRun = runner.TryRead(ref held);
-        if (!hasRun || held.Error != FsError.None || held.Inner.State != state)
+            new ReadOperation(state.Ino, from, default, batch.Parts, waits: false, data) { MappedBytes = bytes });
+        if (!runner.TryRead(ref held))
         {
-            cache.Relinquish(block);
-            if (!hasRun)
-                LoadItems(state.Ino, new TouchExtentsOperation(state.Ino, offset));
-            return false;
+            LoadItems(state.Ino, new TouchExtentsOperation(state.Ino, from, from + (ulong)bytes));
+            return from;
         }
 
-        DeviceReader.ClearHoles(batch.Parts, block.Memory);
-        foreach (var part in batch.Parts)
+        if (held.Error != FsError.None || held.Inner.State != state)
+            return from;
+        ulong mapped = from + (ulong)held.Inner.Bytes;
+        ulong at = from;
+        for (; at < mapped && Math.Min(state.Size, at + FileCache.PieceBytes) <= mapped; at += FileCache.PieceBytes)
         {
-            int bytes = (int)FileIoContext.BlocksOf((ulong)part.Bytes) * FormatConstants.SmallBlockBytes;
-            batch.AddRead(part.DeviceOffset, block.Memory.Slice(part.TargetOffset, bytes));
+            ulong nr = at / FileCache.PieceBytes;
+            if (batch.IsFull || cache.Has(state, nr) || cache.Rent() is not { } block)
+                break;
+            batch.AddParts((int)(at - from), block.Memory);
+            batch.Chunks.Add((cache.BeginLoad(state, nr, block), held.RelocationCount));
         }
 
-        batch.Chunks.Add((cache.BeginLoad(state, offset / FileCache.PieceBytes, block), held.RelocationCount));
-        return true;
+        return at;
     }
 
     private async Task RunAsync(Batch batch)
@@ -248,7 +258,7 @@ internal sealed class Prefetcher(OperationRunner runner, FileIoContext data, Fil
         /// <summary>The chunks being loaded.</summary>
         public List<(FileCache.Piece Chunk, int RelocationCount)> Chunks { get; } = [];
 
-        /// <summary>Scratch space for the parts of one chunk.</summary>
+        /// <summary>Scratch space for the parts of one run of chunks.</summary>
         public List<DeviceRead> Parts { get; } = [];
 
         /// <summary>The first <see cref="RequestCount"/> are in use.</summary>
@@ -260,8 +270,38 @@ internal sealed class Prefetcher(OperationRunner runner, FileIoContext data, Fil
         /// <summary>The requests in flight.</summary>
         public Queue<Task<bool>> Reads { get; } = new();
 
-        /// <summary>Adds a read, to the last request if it continues that on the device.</summary>
-        public void AddRead(long offset, Memory<byte> buffer)
+        /// <summary>Whether it must be submitted before another chunk is added.</summary>
+        public bool IsFull => Chunks.Count == BatchChunks || RequestCount >= MaxRequests / 4;
+
+        /// <summary>Zeroes the holes of one chunk, and adds the reads of its other parts.</summary>
+        /// <param name="start">The chunk's offset in the range that <see cref="Parts"/> describes.</param>
+        /// <param name="chunk">Its memory.</param>
+        public void AddParts(int start, Memory<byte> chunk)
+        {
+            foreach (var part in Parts)
+            {
+                int from = Math.Max(start, part.TargetOffset);
+                int bytes = Math.Min(start + chunk.Length, part.TargetOffset + part.Bytes) - from;
+                if (bytes <= 0)
+                    continue;
+                var blocks = chunk.Slice(
+                    from - start, (int)FileIoContext.BlocksOf((ulong)bytes) * FormatConstants.SmallBlockBytes);
+                if (part.DeviceOffset == DeviceRead.Hole)
+                    blocks.Span.Clear();
+                else
+                    AddRead(part.DeviceOffset + from - part.TargetOffset, blocks);
+            }
+        }
+
+        /// <summary>Empties the batch.</summary>
+        public void Clear()
+        {
+            Chunks.Clear();
+            RequestCount = 0;
+        }
+
+        // Extends the last request if the read continues it on the device.
+        private void AddRead(long offset, Memory<byte> buffer)
         {
             if (RequestCount == 0 || Requests[RequestCount - 1].End != offset)
             {
@@ -273,13 +313,6 @@ internal sealed class Prefetcher(OperationRunner runner, FileIoContext data, Fil
 
             Requests[RequestCount - 1].Buffers.Add(buffer);
             Requests[RequestCount - 1].End = offset + buffer.Length;
-        }
-
-        /// <summary>Empties the batch.</summary>
-        public void Clear()
-        {
-            Chunks.Clear();
-            RequestCount = 0;
         }
     }
 
@@ -296,14 +329,14 @@ internal sealed class Prefetcher(OperationRunner runner, FileIoContext data, Fil
         public List<Memory<byte>> Buffers { get; } = [];
     }
 
-    // Reads the inode and the extents of one chunk into the item cache.
-    private readonly struct TouchExtentsOperation(ulong ino, ulong offset) : IOperation
+    // Reads the inode and the extents of a range into the item cache.
+    private readonly struct TouchExtentsOperation(ulong ino, ulong offset, ulong end) : IOperation
     {
         public FsError Error => FsError.None;
 
         public bool Attempt(OperationContext context) =>
             InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error)
-            && (error != FsError.None || FileExtents.Touch(
-                context, inode, FileIoContext.BlocksOf(offset), FileIoContext.BlocksOf(offset + FileCache.PieceBytes)));
+            && (error != FsError.None
+                || FileExtents.Touch(context, inode, FileIoContext.BlocksOf(offset), FileIoContext.BlocksOf(end)));
     }
 }

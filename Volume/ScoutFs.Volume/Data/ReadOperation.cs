@@ -31,8 +31,6 @@ public readonly record struct DeviceRead(int TargetOffset, long DeviceOffset, in
 /// <param name="waits">True to wait for offline data to be staged; false to fail with Offline.</param>
 /// <param name="data">The mount's file I/O context.</param>
 /// <param name="accessed">The time to record as atime, or null to leave atime unchanged.</param>
-/// <param name="holdsBlocks">False to omit <c>BeginRead</c>. The caller must then discard the data unless the file
-/// still has the same state after the reads.</param>
 public struct ReadOperation(
     ulong ino,
     ulong offset,
@@ -40,10 +38,14 @@ public struct ReadOperation(
     List<DeviceRead> reads,
     bool waits,
     FileIoContext data,
-    Timespec? accessed = null,
-    bool holdsBlocks = true) : IOperation
+    Timespec? accessed = null) : IOperation
 {
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
+
+    /// <summary>If not 0, the operation only lists the parts of this many bytes, and ignores the target. It stops at
+    /// the first block that is buffered or offline, and omits <c>BeginRead</c>: the caller must discard the data unless
+    /// the file still has the same state after the reads.</summary>
+    public int MappedBytes { get; init; }
 
     /// <summary>None; NotFound, IsDirectory, Invalid, Offline, Corrupt.</summary>
     public FsError Error { get; private set; }
@@ -63,21 +65,26 @@ public struct ReadOperation(
         Error = error != FsError.None ? error : InodeAccess.CheckRegular(inode.Item);
         State = ContentState.Of(ino, inode.Item, inode.Lock.RefreshGeneration);
         ulong size = inode.Item.Size;
-        if (Error != FsError.None || offset >= size || target.IsEmpty)
+        bool isMapping = MappedBytes > 0;
+        ulong length = (ulong)(isMapping ? MappedBytes : target.Length);
+        if (Error != FsError.None || offset >= size || length == 0)
             return true;
-        ulong end = Math.Min(size, offset + Math.Min((ulong)target.Length, ulong.MaxValue - offset));
+        ulong end = Math.Min(size, offset + Math.Min(length, ulong.MaxValue - offset));
         ulong endBlock = ((end - 1) / BlockBytes) + 1;
         if (inode.Item.OfflineBlocks != 0UL)
         {
             if (!OfflineExtents.FindFirst(context, inode, offset / BlockBytes, endBlock, out ulong offline))
                 return false;
-            if (offline != ulong.MaxValue && !waits)
+            if (offline != ulong.MaxValue && isMapping)
+            {
+                end = Math.Max(offset, offline * BlockBytes);
+            }
+            else if (offline != ulong.MaxValue && !waits)
             {
                 Error = FsError.Offline;
                 return true;
             }
-
-            if (offline != ulong.MaxValue)
+            else if (offline != ulong.MaxValue)
             {
                 context.Need(data.Waiters.Add(ino, offline, DataWaitOp.Read), releasesLocks: true);
                 return false;
@@ -96,23 +103,23 @@ public struct ReadOperation(
             if (at >= end)
                 break;
             ulong to = Math.Min(end, extent.End * BlockBytes);
-            if (extent.IsOnline)
-                Map(extent, at, to);
-            else
+            if (!extent.IsOnline)
                 AddHole(at, to);
+            else if (Map(extent, at, to) is var reached && reached < to)
+                end = reached;
             at = to;
         }
 
         Bytes = (int)(end - offset);
-        if (holdsBlocks && reads.Exists(static read => read.DeviceOffset != DeviceRead.Hole))
+        if (!isMapping && reads.Exists(static read => read.DeviceOffset != DeviceRead.Hole))
             data.BeginRead(ino);
         if (accessed is { } now)
             context.AccessTimes.Note(ino, inode.Item, now);
         return true;
     }
 
-    // Copies buffered blocks and turns runs of other blocks into device reads.
-    private readonly void Map(in DataExtent extent, ulong at, ulong to)
+    // Copies buffered blocks and turns runs of other blocks into device reads. Returns where it stopped.
+    private readonly ulong Map(in DataExtent extent, ulong at, ulong to)
     {
         while (at < to)
         {
@@ -123,10 +130,14 @@ public struct ReadOperation(
             int targetOffset = (int)(at - offset);
             if (absent > 0)
                 AddRead(new DeviceRead(targetOffset, ((long)blkno * BlockBytes) + skip, length));
+            else if (MappedBytes > 0)
+                break;
             else if (data.Buffers.TryGet(blkno, out var block))
                 block.Slice(skip, length).CopyTo(target.Span[targetOffset..]);
             at += (ulong)length;
         }
+
+        return at;
     }
 
     private readonly void AddHole(ulong from, ulong end)

@@ -51,6 +51,7 @@ public sealed class ItemCache
     private readonly ItemPage?[] _fingers = new ItemPage?[1 << FingerBits];
     private long _changeStamp;
     private long _dirtyMemoryBytes;
+    private int _frozenPages;
     private long _freeBytes;
     private long _pathStamp;
     private ItemNode? _root;
@@ -66,8 +67,8 @@ public sealed class ItemCache
     /// <summary>Entries that the next commit has to write.</summary>
     public int DirtyCount { get; private set; }
 
-    /// <summary>Pages with dirty or frozen entries.</summary>
-    public int DirtyPages => _dirtyPages.Count;
+    /// <summary>An upper bound on the pages with dirty entries.</summary>
+    public int DirtyPages => _dirtyPages.Count - _frozenPages;
 
     /// <summary>An upper bound on the size of the dirty entries' values, in bytes.</summary>
     public long DirtyBytes { get; private set; }
@@ -293,6 +294,7 @@ public sealed class ItemCache
         {
             var page = _dirtyPages[i];
             page.DirtyIndex = i;
+            SetOnlyFrozen(page, true);
             for (int index = 0; index < page.Count; index++)
             {
                 ref var slot = ref page.Slots[index];
@@ -506,7 +508,14 @@ public sealed class ItemCache
         page.DirtyCount += slot.Has(ItemState.Frozen) ? 0 : 1;
         slot.State |= ItemState.Dirty;
         DirtyCount++;
+        SetOnlyFrozen(page, false);
         ListDirty(page);
+    }
+
+    private void SetOnlyFrozen(ItemPage page, bool value)
+    {
+        _frozenPages += (value ? 1 : 0) - (page.IsOnlyFrozen ? 1 : 0);
+        page.IsOnlyFrozen = value;
     }
 
     private void Clean(ItemPage page, int index)
@@ -544,6 +553,7 @@ public sealed class ItemCache
 
     private void UnlistDirty(ItemPage page)
     {
+        SetOnlyFrozen(page, false);
         _counters.AddGated(Counter.ItemPageClearDirty);
         _dirtyMemoryBytes -= page.MemoryBytes;
         var last = _dirtyPages[^1];

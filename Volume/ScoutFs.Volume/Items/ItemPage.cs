@@ -99,6 +99,9 @@ internal sealed class ItemPage
     /// <summary>Entries that are dirty or frozen.</summary>
     public int DirtyCount;
 
+    /// <summary>Whether the page has frozen entries, and none has become dirty since they were frozen.</summary>
+    public bool IsOnlyFrozen;
+
     /// <summary>Whether the page was used since the clock hand last passed it.</summary>
     public bool IsAccessed;
 

@@ -517,7 +517,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             lock (_gate)
                 committed = last = Transaction.ChangeCount;
             Counters.Add(Counter.TransCommitTimer);
-            _ = await Transaction.CommitAsync(CancellationToken.None);
+            await Transaction.CommitBesideWritersAsync();
         }
     }
 

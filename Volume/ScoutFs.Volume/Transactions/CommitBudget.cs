@@ -33,6 +33,12 @@ internal sealed class CommitBudget(ItemCache items, LogTreeWriter writer, Counte
 
     private long LogBlocks => _checkpoint?.LogBlocks ?? writer.LogBlocks;
 
+    /// <summary>Whether the generation takes much longer to write than a few round trips.</summary>
+    public bool IsLarge => Exceeds(sixteenths: 1);
+
+    /// <summary>Whether the generation is about to reach the size at which it accepts no more changes.</summary>
+    public bool IsNearlyFull => Exceeds(sixteenths: 14);
+
     /// <summary>Counts on what a checkpoint leaves, until <see cref="EndCheckpoint"/>.</summary>
     public void BeginCheckpoint(int neededBlocks, int spareBlocks, int lentExtents) =>
         _checkpoint = (spareBlocks, writer.LogBlocks + neededBlocks, lentExtents);
@@ -51,8 +57,7 @@ internal sealed class CommitBudget(ItemCache items, LogTreeWriter writer, Counte
     {
         bool isAvailLow = neededBlocks > (_checkpoint?.SpareBlocks ?? writer.AvailableBlocks);
         bool isFreedHigh = neededBlocks > (_checkpoint?.SpareBlocks ?? writer.FreedListSlots);
-        bool isLarge = items.DirtyCount > MaxDirtyItems || items.DirtyBytes > MaxDirtyBytes
-            || LikelyBlocks() > LikelyMaxBlocks
+        bool isLarge = Exceeds(sixteenths: 16)
             || neededBlocks > LogTreeWriter.CapacityBlocks - (_checkpoint is null ? writer.DirtyBlocks : 0);
         if (!isAvailLow && !isFreedHigh && !isLarge)
             return false;
@@ -64,6 +69,9 @@ internal sealed class CommitBudget(ItemCache items, LogTreeWriter writer, Counte
             isAvailLow || isFreedHigh ? Counter.TransCommitMetaAllocLow : Counter.TransCommitDirtyMetaFull);
         return true;
     }
+
+    private bool Exceeds(int sixteenths) => items.DirtyCount > MaxDirtyItems / 16 * sixteenths
+        || items.DirtyBytes > MaxDirtyBytes / 16 * sixteenths || LikelyBlocks() > LikelyMaxBlocks / 16 * sixteenths;
 
     // Returns the smaller of two bounds. By pages: a page's items span two leaves and modify one parent, and each blind
     // write may land in a different leaf. By log size: each log block is copied and split once, and new items fill new

@@ -83,6 +83,10 @@ internal sealed class LogTreeWriter : IDisposable
     {
         if (log.ItemRoot.Ref.IsNone)
             LogBlocks = 0;
+
+        // The next commit needs the list first, so do not make it wait for one that the leader has refilled.
+        if (!_log.MetaAvail.Ref.IsNone && log.MetaAvail.Ref.Seq != _log.MetaAvail.Ref.Seq)
+            _cache.Prefetch(log.MetaAvail.Ref, BlockMagic.AllocList);
         _log = log;
         _lent.Clear();
         LentBlocks = 0;
@@ -126,19 +130,22 @@ internal sealed class LogTreeWriter : IDisposable
         return Describe(error);
     }
 
-    /// <summary>Makes the dirty blocks durable. May be repeated after an error.</summary>
+    /// <summary>Makes the dirty blocks durable, and caches them. May be repeated after an error.</summary>
     /// <param name="mayBlock">Whether the calling thread has nothing else to do meanwhile.</param>
     public async Task<FsError> WriteAsync(bool mayBlock)
     {
-        var error = await _writer.WriteAllAsync(mayBlock, CancellationToken.None);
+        var writing = _writer.WriteAllAsync(mayBlock, CancellationToken.None);
+
+        // Before the leader learns of the blocks: one in this process copies them from the cache.
+        _writer.CopyTo(_cache);
+        var error = await writing;
         return error == FsError.None ? await _device.Blocking.FlushOwnWritesAsync(CancellationToken.None) : error;
     }
 
-    /// <summary>Moves the written blocks to the cache. The leader may reference them, so later changes copy
-    /// them.</summary>
+    /// <summary>Drops the written blocks. The leader may reference them, so later changes copy them.</summary>
     public void Seal()
     {
-        _writer.MoveTo(_cache);
+        _writer.Forget();
         _allocator = null;
     }
 

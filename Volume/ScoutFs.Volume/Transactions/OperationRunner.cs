@@ -26,6 +26,9 @@ public sealed class OperationRunner
     // slots.
     private const int MaxWaits = 1000;
 
+    // What an operation may have read into the item cache before it waits for its next read.
+    private const long ItemBytesPerFill = 4 * BlockPool.BlockBytes;
+
     private readonly BlockCache _cache;
     private readonly ILeader _leader;
     private readonly Stack<OperationContext> _contexts = new();
@@ -37,6 +40,10 @@ public sealed class OperationRunner
     private ulong _rootsGrantStamp;
     private ulong _rootsCommitStamp;
     private bool _hasRoots;
+
+    // Guarded by Gate: the reads into the item cache, and those of them that wait for their turn.
+    private readonly LinkedList<PendingEvent> _queuedFills = [];
+    private int _fillCount;
 
     /// <summary>Creates a runner; <see cref="Transaction"/> and <see cref="Locks"/> are set before the first
     /// operation.</summary>
@@ -231,7 +238,7 @@ public sealed class OperationRunner
 
             context.Finish();
             _contexts.Push(context);
-            Items.Shrink(ItemBytes, ShrinkSteps);
+            ShrinkItems();
         }
         catch (Exception exception)
         {
@@ -240,6 +247,9 @@ public sealed class OperationRunner
 
         return true;
     }
+
+    // In a small cache, many concurrent operations would evict each other's items, and none would ever have all.
+    private void ShrinkItems() => Items.Shrink(Math.Max(ItemBytes, _fillCount * ItemBytesPerFill), ShrinkSteps);
 
     private FsError Poison(Exception exception)
     {
@@ -254,6 +264,27 @@ public sealed class OperationRunner
     internal async ValueTask<FsError> FillAsync(
         ClusterLock clusterLock, ItemKey key, CancellationToken cancellationToken)
     {
+        // The block cache must have slots for several blocks of each reader, or later ones starve.
+        PendingEvent? turn = null;
+        lock (Gate)
+        {
+            if (++_fillCount > Math.Max(_cache.CapacityBlocks / 8, 1))
+                _ = _queuedFills.AddLast(turn = new PendingEvent());
+        }
+
+        if (turn is not null && await turn.ResolveAsync(cancellationToken) != FsError.None)
+        {
+            lock (Gate)
+            {
+                // Unless its turn has come meanwhile, which it must pass on.
+                if (_queuedFills.Remove(turn))
+                {
+                    _fillCount--;
+                    return FsError.Cancelled;
+                }
+            }
+        }
+
         (LeafReader Reader, ItemBatch Batch) tools;
         lock (Gate)
         {
@@ -261,10 +292,23 @@ public sealed class OperationRunner
                 tools = (new LeafReader(_cache, _scans), new ItemBatch());
         }
 
-        var error = await FillWithAsync(tools.Reader, tools.Batch, clusterLock, key, cancellationToken);
-        lock (Gate)
-            _readers.Push(tools);
-        return error;
+        try
+        {
+            return await FillWithAsync(tools.Reader, tools.Batch, clusterLock, key, cancellationToken);
+        }
+        finally
+        {
+            lock (Gate)
+            {
+                _readers.Push(tools);
+                _fillCount--;
+                if (_queuedFills.First is { } next)
+                {
+                    _queuedFills.Remove(next);
+                    next.Value.Complete();
+                }
+            }
+        }
     }
 
     private async ValueTask<FsError> FillWithAsync(
@@ -315,7 +359,7 @@ public sealed class OperationRunner
                     continue;
                 }
 
-                Items.Shrink(ItemBytes, ShrinkSteps);
+                ShrinkItems();
                 Items.Fill(start, end, batch);
                 return FsError.None;
             }

@@ -116,6 +116,26 @@ public sealed partial class Transaction
         }
     }
 
+    /// <summary>Ends the transaction when nothing waits for that. A large generation is written by a checkpoint first,
+    /// so writers stop only for the commit of what they add meanwhile. May be called with the mount lock held.</summary>
+    internal async Task CommitBesideWritersAsync()
+    {
+        Task<FsError>? checkpoint = null;
+        ulong seq;
+        lock (_gate)
+        {
+            seq = TransSeq;
+            if (_running is null && !IsIsolated && (_budget.IsLarge || _dataWriteback.MemoryBytes > MaxDeferredBytes))
+            {
+                _hasConcurrentWriters = true;
+                checkpoint = _running = RunCommitAsync();
+            }
+        }
+
+        if (checkpoint is null || (await checkpoint == FsError.None && TransSeq == seq))
+            _ = await CommitAsync(CancellationToken.None);
+    }
+
     /// <summary>Commits at the leader's request. May be called with the mount lock held.</summary>
     /// <remarks>The leader asks once for each transaction, and its request can overtake the response that opens that
     /// transaction. A log merge starts only if no mount misses the request.</remarks>

@@ -163,6 +163,12 @@ public sealed partial class Transaction : IDisposable
             return HoldResult.NoSpace;
         if (_budget.IsFull(NeededBlocks()))
             return IsClean ? HoldResult.NoSpace : HoldResult.Again;
+        if (_running is null && !_mustClose && _budget.IsNearlyFull && _leader.HasCheckpoints)
+        {
+            _counters.AddGated(Counter.TransCommitDirtyMetaFull);
+            _ = CommitBesideWritersAsync();
+        }
+
         ChangeCount++;
         return HoldResult.Held;
     }

@@ -78,20 +78,22 @@ internal sealed class LeaderWorld : IAsyncDisposable, ILeaderPeers
     /// <param name="members">Quorum slots.</param>
     /// <param name="growBlocks">64 KiB blocks that both devices have beyond the volume.</param>
     /// <param name="scheduler">World in which devices take time; null: they complete at once.</param>
+    /// <param name="cache">The write cache of the metadata disk.</param>
     public static async Task<LeaderWorld> CreateAsync(
         ulong metaBlocks = 200_000,
         ulong dataBlocks = 3_000_000,
         ulong seed = 1,
         int members = 1,
         ulong growBlocks = 0,
-        SimScheduler? scheduler = null)
+        SimScheduler? scheduler = null,
+        SimCache cache = default)
     {
         long metaBytes = (long)metaBlocks * FormatConstants.LargeBlockBytes;
         long dataBytes = (long)dataBlocks * FormatConstants.SmallBlockBytes;
         long growBytes = (long)growBlocks * FormatConstants.LargeBlockBytes;
         var faults = new SimFaults(seed);
         SimLatency? latency = scheduler is null ? null : SimLatency.Usual;
-        var meta = new SimDisk("meta", metaBytes + growBytes, faults, scheduler, latency, seed);
+        var meta = new SimDisk("meta", metaBytes + growBytes, faults, scheduler, latency, seed) { Cache = cache };
         var data = new SimDisk("data", dataBytes + growBytes, faults, scheduler, latency, seed);
         var request = new FormatRequest
         {

@@ -105,6 +105,19 @@ internal sealed class LogTreesServiceTests
         await world.CheckAsync();
     }
 
+    // A kernel-module mount leaves its blocks in the disk's cache.
+    [Test]
+    public async Task Commit_OnAWriteThroughDisk_FlushesOnlyForLinuxMounts([Values] bool mayHaveLinux)
+    {
+        await using var world = await LeaderWorld.CreateAsync(cache: SimCache.WrittenThrough);
+        world.Leader.MayHaveLinux = () => mayHaveLinux;
+        var mount = await world.MountAsync(Rid);
+        Assert.That(await mount.OpenAsync(world.Leader), Is.EqualTo(FsError.None));
+        long flushes = world.Faults.Flushes;
+        Assert.That(await mount.CommitAsync(world.Leader), Is.EqualTo(FsError.None));
+        Assert.That(world.Faults.Flushes - flushes, Is.EqualTo(mayHaveLinux ? 1 : 0));
+    }
+
     // A Linux mount with fewer than 65536 blocks and no low flag commits forever.
     [Test]
     public async Task DataAvail_BesideLinuxNodes_IsLowOnlyIfTheVolumeCannotRefillIt(

@@ -181,6 +181,32 @@ internal sealed class ReadaheadTests : MountedFixture
     }
 
     [Test]
+    public async Task File_WithHolesAndBufferedBlocks_IsReadAheadAroundThem()
+    {
+        byte[] expected = Contents[..((6 * Mebibyte) + 100)];
+        ulong ino = await MakeFileAsync("f", expected);
+        await RunAsync(Eager, async () =>
+        {
+            var prng = new Prng(1);
+            for (int i = 0; i < 10; i++)
+            {
+                (int at, int bytes) = (prng.NextInt32(1400) * 4096, (1 + prng.NextInt32(40)) * 4096);
+                expected.AsSpan(at, bytes).Clear();
+                Assert.That(await Fs.PunchAsync(ino, (ulong)at, (ulong)bytes, None), Is.EqualTo(FsError.None));
+            }
+
+            foreach (int at in (int[])[Mebibyte + 5000, (4 * Mebibyte) - 1])
+            {
+                expected.AsSpan(at, 2).Fill(7);
+                await WriteAsync(ino, (ulong)at, expected[at..(at + 2)]);
+            }
+
+            await ReadInOrderAsync(ino, 0, expected.Length, 50_000, expected);
+            Assert.That(Device.ReadCount, Is.LessThan(60), "126 reads, and one more for each partial block");
+        });
+    }
+
+    [Test]
     public async Task DeviceError_DuringReadahead_FailsOnlyTheReadOfThatBlock()
     {
         const int bad = (2 * Mebibyte) + (5 * 4096);

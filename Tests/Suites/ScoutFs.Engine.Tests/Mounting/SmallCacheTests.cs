@@ -21,10 +21,10 @@ internal sealed class SmallCacheTests
     private static readonly byte[] Name = [.. "user.a"u8];
 
     [Test]
-    public void Operations_ManyAtOnce_WaitForRoom()
+    public void Operations_ManyAtOnce_WaitForRoom([Values(1UL, 2UL, 3UL)] ulong seed)
     {
         var options = new MountOptions { BlockCacheBytes = 4 << 20, ItemCacheBytes = 1 << 20 };
-        var world = new SimNode(1, options, SimLatency.Usual);
+        var world = new SimNode(seed, options, SimLatency.Usual);
         world.Run(async () =>
         {
             await world.FormatAsync();

@@ -13,17 +13,18 @@ namespace ScoutFs.Engine.Tests.Transactions;
 /// <summary>Counts the round trips that writers and fsyncs wait for, on disks with a constant latency.</summary>
 internal sealed class CommitLatencyTests
 {
-    private static readonly TimeSpan Trip = TimeSpan.FromMilliseconds(2);
+    // Task.Delay rounds down to milliseconds, and the writers pause for a tenth of this.
+    private static readonly TimeSpan Trip = TimeSpan.FromMilliseconds(10);
     private static readonly CancellationToken None = CancellationToken.None;
 
-    // Blocks, flush, super block, flush. Every few commits, the mount and the leader read a list that the other wrote.
+    // Blocks, flush, super block, flush. A read of a block that the mount or the leader has written would add one.
     [Test]
     public void Fsync_OfANewFile_TakesFourRoundTrips() => Run(async node =>
     {
-        const int count = 100;
+        const int count = 45;
         var start = node.Now;
         await SyncFilesAsync(node, "f", count);
-        Assert.That((node.Now - start) / Trip / count, Is.InRange(4, 4.4));
+        Assert.That((node.Now - start) / Trip / count, Is.InRange(4, 4.05));
     });
 
     [Test]
@@ -51,6 +52,45 @@ internal sealed class CommitLatencyTests
         await syncs;
         Assert.That(count * step / (node.Now - start), Is.GreaterThan(0.85));
     });
+
+    // Each file has a large xattr, so that the generation reaches its limit in bytes.
+    [Test]
+    public void Writer_ThatFillsTheGeneration_ContinuesWhileItIsWritten() => Run(async node =>
+    {
+        var transaction = node.Node.Mount.Transaction;
+        await node.WaitAsync(10 * Trip);
+        ulong seq = transaction.TransSeq;
+        int duringCheckpoint = 0;
+        for (int i = 0; transaction.TransSeq == seq; i++)
+        {
+            await AddLargeXattrAsync(node, $"f{i}");
+            duringCheckpoint += transaction.HasCheckpoint && transaction.CheckpointCount == 0 ? 1 : 0;
+            await node.WaitAsync(Trip / 10);
+        }
+
+        Assert.That(duringCheckpoint, Is.GreaterThan(30));
+        Assert.That(transaction.CheckpointCount, Is.EqualTo(1));
+    });
+
+    [Test]
+    public void PeriodicCommit_OfALargeGenerationOnly_BeginsWithACheckpoint([Values] bool isLarge) => Run(async node =>
+    {
+        var transaction = node.Node.Mount.Transaction;
+        await node.WaitAsync(10 * Trip);
+        for (int i = 0; i < (isLarge ? 100 : 1); i++)
+            await AddLargeXattrAsync(node, $"f{i}");
+        ulong seq = transaction.TransSeq;
+        while (transaction.TransSeq == seq)
+            await node.WaitAsync(TimeSpan.FromMilliseconds(100));
+        Assert.That(transaction.CheckpointCount, Is.EqualTo(isLarge ? 1 : 0));
+    });
+
+    private static async Task AddLargeXattrAsync(SimNode node, string name)
+    {
+        ulong ino = await node.CreateAsync(name, FileMode.Regular);
+        var error = await node.Node.Fs.SetXattrAsync(ino, "user.a"u8.ToArray(), new byte[60_000], default, None);
+        Assert.That(error, Is.EqualTo(FsError.None));
+    }
 
     private static void Run(Func<SimNode, Task> test)
     {

@@ -211,6 +211,30 @@ public sealed partial class RawBlockDeviceTests
         Require(FsError.DeviceBusy, disk.ImagePath, DeviceOpenOptions.ForWriting, $"it is set up as {disk.Path}.");
     }
 
+    // A loop device emulates each FUA write with one flush.
+    [Test]
+    [Platform("Linux")]
+    public async Task Write_ThroughTheCache_CausesNoSecondFlush([Values] bool isBlocking)
+    {
+        const int count = 20;
+        await using var disk = TestDisk.Create(DiskKind.Loop, SizeBytes);
+        await using var device = disk.Open(DeviceOpenOptions.ForWriting with { HasOtherWriters = true });
+        var block = _blocks.Rent();
+        long before = await CountFlushesAsync();
+        for (int i = 0; i < count; i++)
+        {
+            var error = await (isBlocking ? device.Blocking : device).WriteAsync(0, block, default);
+            Assert.That(error, Is.EqualTo(FsError.None));
+        }
+
+        Assert.That(await CountFlushesAsync() - before, Is.EqualTo(count));
+
+        async Task<long> CountFlushesAsync() => long.Parse(
+            (await File.ReadAllTextAsync($"/sys/block/{Path.GetFileName(disk.Path)}/stat"))
+                .Split(' ', StringSplitOptions.RemoveEmptyEntries)[15],
+            CultureInfo.InvariantCulture);
+    }
+
     [Test]
     [Platform("Linux")]
     public async Task Open_DiskExclusivelyTwice_IsBusy()
