@@ -18,6 +18,12 @@ internal static class LinuxHolders
     public static bool IsReadOnly(LinuxNative.FileStatus status) =>
         FirstLine($"/sys/dev/block/{status.OwnNumber}/ro") == "1";
 
+    /// <summary>Whether a block device, or the disk of a partition, may have a volatile write cache.</summary>
+    public static bool HasWriteCache(LinuxNative.FileStatus status) =>
+        (FirstLine($"/sys/dev/block/{status.OwnNumber}/queue/write_cache")
+            ?? FirstLine($"/sys/dev/block/{LinkTarget($"/sys/dev/block/{status.OwnNumber}")}/../queue/write_cache"))
+        != "write through";
+
     /// <summary>Describes the holder for a message: "it is mounted at …", "it is part of …".</summary>
     public static string Of(string path, LinuxNative.FileStatus status)
     {

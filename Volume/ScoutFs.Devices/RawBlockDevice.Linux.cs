@@ -101,6 +101,8 @@ public sealed partial class RawBlockDevice
                 note)
             {
                 SharedClaim = isShared && status.IsBlockDevice ? new LinuxSharedClaim(handle) : null,
+                HasVolatileWrites =
+                    status.IsBlockDevice && !options.HasOtherWriters && LinuxHolders.HasWriteCache(status),
             });
     }
 

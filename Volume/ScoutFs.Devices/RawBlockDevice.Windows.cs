@@ -105,7 +105,11 @@ public sealed partial class RawBlockDevice
                 RoundDown(sizeBytes),
                 options,
                 isImage,
-                note: null));
+                note: null)
+            {
+                HasVolatileWrites = !isImage && options.Access == DeviceAccess.ReadWrite
+                    && WindowsDiskControl.IgnoresWriteThrough(new WindowsDiskIoctls(handle)),
+            });
     }
 
     [SupportedOSPlatform("windows")]

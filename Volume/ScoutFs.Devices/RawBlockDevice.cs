@@ -36,6 +36,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     private volatile string? _lastIoError;
     private volatile string? _trouble;
     private volatile bool _wasDiskFull;
+    private string? _unreportedFailure;
 
     private RawBlockDevice(
         string path, SafeFileHandle handle, long sizeBytes, DeviceOpenOptions options, bool isImage, string? note)
@@ -110,6 +111,10 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     public Action<string>? ReadFailed { get; set; }
 
     private LinuxSharedClaim? SharedClaim { get; init; }
+
+    // Completed writes may be only in a volatile cache of the disk. Whatever makes a write fail, such as a reset of the
+    // controller, may have emptied that cache, so the next flush fails even if the disk reports success.
+    private bool HasVolatileWrites { get; init; }
 
     /// <summary>Like <c>LastIoError</c>, but reset to null by a successful flush. Thread-safe.</summary>
     public string? Trouble => _trouble;
@@ -359,6 +364,8 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
             // On Windows the length query may go to the disk, so it is left to the mount's periodic check.
             if ((IsImage || OperatingSystem.IsLinux() ? FindLoss() : _loss) is { } loss)
                 return Fail("flush", 0, loss);
+            if (Interlocked.Exchange(ref _unreportedFailure, null) is { } cause)
+                return Fail("flush", 0, $"its write cache may have lost data, because a write failed ({cause})");
             _trouble = null;
             return FsError.None;
         }
@@ -384,6 +391,8 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     private FsError Fail(string verb, long offsetBytes, int error, string? reason = null)
     {
         RecordError(error);
+        if (HasVolatileWrites && verb == "write" && !IsFullBelow(error))
+            Volatile.Write(ref _unreportedFailure, ErrorText(error));
         if (!IsImage || !IsFullBelow(error))
             return Fail(verb, offsetBytes, reason ?? ErrorText(error));
         _wasDiskFull = true;

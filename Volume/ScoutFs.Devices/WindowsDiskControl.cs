@@ -39,6 +39,20 @@ internal static class WindowsDiskControl
     public static void RefreshWriteCache(IDiskIoctls disk) =>
         _ = disk.Ask(GetCacheSettings, [], stackalloc byte[64], out _);
 
+    /// <summary>Whether a disk reports a volatile write cache, and no support for writing through it.</summary>
+    public static bool IgnoresWriteThrough(IDiskIoctls disk)
+    {
+        // STORAGE_WRITE_CACHE_PROPERTY: WriteCacheEnabled, WriteThroughSupported and NVCacheEnabled.
+        const int EnabledAt = 12, WriteThroughAt = 20, NonVolatileAt = 26;
+        const byte Enabled = 2, Supported = 2;
+        Span<byte> answer = stackalloc byte[28];
+        int error = disk.Ask(
+            DiskProperties.QueryProperty, DiskProperties.PropertyQuery(WriteCacheProperty), answer,
+            out int replyBytes);
+        return error == 0 && replyBytes > NonVolatileAt && answer[EnabledAt] == Enabled
+            && answer[WriteThroughAt] != Supported && answer[NonVolatileAt] == 0;
+    }
+
     /// <summary>Returns a warning if Windows is set to drop the flushes of a disk, or null.</summary>
     public static string? FindDroppedFlushes(string name, IDiskIoctls disk)
     {

@@ -21,6 +21,10 @@ internal sealed class LogTreesService
     /// Reclaiming requires reading and rewriting the list.</summary>
     public const ulong GivenBlocks = 64;
 
+    // With several mounts, those reads are not served by a shared cache, so lists are exchanged in larger batches: this
+    // part of a full list.
+    private const int ClusterBatchesPerList = 32;
+
     private readonly LeaderCommit _commit;
     private readonly LogMergeStart _mergeStart;
     private readonly SpaceRebalancer _sharing;
@@ -64,7 +68,7 @@ internal sealed class LogTreesService
                 var error = await CommitAsync(transaction, rid, logTrees);
                 isOpening = error == FsError.None && MayOpen(transaction, rid);
                 if (isOpening)
-                    (error, _, _) = await OpenPartAsync(transaction, rid, GivenBlocks);
+                    (error, _, _) = await OpenPartAsync(transaction, rid, BatchBlocksOf(transaction));
                 return error;
             },
             cancellationToken);
@@ -151,6 +155,10 @@ internal sealed class LogTreesService
         return error == FsError.None ? await OpenAsync(transaction, rid) : (error, default);
     }
 
+    private static ulong BatchBlocksOf(LeaderTransaction transaction) => transaction.Clients.Count > 1
+        ? Math.Max(GivenBlocks, (ulong)(transaction.MountListBlocks / ClusterBatchesPerList))
+        : GivenBlocks;
+
     // Do not open ahead while the seqs of held locks are unknown, a merge may be due, or blocks are scarce. Nor with
     // kernel-module nodes: a Linux successor fails a repeated commit with EIO once the item has a newer get_trans_seq,
     // and Linux mounts retry it forever.
@@ -183,7 +191,7 @@ internal sealed class LogTreesService
         if (log.MetaFreed.TotalNr >= minGivenBlocks)
         {
             // The mount has written both lists, so read them concurrently.
-            if (LeaderCommit.IsShort(log.MetaAvail, transaction.MountListBlocks))
+            if (log.MetaAvail.FirstNr + Math.Max(minGivenBlocks, GivenBlocks) <= (ulong)transaction.MountListBlocks)
                 _commit.Cache.Prefetch(log.MetaAvail.Ref, BlockMagic.AllocList);
             if (error == FsError.None)
                 error = await transaction.ReclaimListAsync(log.MetaFreed);
@@ -195,7 +203,7 @@ internal sealed class LogTreesService
         bool isDone = log.DataFreed.TotalLen == 0;
         var limits = DataLimits.Of(transaction.Super, _commit.MayHaveLinux());
         if (error == FsError.None && isDone)
-            (error, log, isDone) = await RefillAsync(transaction, log, limits);
+            (error, log, isDone) = await RefillAsync(transaction, log, limits, minGivenBlocks);
         if (error == FsError.None && isDone)
             log.GetTransSeq = transaction.NextSeq();
         if (error == FsError.None)
@@ -205,7 +213,7 @@ internal sealed class LogTreesService
 
     // IsDone is false if the budget moved so few data blocks that the mount would consider the volume full.
     private async ValueTask<(FsError Error, LogTrees Log, bool IsDone)> RefillAsync(
-        LeaderTransaction transaction, LogTrees log, DataLimits limits)
+        LeaderTransaction transaction, LogTrees log, DataLimits limits, ulong minMetaBlocks)
     {
         var error = FsError.None;
         int listBlocks = transaction.MountListBlocks;
@@ -215,7 +223,7 @@ internal sealed class LogTreesService
             log.MetaAvail = default;
         }
 
-        if (error == FsError.None)
+        if (error == FsError.None && log.MetaAvail.FirstNr + minMetaBlocks <= (ulong)listBlocks)
             (error, log.MetaAvail) = await transaction.FillListAsync(log.MetaAvail, listBlocks);
         log.MetaAvail.Flags = transaction.IsMetaLow ? AllocRoot.FlagLow : 0;
         ulong limit = _sharing.DataLimitOf(transaction, log);

@@ -211,6 +211,34 @@ public sealed partial class RawBlockDeviceTests
         Require(FsError.DeviceBusy, disk.ImagePath, DeviceOpenOptions.ForWriting, $"it is set up as {disk.Path}.");
     }
 
+    [TestCase("write back", false, FsError.Io)]
+    [TestCase("write back", true, FsError.None)]
+    [TestCase("write through", false, FsError.None)]
+    [Platform("Linux")]
+    public async Task Flush_AfterAFailedWrite_FailsOnceIfTheCacheMayHaveLostOthers(
+        string cache, bool isWriteThrough, FsError expected)
+    {
+        await using var disk = TestDisk.Create(DiskKind.Loop, SizeBytes);
+        string setting = $"/sys/block/{Path.GetFileName(disk.Path)}/queue/write_cache";
+        await File.WriteAllTextAsync(setting, cache);
+        try
+        {
+            await using var device = disk.Open(DeviceOpenOptions.ForWriting with { HasOtherWriters = isWriteThrough });
+            var block = _blocks.Rent();
+            Assert.That(await device.WriteAsync(0, block, default), Is.EqualTo(FsError.None));
+            Assert.That(TestDisk.TryRun("blockdev", out string text, "--setro", disk.Path), text);
+            var failed = await device.WriteAsync(block.Length, block, default);
+            Assert.That(TestDisk.TryRun("blockdev", out text, "--setrw", disk.Path), text);
+            Assert.That(failed, Is.EqualTo(FsError.Io));
+            Assert.That(await device.FlushAsync(default), Is.EqualTo(expected));
+            Assert.That(await device.FlushAsync(default), Is.EqualTo(FsError.None));
+        }
+        finally
+        {
+            await File.WriteAllTextAsync(setting, "write back");
+        }
+    }
+
     // A loop device emulates each FUA write with one flush.
     [Test]
     [Platform("Linux")]

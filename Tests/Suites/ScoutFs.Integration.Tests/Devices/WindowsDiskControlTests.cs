@@ -36,6 +36,19 @@ public sealed class WindowsDiskControlTests
         Assert.That(WindowsDiskControl.FindDroppedFlushes("disk", disk), isSet ? Does.Contain("flush") : Is.Null);
     }
 
+    [TestCase(2, 1, 0, true)]
+    [TestCase(2, 0, 0, true)]
+    [TestCase(2, 2, 0, false)]
+    [TestCase(2, 1, 1, false)]
+    [TestCase(1, 1, 0, false)]
+    public void IgnoresWriteThrough_OnlyWithAVolatileCacheAndNoFua(byte enabled, byte fua, byte nonVolatile, bool does)
+    {
+        byte[] cache = new byte[28];
+        (cache[12], cache[20], cache[26]) = (enabled, fua, nonVolatile);
+        var disk = new TestDiskAnswers().With(DiskProperties.QueryProperty, cache, property: 4);
+        Assert.That(WindowsDiskControl.IgnoresWriteThrough(disk), Is.EqualTo(does));
+    }
+
     [TestCase(@"\\.\PhysicalDrive1", true)]
     [TestCase(@"\\.\E:", true)]
     [TestCase(@"\\?\Volume{1}", true)]
