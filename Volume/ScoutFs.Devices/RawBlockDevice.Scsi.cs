@@ -38,7 +38,7 @@ public sealed partial class RawBlockDevice
         ?? threads.RunAsync(request);
 
     /// <summary>Runs a write or flush on the calling thread.</summary>
-    private FsError ChangeHere(in TransferRequest request) =>
+    internal FsError ChangeHere(in TransferRequest request) =>
         _gate?.Run((device: this, request), static state => state.device.RunHere(state.request)) ?? RunHere(request);
 
     private FsError FailReserved(string verb, long offsetBytes)

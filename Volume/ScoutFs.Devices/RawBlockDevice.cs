@@ -247,14 +247,16 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     private static bool IsDeviceFailure(Exception e) =>
         e is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException or OperationCanceledException;
 
-    private FsError Check(
+    /// <summary>Checks the arguments of a request.</summary>
+    internal FsError Check(
         long offsetBytes, ReadOnlySpan<byte> buffer, bool isWrite, CancellationToken cancellationToken)
     {
         var error = Check(offsetBytes, buffer.Length, isWrite, cancellationToken);
         return error == FsError.None && !IsAligned(buffer) ? FsError.Misaligned : error;
     }
 
-    private FsError Check(long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken)
+    /// <summary>Checks the arguments of a request.</summary>
+    internal FsError Check(long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken)
     {
         long totalBytes = 0;
         bool isAligned = true;
@@ -268,7 +270,8 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         return error == FsError.None && !isAligned ? FsError.Misaligned : error;
     }
 
-    private FsError Check(
+    /// <summary>Checks the arguments of a request.</summary>
+    internal FsError Check(
         long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken)
     {
         long totalBytes = 0;

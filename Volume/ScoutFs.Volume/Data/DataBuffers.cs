@@ -668,14 +668,17 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
         var error = await device.WriteAsync(
             (long)run.Start * FormatConstants.SmallBlockBytes, run.Vector, CancellationToken.None);
+        TaskCompletionSource<FsError>? freed = null;
         lock (_gate)
         {
             foreach (var chunk in run.Chunks)
                 EndWrite(chunk, error);
-            if (error == FsError.None)
-                NotifyFreed(FsError.None);
+            if (error == FsError.None && !IsKeeping)
+                (freed, _buffersFreed) = (_buffersFreed, null);
         }
 
+        // Without the lock, because the woken thread may preempt this one.
+        _ = freed?.TrySetResult(FsError.None);
         return error;
     }
 

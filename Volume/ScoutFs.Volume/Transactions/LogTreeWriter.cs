@@ -29,6 +29,7 @@ internal sealed class LogTreeWriter : IDisposable
     // Extents that the last checkpoint recorded as free, and that the mount has gone on allocating from.
     private readonly List<FreeExtent> _lent = [];
     private LogTrees _log;
+    private long _refillCount;
     private ListAllocator? _allocator;
     private BtreeWriter? _trees;
     private ExtentAllocator? _extents;
@@ -73,6 +74,13 @@ internal sealed class LogTreeWriter : IDisposable
     /// <summary>The data blocks of the data_avail tree that the mount has not taken.</summary>
     public ulong UntakenDataBlocks => (ulong)Math.Max((long)(_log.DataAvail.TotalLen.Value - LentBlocks), 0);
 
+    /// <summary>Whether the leader has marked free metadata blocks as scarce.</summary>
+    public bool IsMetaLow => (_log.MetaAvail.Flags.Value & AllocRoot.FlagLow) != 0;
+
+    /// <summary>Increases when a transaction opens with more data blocks than the previous one left, or with the
+    /// metadata low flag cleared. May be read without the mount lock.</summary>
+    public long RefillCount => Interlocked.Read(ref _refillCount);
+
     /// <summary>Describes the structure that caused the last error.</summary>
     public string Fault { get; private set; } = "";
 
@@ -81,6 +89,12 @@ internal sealed class LogTreeWriter : IDisposable
     /// <summary>Starts a transaction with the record that the leader granted.</summary>
     public void Begin(in LogTrees log)
     {
+        if (log.DataAvail.TotalLen.Value > _log.DataAvail.TotalLen.Value
+            || (IsMetaLow && (log.MetaAvail.Flags.Value & AllocRoot.FlagLow) == 0))
+        {
+            _ = Interlocked.Increment(ref _refillCount);
+        }
+
         if (log.ItemRoot.Ref.IsNone)
             LogBlocks = 0;
 

@@ -117,22 +117,17 @@ public sealed partial class Transaction
     }
 
     /// <summary>Ends the transaction when nothing waits for that. A large generation is written by a checkpoint first,
-    /// so writers stop only for the commit of what they add meanwhile. May be called with the mount lock held.</summary>
+    /// so writers stop only for the commit of what they add meanwhile. The mount lock may be held.</summary>
     internal async Task CommitBesideWritersAsync()
     {
         Task<FsError>? checkpoint = null;
-        ulong seq;
         lock (_gate)
         {
-            seq = TransSeq;
             if (_running is null && !IsIsolated && (_budget.IsLarge || _dataWriteback.MemoryBytes > MaxDeferredBytes))
-            {
-                _hasConcurrentWriters = true;
-                checkpoint = _running = RunCommitAsync();
-            }
+                checkpoint = _running = RunCommitAsync(prefersCheckpoint: true);
         }
 
-        if (checkpoint is null || (await checkpoint == FsError.None && TransSeq == seq))
+        if (checkpoint is null || (await checkpoint == FsError.None && HasCheckpoint))
             _ = await CommitAsync(CancellationToken.None);
     }
 
@@ -181,9 +176,9 @@ public sealed partial class Transaction
     }
 
     // Started with the mount lock held.
-    private async Task<FsError> RunCommitAsync()
+    private async Task<FsError> RunCommitAsync(bool prefersCheckpoint = false)
     {
-        bool isCheckpoint = _hasConcurrentWriters && !_mustClose && _leader.HasCheckpoints;
+        bool isCheckpoint = (prefersCheckpoint || _hasConcurrentWriters) && !_mustClose && _leader.HasCheckpoints;
         _phase = isCheckpoint ? CommitPhase.Starting : CommitPhase.Closing;
         _hasConcurrentWriters = _mustClose = false;
         _commitTimer = CommitTimes.Start();

@@ -15,11 +15,9 @@ public sealed partial class Transaction
     private bool _isCommitSent;
     private Task<FsError>? _taking;
     private bool _wantsData;
-    private long _refillCount;
 
-    /// <summary>Increases when a transaction opens with more data blocks than the previous one left, or with the
-    /// metadata low flag cleared. May be read without the mount lock.</summary>
-    internal long RefillCount => Interlocked.Read(ref _refillCount);
+    /// <inheritdoc cref="LogTreeWriter.RefillCount"/>
+    internal long RefillCount => _writer.RefillCount;
 
     /// <summary>Whether the mount has too few data blocks for the largest operation.</summary>
     internal bool IsDataExhausted => _writer.UntakenDataBlocks < DataSpace.RefillThreshold;
@@ -154,15 +152,6 @@ public sealed partial class Transaction
             if (_wantsData && avail.TotalLen < DataSpace.RefillThreshold)
                 avail.Flags = avail.Flags.Value & ~AllocRoot.FlagLow;
             _wantsData = false;
-        }
-    }
-
-    private void CountRefill(in LogTrees next)
-    {
-        if (next.DataAvail.TotalLen.Value > _writer.Log.DataAvail.TotalLen.Value
-            || (IsMetaLow && (next.MetaAvail.Flags.Value & AllocRoot.FlagLow) == 0))
-        {
-            _ = Interlocked.Increment(ref _refillCount);
         }
     }
 }

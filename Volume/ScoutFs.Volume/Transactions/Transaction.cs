@@ -107,7 +107,7 @@ public sealed partial class Transaction : IDisposable
 
     /// <summary>Whether free metadata blocks are scarce, so that space-consuming operations are rejected. May be read
     /// without the mount lock.</summary>
-    public bool IsMetaLow => (_writer.Log.MetaAvail.Flags.Value & AllocRoot.FlagLow) != 0;
+    public bool IsMetaLow => _writer.IsMetaLow;
 
     /// <summary>Free data blocks that the leader has granted to this mount; approximate during a commit.</summary>
     public ulong GrantedDataBlocks => _writer.UntakenDataBlocks + DataSpace.FreeBlocks + DataSpace.Windows.Blocks;
@@ -272,7 +272,6 @@ public sealed partial class Transaction : IDisposable
     {
         if (_writer.Log.Nr != 0UL && _writer.Log.Nr != log.Nr)
             OnLogFinalized?.Invoke();
-        CountRefill(log);
         _writer.Begin(log);
         TransSeq = log.GetTransSeq;
         Generation = CommitStamp + 1;

@@ -71,11 +71,9 @@ public sealed class MountCountRun(int mounts)
         await AddForAllAsync("change feed, all new files", mounts, ReadFeedAsync);
         await MeasureChangesAsync(directory);
 
-        // Only the measured mount has anything to commit. The first of the others may get a leader's commit of its own,
-        // with two list heads and the superblock.
+        // Only the measured mount has anything to commit.
         var idle = await World.MeasureAsync(1, _ => Task.Delay(TimeSpan.FromSeconds(10), World.Time));
-        int chance = AllocatorBlocks + (LogsRootBlocks + AllocatorBlocks + 3);
-        _figures.Add(new ScaleFigure("10 s idle", idle) { Blocks = LogsRootBlocks, ChanceBlocks = chance });
+        _figures.Add(new ScaleFigure("10 s idle", idle) { Blocks = LogsRootBlocks, ChanceBlocks = AllocatorBlocks });
         await MeasureMergeAsync();
         if (mounts > 1)
             await AddForAllAsync("failover", mounts - 1, () => World.FailOverAsync(_node, RandomDirectory()));

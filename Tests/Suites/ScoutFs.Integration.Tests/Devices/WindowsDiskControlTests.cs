@@ -41,7 +41,7 @@ public sealed class WindowsDiskControlTests
     [TestCase(2, 2, 0, false)]
     [TestCase(2, 1, 1, false)]
     [TestCase(1, 1, 0, false)]
-    public void IgnoresWriteThrough_OnlyWithAVolatileCacheAndNoFua(byte enabled, byte fua, byte nonVolatile, bool does)
+    public void IgnoresWriteThrough_VolatileCacheWithoutFua_IsTrue(byte enabled, byte fua, byte nonVolatile, bool does)
     {
         byte[] cache = new byte[28];
         (cache[12], cache[20], cache[26]) = (enabled, fua, nonVolatile);
