@@ -179,9 +179,11 @@ public sealed class FileCountRun(ScaleWorld world, int operations)
         _node.Mount.Cache.DropClean();
         var cost = await world.MeasureAsync(1, _ => _node.Mount.Orphans.ScanAsync(None).AsTask());
         Invariant.Require((await Fs.GetSpaceAsync(None)).Space.Inodes == inodes - (ulong)count);
+
+        // One search for each orphan, and one for the orphan items.
         Add(new ScaleFigure("orphan scan, per scattered orphan", cost.Per(count))
         {
-            Blocks = Height,
+            Blocks = Height + ((double)Height / count),
             ChanceBlocks = 1,
         });
     }
