@@ -228,6 +228,27 @@ internal sealed class LogTreesServiceTests
         await world.CheckAsync();
     }
 
+    // Each exchange makes the leader read both lists, and the mount one.
+    [Test]
+    public async Task Commit_OpeningAheadInACluster_RarelyExchangesLists()
+    {
+        await using var world = await LeaderWorld.CreateAsync();
+        await world.OpenAheadAsync();
+        _ = await world.MountAsync(Rid + 1);
+        var mount = await world.MountAsync(Rid);
+        int exchanges = 0;
+        for (int i = 0; i < 100; i++)
+        {
+            await mount.RunAsync(world.Leader, 1, 0);
+            var (sent, next) = (mount.LastSent, world.LastLog(Rid));
+            exchanges += sent.MetaAvail.Ref.SameAs(next.MetaAvail.Ref) ? 0 : 1;
+            exchanges += sent.MetaFreed.Ref.SameAs(next.MetaFreed.Ref) ? 0 : 1;
+        }
+
+        Assert.That(exchanges, Is.InRange(2, 4));
+        await world.CheckAsync();
+    }
+
     [Test]
     public async Task Commit_OpeningAheadWhereAMergeIsDue_LeavesThatToTheNextRequest()
     {
