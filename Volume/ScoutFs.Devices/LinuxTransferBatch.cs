@@ -58,7 +58,13 @@ internal sealed unsafe class LinuxTransferBatch : IDisposable
     /// <param name="requests">Up to <see cref="MaxTransfers"/>, all accepted.</param>
     /// <param name="ended">Called with the index of each request as it completes, and whether it transferred all bytes.
     /// The caller must retry incomplete requests individually, which also yields their error.</param>
-    public void Run(SafeFileHandle file, IReadOnlyList<TransferRequest> requests, Action<int, bool> ended)
+    /// <param name="writeFailed">Called before that with the errno of a write that failed; its retry may succeed.
+    /// </param>
+    public void Run(
+        SafeFileHandle file,
+        IReadOnlyList<TransferRequest> requests,
+        Action<int, bool> ended,
+        Action<int>? writeFailed = null)
     {
         bool isHeld = false;
         try
@@ -77,7 +83,13 @@ internal sealed unsafe class LinuxTransferBatch : IDisposable
             {
                 int got = LinuxNative.AwaitBatch(_context, begun, _events);
                 for (int i = 0; i < got; i++)
-                    End((int)_events[i].Number, _events[i].Result == _controls[_events[i].Number].Total, ended);
+                {
+                    var (number, result) = ((int)_events[i].Number, _events[i].Result);
+                    if (result < 0 && _controls[number].Kind == Control.WriteVectors)
+                        writeFailed?.Invoke((int)-result);
+                    End(number, result == _controls[number].Total, ended);
+                }
+
                 begun -= got;
             }
         }

@@ -56,7 +56,10 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         Blocking = this;
         if (OperatingSystem.IsLinux())
         {
-            _threads = new TransferThreads(path, note is null ? handle : null, IsWriteThrough, RunHere);
+            _threads = new TransferThreads(path, note is null ? handle : null, IsWriteThrough, RunHere)
+            {
+                WriteFailed = NoteFailedWrite,
+            };
             Blocking = new BlockingView(this);
         }
     }
@@ -394,12 +397,18 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     private FsError Fail(string verb, long offsetBytes, int error, string? reason = null)
     {
         RecordError(error);
-        if (HasVolatileWrites && verb == "write" && !IsFullBelow(error))
-            Volatile.Write(ref _unreportedFailure, ErrorText(error));
+        if (verb == "write")
+            NoteFailedWrite(error);
         if (!IsImage || !IsFullBelow(error))
             return Fail(verb, offsetBytes, reason ?? ErrorText(error));
         _wasDiskFull = true;
         return Fail(verb, offsetBytes, "the disk that holds this file is full; free some space on it");
+    }
+
+    private void NoteFailedWrite(int error)
+    {
+        if (HasVolatileWrites && !IsFullBelow(error))
+            Volatile.Write(ref _unreportedFailure, ErrorText(error));
     }
 
     // ENOSPC and EDQUOT, ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL.

@@ -57,6 +57,9 @@ internal sealed class TransferThreads(
     // Threads that were woken or started, and have not checked the queue yet.
     private int _coming;
 
+    /// <summary>Receives the errno of each write that failed in a batch and is about to be repeated.</summary>
+    public Action<int>? WriteFailed { get; init; }
+
     /// <summary>Starts a transfer.</summary>
     public ValueTask<FsError> RunAsync(in TransferRequest request)
     {
@@ -203,7 +206,7 @@ internal sealed class TransferThreads(
                 _requests.Add(transfer.Request);
             try
             {
-                _batch.Run(_direct!, _requests, _ended);
+                _batch.Run(_direct!, _requests, _ended, _owner.WriteFailed);
                 return true;
             }
             catch (ObjectDisposedException)

@@ -118,12 +118,15 @@ public sealed partial class Transaction
 
     /// <summary>Ends the transaction when nothing waits for that. A large generation is written by a checkpoint first,
     /// so writers stop only for the commit of what they add meanwhile. The mount lock may be held.</summary>
-    internal async Task CommitBesideWritersAsync()
+    /// <param name="isInAttempt">The caller is making a change, and has seen a leader with checkpoints. The commit then
+    /// must not begin as a closing one, even if the leader has just changed.</param>
+    internal async Task CommitBesideWritersAsync(bool isInAttempt = false)
     {
         Task<FsError>? checkpoint = null;
         lock (_gate)
         {
-            if (_running is null && !IsIsolated && (_budget.IsLarge || _dataWriteback.MemoryBytes > MaxDeferredBytes))
+            bool isLarge = _budget.IsLarge || _dataWriteback.MemoryBytes > MaxDeferredBytes;
+            if (_running is null && !IsIsolated && isLarge && (isInAttempt || _leader.HasCheckpoints))
                 checkpoint = _running = RunCommitAsync(prefersCheckpoint: true);
         }
 
@@ -178,7 +181,7 @@ public sealed partial class Transaction
     // Started with the mount lock held.
     private async Task<FsError> RunCommitAsync(bool prefersCheckpoint = false)
     {
-        bool isCheckpoint = (prefersCheckpoint || _hasConcurrentWriters) && !_mustClose && _leader.HasCheckpoints;
+        bool isCheckpoint = !_mustClose && (prefersCheckpoint || (_hasConcurrentWriters && _leader.HasCheckpoints));
         _phase = isCheckpoint ? CommitPhase.Starting : CommitPhase.Closing;
         _hasConcurrentWriters = _mustClose = false;
         _commitTimer = CommitTimes.Start();

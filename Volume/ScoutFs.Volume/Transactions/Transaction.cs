@@ -166,7 +166,7 @@ public sealed partial class Transaction : IDisposable
         if (_running is null && !_mustClose && _budget.IsNearlyFull && _leader.HasCheckpoints)
         {
             _counters.AddGated(Counter.TransCommitDirtyMetaFull);
-            _ = CommitBesideWritersAsync();
+            _ = CommitBesideWritersAsync(isInAttempt: true);
         }
 
         ChangeCount++;

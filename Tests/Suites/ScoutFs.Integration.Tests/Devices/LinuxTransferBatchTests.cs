@@ -51,6 +51,24 @@ public sealed class LinuxTransferBatchTests
     }
 
     [Test]
+    public async Task Write_ThatFailsInABatch_IsReportedAlthoughItsRetrySucceeds()
+    {
+        const int NotPermitted = 1;
+        await using var disk = TestDisk.Create(DiskKind.Loop, 1 << 20);
+        using var file = File.OpenHandle(disk.Path, FileMode.Open, FileAccess.ReadWrite);
+        var errors = new List<int>();
+        var threads = new TransferThreads("test", file, isWriteThrough: true, static _ => FsError.None)
+        {
+            WriteFailed = errors.Add,
+        };
+        Assert.That(TestDisk.TryRun("blockdev", out string text, "--setro", disk.Path), text);
+        var error = await threads.RunAsync(new TransferRequest(0, Source: _blocks.Rent()));
+        Assert.That(TestDisk.TryRun("blockdev", out text, "--setrw", disk.Path), text);
+        Assert.That(error, Is.EqualTo(FsError.None));
+        Assert.That(errors, Is.EqualTo([NotPermitted]));
+    }
+
+    [Test]
     public void Run_ReadPastTheEnd_TellsWhichIsNotWhole()
     {
         File.WriteAllBytes(_path, new byte[(2 * BlockBytes) + 1]);
