@@ -46,10 +46,21 @@ public sealed class SharedDevice
     /// <summary>Opens views for two users, the second of which flushes for both.</summary>
     public SharedFlushPair OpenPair()
     {
-        var pair = new SharedFlushPair();
+        var pair = new SharedFlushPair(this);
         pair.First = new View(this, _device, pair.FirstUser, pair);
         pair.Second = new View(this, _device, new User(), pair);
         return pair;
+    }
+
+    /// <inheritdoc cref="SharedFlushPair.EndCommit"/>
+    internal void EndCommit(SharedFlushPair pair)
+    {
+        lock (_mutex)
+        {
+            pair.FirstUser.Since = null;
+            pair.State = PairState.Flushed;
+            pair.CommitCount++;
+        }
     }
 
     private void BeginWrite(User user)
@@ -92,6 +103,7 @@ public sealed class SharedDevice
         Mark mark;
         Mark deferred;
         long number;
+        long? commitCount;
         lock (_mutex)
         {
             if (pair is { State: PairState.Lost })
@@ -100,6 +112,7 @@ public sealed class SharedDevice
             deferred = pair is { State: PairState.Deferred } ? MarkOf(pair.FirstUser) : default;
             if (IsLost(mark) || IsLost(deferred))
                 return SettleBoth(user, mark, pair, deferred, FsError.Io);
+            commitCount = pair?.CommitCount;
             number = ++_started;
             _inFlight.Add(number);
         }
@@ -120,6 +133,8 @@ public sealed class SharedDevice
             Task ended;
             lock (_mutex)
             {
+                if (pair?.CommitCount != commitCount)
+                    deferred = default;
                 if (error == FsError.None && (IsLost(mark) || IsLost(deferred)))
                     error = FsError.Io;
                 if (error != FsError.None || (mark.Since is null && deferred.Since is null) || !IsAnyInFlight(last))

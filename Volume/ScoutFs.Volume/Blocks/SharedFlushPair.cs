@@ -14,13 +14,12 @@ namespace ScoutFs.Volume.Blocks;
 /// </remarks>
 public sealed class SharedFlushPair
 {
+    private readonly SharedDevice _device;
     private volatile Task<FsError> _writes = Task.FromResult(FsError.None);
     private volatile Task<FsError> _others = Task.FromResult(FsError.None);
 
     /// <summary>Made by <see cref="SharedDevice.OpenPair"/>.</summary>
-    internal SharedFlushPair()
-    {
-    }
+    internal SharedFlushPair(SharedDevice device) => _device = device;
 
     /// <summary>The view whose flushes are deferred to the second user.</summary>
     public IBlockDevice First { get; internal set; } = null!;
@@ -52,6 +51,15 @@ public sealed class SharedFlushPair
 
     /// <summary>The state of the first user's latest flush.</summary>
     internal PairState State { get; set; }
+
+    /// <summary>The number of calls to <see cref="EndCommit"/>. Guarded by the shared device's lock.</summary>
+    internal long CommitCount { get; set; }
+
+    /// <summary>Declares that the second user has committed the first user's blocks, whose writes have all ended.
+    /// </summary>
+    /// <remarks>A retry may have rewritten blocks that were already durable. Losing those writes is harmless, and the
+    /// first user cannot repeat them, so later flushes must not wait for that.</remarks>
+    public void EndCommit() => _device.EndCommit(this);
 }
 
 /// <summary>The state of the latest flush by the first user of a <see cref="SharedFlushPair"/>.</summary>

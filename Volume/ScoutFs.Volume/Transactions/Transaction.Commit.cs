@@ -269,6 +269,8 @@ public sealed partial class Transaction
 
         if (error != FsError.None && IsIsolated)
             return FsError.Isolated;
+        if (error == FsError.None)
+            WithLeader?.EndCommit();
         _writer.Seal();
         lock (_gate)
         {
