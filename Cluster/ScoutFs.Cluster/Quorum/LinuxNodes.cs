@@ -34,7 +34,7 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     /// <exception cref="VolumeException">The volume cannot be read.</exception>
     public static async ValueTask<LinuxNodes?> ReadAsync(IBlockDevice meta, CancellationToken cancellationToken)
     {
-        byte[] value = await RootXattr.ReadOnceAsync(meta, XattrName, cancellationToken) ?? [];
+        byte[] value = await RootXattr.ReadAsync(meta, XattrName, cancellationToken) ?? [];
         return TryParse(value, out var nodes) ? nodes : null;
     }
 

@@ -35,8 +35,7 @@ public static class RootXattr
         }
     }
 
-    /// <summary>The same without retries, for callers that poll.</summary>
-    internal static async ValueTask<byte[]?> ReadOnceAsync(
+    private static async ValueTask<byte[]?> ReadOnceAsync(
         IBlockDevice meta, string name, CancellationToken cancellationToken)
     {
         using var volume = await OfflineVolume.OpenAsync(meta, data: null, CacheBytes, cancellationToken);

@@ -58,6 +58,23 @@ public sealed class ClusterMachineTests
     }
 
     [Test]
+    public void Mount_WhileALinuxLeaderReusesTheBlocksOfTheAllowList_Succeeds()
+    {
+        const ulong seed = 4781;
+        var options = new ClusterOptions
+        {
+            HasLinux = true,
+            HasFaults = true,
+            HasSanFaults = true,
+            CountOperations = 8,
+            CountRounds = 1,
+            Bystander = new StaleReadBystander(seed).RunAsync,
+        };
+
+        Assert.That(new ClusterMachine(options).Run(seed).Failure, Is.Null);
+    }
+
+    [Test]
     public void Leader_WhoseRivalCrashedRightAfterItsElection_IsReplaced()
     {
         var options = new ClusterOptions { HasFaults = true, CountOperations = 10, CountRounds = 1 };
