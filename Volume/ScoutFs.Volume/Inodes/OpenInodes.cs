@@ -33,6 +33,16 @@ public sealed class OpenInodes
         }
     }
 
+    /// <summary>Number of inodes whose deletion waits for their last reference.</summary>
+    public int UnlinkedCount
+    {
+        get
+        {
+            lock (_gate)
+                return _unlinked.Count;
+        }
+    }
+
     /// <summary>Takes a reference.</summary>
     public void Open(ulong ino)
     {

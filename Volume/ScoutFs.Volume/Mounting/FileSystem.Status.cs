@@ -182,7 +182,10 @@ public sealed partial class FileSystem
     /// <summary>Drops an agent's reference. An unlinked inode is deleted after the last reference.</summary>
     public void CloseForAgent(ulong ino, bool hasNoLinks)
     {
-        if (_mount.OpenInodes.CloseForAgent(ino, out bool isUnlinked) && (hasNoLinks || isUnlinked))
-            _mount.Deletion.Start(ino);
+        lock (_runner.Gate)
+        {
+            if (_mount.OpenInodes.CloseForAgent(ino, out bool isUnlinked) && (hasNoLinks || isUnlinked))
+                _mount.Deletion.Start(ino);
+        }
     }
 }

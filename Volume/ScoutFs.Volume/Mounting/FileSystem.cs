@@ -386,8 +386,12 @@ public sealed partial class FileSystem : IDisposable
     /// <summary>Drops references on an inode. An unlinked inode is deleted after the last one.</summary>
     public void Close(ulong ino, bool hasNoLinks, int uses = 1)
     {
-        if (_mount.OpenInodes.Close(ino, uses, out bool isUnlinked) && (hasNoLinks || isUnlinked))
-            _mount.Deletion.Start(ino);
+        // Atomic, so that an operation without space sees the deletion as either postponed or started.
+        lock (_runner.Gate)
+        {
+            if (_mount.OpenInodes.Close(ino, uses, out bool isUnlinked) && (hasNoLinks || isUnlinked))
+                _mount.Deletion.Start(ino);
+        }
     }
 
     /// <inheritdoc/>

@@ -36,18 +36,21 @@ internal sealed class OrphanScanner(Mount mount)
     // The greatest seq of an orphan item in the previous scan.
     private ulong _scannedSeq;
 
-    // State of DeleteNewAsync: the logs root that it last read, the orphans in it, and the time of the last eviction.
+    // State of DeleteNewAsync: the logs root that it last read, and the orphans in it.
     private BlockRef _triedLogs;
     private HashSet<ulong> _tried = [];
-    private long? _evictedAt;
 
-    /// <summary><see cref="DeleteNewAsync"/> has just found an inode that this mount may have only cached.</summary>
+    // Guarded by the mount-wide lock.
+    private long _postponedAt;
+
+    /// <summary>A deletion was postponed so recently that the OS may be about to drop its reference: a FUSE FORGET or a
+    /// Windows Close arrives after the application's call has returned.</summary>
     public bool IsEvicting
     {
         get
         {
             lock (mount.Gate)
-                return _evictedAt is { } time && mount.Time.GetElapsedTime(time) < EvictionTime;
+                return mount.OpenInodes.UnlinkedCount > 0 && mount.Time.GetElapsedTime(_postponedAt) < EvictionTime;
         }
     }
 
@@ -68,8 +71,11 @@ internal sealed class OrphanScanner(Mount mount)
     {
         lock (mount.Gate)
         {
+            int count = mount.OpenInodes.UnlinkedCount;
             if (!mount.OpenInodes.Defer(ino))
                 return false;
+            if (mount.OpenInodes.UnlinkedCount > count)
+                _postponedAt = mount.Time.GetTimestamp();
             if (mount.InodeCaches is not null && _toEvict.Add(ino))
                 _ = _idle?.TrySetResult();
             return true;
@@ -157,7 +163,7 @@ internal sealed class OrphanScanner(Mount mount)
                 if (!PostponeIfInUse(orphan.Ino))
                     mount.Deletion.Start(orphan.Ino);
                 else if (mount.InodeCaches is not null)
-                    _evictedAt = mount.Time.GetTimestamp();
+                    _postponedAt = mount.Time.GetTimestamp();
             }
         }
     }

@@ -13,6 +13,9 @@ namespace ScoutFs.Volume.Mounting;
 /// <param name="mount">The mount.</param>
 internal sealed class PendingFrees(Mount mount) : IPendingFrees
 {
+    // Ten seconds. An application that keeps unlinking open files must not delay ENOSPC forever.
+    private const int MaxPolls = 200;
+
     // A full volume costs one commit in this time, however many operations fail.
     private static readonly TimeSpan RequestInterval = TimeSpan.FromSeconds(1);
 
@@ -46,7 +49,7 @@ internal sealed class PendingFrees(Mount mount) : IPendingFrees
             _mutex.Leave();
         }
 
-        while (Count == count && (mount.Deferred.HasRecent || mount.Orphans.IsEvicting))
+        for (int i = 0; i < MaxPolls && Count == count && (mount.Deferred.HasRecent || mount.Orphans.IsEvicting); i++)
         {
             if (!await mount.Time.DelayAsync(DeferredPoll, cancellationToken))
                 return false;
