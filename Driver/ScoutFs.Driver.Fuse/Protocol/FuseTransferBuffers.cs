@@ -21,8 +21,7 @@ internal sealed class FuseTransferBuffers
 
     private const int BufferBytes = HeadBytes + FuseWire.MaxTransferBytes + 4096;
     private const int MaxIdle = 64;
-    private const int HugePageBytes = 2 << 20;
-    private const int SlabBytes = 6 * HugePageBytes;
+    private const int SlabBytes = 6 * HugePages.PageBytes;
 
     private readonly Lock _mutex = new();
     private readonly Stack<Memory<byte>> _idleInSlab = new();
@@ -63,16 +62,12 @@ internal sealed class FuseTransferBuffers
     }
 
     // Not cleared, because pages that are touched before the advice would be small ones.
-    private unsafe byte[] CreateSlab()
+    private byte[] CreateSlab()
     {
-        const int wantsHugePages = 14;
-        byte[] slab = GC.AllocateUninitializedArray<byte>(SlabBytes + HugePageBytes, pinned: true);
+        byte[] slab = GC.AllocateUninitializedArray<byte>(SlabBytes + HugePages.PageBytes, pinned: true);
         nint address = Marshal.UnsafeAddrOfPinnedArrayElement(slab, 0);
-        int skip = (int)(-address & (HugePageBytes - 1));
-
-        // A kernel without huge pages refuses, which only makes transfers slower.
-        if (OperatingSystem.IsLinux())
-            _ = Libc.AdviseMemory((void*)(address + skip), SlabBytes, wantsHugePages);
+        int skip = (int)(-address & (HugePages.PageBytes - 1));
+        HugePages.Advise(address + skip, SlabBytes);
         for (int i = (SlabBytes / BufferBytes) - 1; i >= 0; i--)
             _idleInSlab.Push(slab.AsMemory(skip + (i * BufferBytes), BufferBytes));
         return slab;

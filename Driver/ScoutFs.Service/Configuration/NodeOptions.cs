@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.WinFsp;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Service.Configuration;
@@ -28,7 +29,8 @@ internal enum FenceKind
 internal sealed record NodeOptions
 {
     /// <summary>Options of the engine.</summary>
-    public MountOptions Engine { get; init; } = new() { FileCacheBytes = 96 << 20 };
+    public MountOptions Engine { get; init; } =
+        new() { FileCacheBytes = 96 << 20, AdviseDataMemory = HugePages.Advise };
 
     /// <summary>Memory limit of the daemon, in MiB.</summary>
     public int MemoryMib { get; init; } = 1024;

@@ -27,11 +27,13 @@ public sealed unsafe class BlockPool : IDisposable
 
     /// <summary>Allocates the pool.</summary>
     /// <param name="capacityBlocks">Number of blocks, at least 1; reserves 64 KiB of address space each.</param>
-    public BlockPool(int capacityBlocks)
+    /// <param name="advise">Receives the address and size of the memory before its first use.</param>
+    public BlockPool(int capacityBlocks, Action<nint, long>? advise = null)
     {
         Invariant.Require(capacityBlocks > 0);
         CapacityBlocks = capacityBlocks;
         _slab = (byte*)NativeMemory.AlignedAlloc(checked((nuint)capacityBlocks * BlockBytes), AlignmentBytes);
+        advise?.Invoke((nint)_slab, (long)capacityBlocks * BlockBytes);
         _free = new Stack<PooledBlock>(capacityBlocks);
         for (int i = capacityBlocks - 1; i >= 0; i--)
             _free.Push(new PooledBlock(this, _slab + ((nint)i * BlockBytes)));

@@ -41,6 +41,9 @@ internal sealed class BufferChunk(ulong number, PooledBlock memory)
     /// <summary>Whether one of those requests has failed.</summary>
     public bool HasFailed;
 
+    /// <summary>Whether the chunk is in the list of candidates for writeback.</summary>
+    public bool IsListed;
+
     // Dirty blocks whose data a writer is copying without the mount-wide lock.
     private int _filling;
 

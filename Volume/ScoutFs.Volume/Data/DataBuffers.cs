@@ -46,7 +46,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private readonly IBlockDevice _device;
     private readonly BlockPool _pool;
     private readonly Dictionary<ulong, BufferChunk> _chunks = [];
-    private readonly List<BufferChunk> _work = [];
+
+    // Every chunk with dirty blocks, and some that had them.
+    private readonly List<BufferChunk> _dirty = [];
     private readonly List<PendingLoad> _loads = [];
     private readonly List<BufferFill> _fills = [];
     private Task<FsError>? _writing;
@@ -74,12 +76,13 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <param name="gate">The mount-wide lock.</param>
     /// <param name="device">Data device.</param>
     /// <param name="capacityBytes">Memory, at least 1 MiB.</param>
-    public DataBuffers(Lock gate, IBlockDevice device, long capacityBytes)
+    /// <param name="advise">Receives the address and size of that memory before its first use.</param>
+    public DataBuffers(Lock gate, IBlockDevice device, long capacityBytes, Action<nint, long>? advise = null)
     {
         Invariant.Require(capacityBytes >= 1 << 20);
         _gate = gate;
         _device = device;
-        _pool = new BlockPool((int)(capacityBytes / BlockPool.BlockBytes));
+        _pool = new BlockPool((int)(capacityBytes / BlockPool.BlockBytes), advise);
     }
 
     /// <summary>The data device.</summary>
@@ -154,7 +157,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     {
         WriteStamp++;
         var blocks = Hold(blkno, maxBlocks, fill, out var chunk, out ushort bits);
-        chunk.Dirty |= bits;
+        MarkDirty(chunk, bits);
         return blocks;
     }
 
@@ -367,6 +370,14 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return chunk.Blocks(blkno, count);
     }
 
+    private void MarkDirty(BufferChunk chunk, int blocks)
+    {
+        chunk.Dirty |= (ushort)blocks;
+        if (!chunk.IsListed)
+            _dirty.Add(chunk);
+        chunk.IsListed = true;
+    }
+
     private static int IndexOf(ulong blkno) => (int)(blkno % ChunkBlocks);
 
     private static void Discard(BufferChunk chunk, ulong from, ulong end)
@@ -403,9 +414,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     // Also evicts clean blocks.
     private void RemoveIdle()
     {
-        _work.Clear();
-        _work.AddRange(_chunks.Values);
-        foreach (var chunk in _work)
+        foreach (var chunk in _chunks.Values)
             RemoveIfIdle(chunk);
     }
 
@@ -520,7 +529,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         _mustFlush = true;
         foreach (var chunk in _chunks.Values)
         {
-            chunk.Dirty |= (ushort)(chunk.Unflushed | (chunk.Writing & chunk.Held));
+            MarkDirty(chunk, chunk.Unflushed | (chunk.Writing & chunk.Held));
             chunk.Unflushed = 0;
             chunk.Flushing = 0;
         }
@@ -577,13 +586,14 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return result;
     }
 
-    // Takes chunks in block order. Skips chunks in flight: the device could reorder two writes of one block.
+    // Skips chunks in flight: the device could reorder two writes of one block.
     private void TakeDirty(List<BufferChunk> chunks, int minChunks, bool isSync)
     {
         // Under buffer pressure, deferred blocks are written without waiting for a commit.
         bool takesLate = _isCommitting || _buffersFreed is not null || _chunks.Count > _pool.CapacityBlocks / 2;
         chunks.Clear();
-        foreach (var chunk in _chunks.Values)
+        _ = _dirty.RemoveAll(static chunk => !(chunk.IsListed = chunk.Dirty != 0));
+        foreach (var chunk in _dirty)
         {
             int taken = takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late;
             if (taken != 0 && chunk.WritesInFlight == 0 && (isSync || !chunk.IsFilling()))
@@ -596,7 +606,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             return;
         }
 
-        chunks.Sort(static (left, right) => left.Number.CompareTo(right.Number));
         foreach (var chunk in chunks)
         {
             chunk.WaitForFill();
@@ -617,6 +626,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         int writing = writes.Sum(static write => write.Chunks);
         int maxWriting = Math.Clamp(_pool.CapacityBlocks / 2, MinWritingChunks, MaxWritingChunks);
         var run = new Run();
+        chunks.Sort(static (left, right) => left.Number.CompareTo(right.Number));
         foreach (var chunk in chunks)
         {
             for (int i = 0; i < ChunkBlocks && result == FsError.None;)
@@ -689,7 +699,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         if (--chunk.WritesInFlight > 0)
             return;
         if (chunk.HasFailed)
-            chunk.Dirty |= (ushort)(chunk.Writing & chunk.Held);
+            MarkDirty(chunk, chunk.Writing & chunk.Held);
         else if (IsKeeping)
             chunk.Unflushed |= (ushort)(chunk.Writing & chunk.Held);
         else if ((chunk.Writing & chunk.Held & ~chunk.Dirty) != 0)

@@ -71,7 +71,9 @@ public sealed class FileCache : IDisposable
 
     /// <summary>Creates an empty cache.</summary>
     /// <param name="capacityBytes">Capacity, at least 1 MiB; allocated on demand.</param>
-    public FileCache(long capacityBytes) => _pool = new BlockPool((int)(capacityBytes / PieceBytes));
+    /// <param name="advise">Receives the address and size of that memory before its first use.</param>
+    public FileCache(long capacityBytes, Action<nint, long>? advise = null) =>
+        _pool = new BlockPool((int)(capacityBytes / PieceBytes), advise);
 
     /// <summary>The capacity in bytes.</summary>
     public long CapacityBytes => (long)_pool.CapacityBlocks * PieceBytes;

@@ -93,7 +93,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         };
         Locks = new LockClient(
             _gate, dependencies.LockTransport, this, options.LockIdleCount, dependencies.Time, dependencies.Counters);
-        _buffers = new DataBuffers(_gate, dependencies.DataDevice, options.DataBufferBytes);
+        _buffers = new DataBuffers(_gate, dependencies.DataDevice, options.DataBufferBytes, options.AdviseDataMemory);
         Transaction = new Transaction(
             _gate, _items, _cache, meta, dependencies.Leader, _buffers, dependencies.Time,
             dependencies.Prng.Fork("blocks"))
@@ -106,7 +106,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         _buffers.OnLost = Transaction.Isolate;
         Data = new FileIoContext(Runner, _buffers, options.Policy, dependencies.Time);
         if (options.FileCacheBytes > 0)
-            Files = new FileCache(options.FileCacheBytes);
+            Files = new FileCache(options.FileCacheBytes, options.AdviseDataMemory);
         Weak = new WeakReader(meta, _cache, dependencies.Time);
         Quota = new QuotaCheck(_gate, Weak, dependencies.Time);
         Runner.Quota = Quota;
