@@ -12,7 +12,7 @@ namespace ScoutFs.Archiver.Tests;
 /// <summary>The reference pages of scoutfs-archiver match the code.</summary>
 internal sealed partial class ReferencePageTests
 {
-    private const string Project = "Admin/ScoutFs.Archiver";
+    private const string Project = "Archiver/ScoutFs.Archiver";
 
     private const string Sample = """
         {

@@ -129,7 +129,7 @@ public sealed partial class DocumentTests
     {
         IEnumerable<string> programs = SourceTree.Texts
             .Where(file => file.Path.EndsWith(".csproj", StringComparison.Ordinal)
-                && (file.IsBelow("Admin/") || file.IsBelow("Driver/"))
+                && (file.IsBelow("Admin/") || file.IsBelow("Archiver/") || file.IsBelow("Driver/"))
                 && file.Text.Contains("<OutputType>Exe</OutputType>", StringComparison.Ordinal))
             .Select(file => $"\"{Path.GetDirectoryName(file.Path)!.Replace('\\', '/')}\"");
         string build = Text("build.cs");

@@ -30,6 +30,7 @@ public static class TreeRules
         ["Cluster/"] = "protocols and their gRPC shell",
         ["Driver/"] = "front ends and the service",
         ["Admin/"] = "command line and PowerShell",
+        ["Archiver/"] = "the archive agent",
         ["Samples/"] = "programs that show the client library",
         ["Installer/"] = "installers for Windows and Debian",
         ["Tests/"] = "tests, their fixtures and fakes",
