@@ -50,6 +50,10 @@ internal sealed class ContainerImage
             + (nameBytes > ShortNameBytes ? BlockBytes + RoundUp(nameBytes + 1) : 0);
     }
 
+    /// <summary>Bytes that members take, with their headers.</summary>
+    public static long SpaceOf(IEnumerable<MemberRecord> members) =>
+        members.Sum(member => SpaceOf(member.Name, member.Bytes));
+
     /// <summary>Builds a container from files.</summary>
     /// <returns>It, and its index: the members in the same order, with their offsets.</returns>
     public static (ContainerImage Image, IReadOnlyList<MemberRecord> Index) Build(

@@ -24,7 +24,7 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
         foreach (ulong ino in isOffline[false])
             finish(ino, FileResult.Unchanged);
         bool hasLoss = false;
-        await recall.RecallManyAsync(isOffline[true], parallelCount, Finish, cancellationToken);
+        await new BulkRecall(recall).RecallManyAsync(isOffline[true], parallelCount, Finish, cancellationToken);
         if (hasLoss && OnCopiesLost is not null)
             await OnCopiesLost(cancellationToken);
 

@@ -16,8 +16,6 @@ namespace ScoutFs.Archiver.Moving;
 /// <para>A member is live while a kept record or the volume has its inode and data_version, whichever copy these name:
 /// two archivers may have copied it, and a snapshot may name either copy. Versions never return, so a dead member
 /// stays dead and every generation of a container has all live members.</para>
-/// <para>Repacking changes no record and no tag (<see cref="ContainerKey"/>). A generation is deleted only after a
-/// later one was read back and is durable, so neither a crash nor a second cleaner can remove the last one.</para>
 /// </remarks>
 internal sealed class ContainerCleaner(
     IArchiveVolume volume, ulong fsid, RetentionLimit limit, BorrowedCopies borrowed, TimeProvider time)
@@ -58,12 +56,14 @@ internal sealed class ContainerCleaner(
     {
         if (borrowed.IsRestoring)
             return;
-        var containers = new ContainerStore(store);
-        var candidates = new List<Candidate>();
+        var inventory = new ContainerInventory(store, _damage.Add);
+        var reclaimer = new ContainerReclaimer(store) { IsDry = IsDry };
+        var candidates = new List<ContainerCandidate>();
         int memberCount = 0;
-        foreach (var found in await ListAsync(store, cancellationToken))
+        foreach (var found in await inventory.ListAsync(fsid, cancellationToken))
         {
-            if (!IsWorthExamining(found) || await ExamineAsync(store, found, cancellationToken) is not { } candidate)
+            if (!IsWorthExamining(found)
+                || await inventory.ExamineAsync(found, cancellationToken) is not { } candidate)
                 continue;
             candidates.Add(candidate);
             memberCount += candidate.Members.Count;
@@ -80,8 +80,12 @@ internal sealed class ContainerCleaner(
                 && !await VolumeRecord.HasHeirsAsync(store, fsid, cancellationToken))
             {
                 result.IsPostponed |= await borrowed.IsOutdatedAsync(cancellationToken);
-                foreach (var candidate in candidates.Where(_ => !result.IsPostponed))
-                    await ReclaimAsync(store, containers, candidate, result, cancellationToken);
+                if (!result.IsPostponed)
+                {
+                    foreach (var candidate in candidates)
+                        await KeepNeededAsync(candidate, cancellationToken);
+                    await reclaimer.ReclaimAsync(candidates, result, cancellationToken);
+                }
             }
 
             candidates.Clear();
@@ -92,60 +96,13 @@ internal sealed class ContainerCleaner(
     private static IEnumerable<CopyRecord> MembersOf(IEnumerable<InodeRecord> records) =>
         records.Select(record => record.Copy).OfType<CopyRecord>().Where(copy => copy.IsMember);
 
-    private static long SpaceOf(IEnumerable<MemberRecord> members) =>
-        members.Sum(member => ContainerImage.SpaceOf(member.Name, member.Bytes));
-
-    private async Task<IEnumerable<Stored>> ListAsync(IObjectStore store, CancellationToken cancellationToken)
-    {
-        var all = new Dictionary<string, Stored>(StringComparer.Ordinal);
-        foreach (string folder in new[] { ContainerKey.Containers(fsid), ContainerKey.Indexes(fsid) })
-        {
-            await foreach (var found in store.ListAsync(folder, cancellationToken))
-            {
-                if (ContainerKey.TryParse(found.Key) is not var (first, generation, written))
-                    continue;
-                if (!all.TryGetValue(first, out var stored))
-                    all[first] = stored = new Stored(first, written);
-                if (folder == ContainerKey.Containers(fsid))
-                    stored.Lengths[generation] = found.Bytes;
-                _ = stored.Generations.Add(generation);
-            }
-        }
-
-        return all.Values;
-    }
-
-    private bool IsWorthExamining(Stored found) => _named.TryGetValue(found.First, out long named)
-        ? found.Generations.Count > 1 || named == 0 || named * 2 < found.Lengths.Values.Sum()
+    private bool IsWorthExamining(StoredContainer found) => _named.TryGetValue(found.First, out long named)
+        ? found.IsWorthExamining(named)
         : time.GetUtcNow() - found.Written > InProgress;
-
-    private async Task<Candidate?> ExamineAsync(IObjectStore store, Stored found, CancellationToken cancellationToken)
-    {
-        // The earliest one is what readers get. Later ones may be from an interrupted cleaning, and unverified.
-        int generation = found.Lengths.Count > 0 ? found.Lengths.Keys.Min() : found.Generations.Min();
-        string key = ContainerKey.WithGeneration(found.First, generation);
-        try
-        {
-            var members = await new ContainerStore(store).ReadIndexAsync(key, cancellationToken);
-
-            // A truncated gzip stream ends without an error.
-            if (!found.Lengths.TryGetValue(generation, out long length)
-                || length == SpaceOf(members) + ContainerImage.EndBytes)
-                return new Candidate(found, key, members);
-            throw new DamagedCopyException($"The length of {key} in {store.Name} does not match its index.");
-        }
-        catch (Exception exception) when (exception is DamagedCopyException or StoreException { IsMissing: true })
-        {
-            // Another cleaner may have deleted both since they were listed.
-            if (await store.FindLengthAsync(key, cancellationToken) is not null)
-                _damage.Add($"{exception.Message} The container is not cleaned until both are restored from a backup.");
-            return null;
-        }
-    }
 
     // The catalogue is listed again, for the records written since. False: some cannot be read.
     private async Task<bool> KeepRecordedAsync(
-        IObjectStore store, List<Candidate> candidates, CancellationToken cancellationToken)
+        IObjectStore store, List<ContainerCandidate> candidates, CancellationToken cancellationToken)
     {
         var all = candidates.SelectMany(candidate => candidate.Members, (candidate, member) => (candidate, member));
         var byVersion = all.ToLookup(one => (one.member.Ino, one.member.Version));
@@ -170,8 +127,10 @@ internal sealed class ContainerCleaner(
         return isComplete;
     }
 
-    private async Task KeepNeededAsync(Candidate candidate, CancellationToken cancellationToken)
+    private async Task KeepNeededAsync(ContainerCandidate candidate, CancellationToken cancellationToken)
     {
+        candidate.Live.UnionWith(
+            candidate.Members.Where(member => borrowed.Contains(candidate.Stored.First, member.Sha256)));
         foreach (var members in candidate.Members.Except(candidate.Live).ToList().Chunk(ChangeArchiver.BatchInodes))
         {
             var byIno = members.ToLookup(member => member.Ino);
@@ -190,109 +149,5 @@ internal sealed class ContainerCleaner(
                 return Task.CompletedTask;
             }
         }
-    }
-
-    private async Task ReclaimAsync(
-        IObjectStore store,
-        ContainerStore containers,
-        Candidate candidate,
-        CleanResult result,
-        CancellationToken cancellationToken)
-    {
-        candidate.Live.UnionWith(
-            candidate.Members.Where(member => borrowed.Contains(candidate.Stored.First, member.Sha256)));
-        await KeepNeededAsync(candidate, cancellationToken);
-        var (stored, live) = (candidate.Stored, candidate.Members.Where(candidate.Live.Contains).ToList());
-        if (live.Count > 0)
-        {
-            int next = stored.Generations.Max() + 1;
-            bool isWorthIt = stored.Generations.Count > 1 || SpaceOf(live) * 2 < SpaceOf(candidate.Members);
-            if (!isWorthIt || next > ContainerKey.LastGeneration || stored.Lengths.Count == 0)
-                return;
-            string key = ContainerKey.WithGeneration(stored.First, next);
-            if (!IsDry && !await RepackAsync(store, containers, candidate.Key, key, live, cancellationToken))
-                return;
-            result.RepackedCount++;
-        }
-
-        result.ForgottenCount += candidate.Members.Count - live.Count;
-        result.BytesForgotten += candidate.Members.Except(live).Sum(member => (long)member.Bytes);
-        if (IsDry)
-            return;
-
-        // The earliest one last, or a crash could leave readers with an unverified one.
-        foreach (int generation in stored.Generations.Reverse())
-        {
-            string key = ContainerKey.WithGeneration(stored.First, generation);
-            await store.DeleteAsync(key, cancellationToken);
-            await store.DeleteAsync(ContainerKey.IndexOf(key), cancellationToken);
-        }
-    }
-
-    // False: the container stays as it is. Verifying reports what is wrong with its members.
-    private static async Task<bool> RepackAsync(
-        IObjectStore store,
-        ContainerStore containers,
-        string from,
-        string to,
-        List<MemberRecord> live,
-        CancellationToken cancellationToken)
-    {
-        if (await store.IsColdAsync(from, cancellationToken))
-            return false;
-        ContainerImage source;
-        try
-        {
-            source = await containers.ReadAsync(from, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsCold || exception.IsMissing)
-        {
-            return false;
-        }
-
-        var files = new List<(MemberRecord, ReadOnlyMemory<byte>)>(live.Count);
-        foreach (var member in live)
-        {
-            if (source.Find(member.Offset, member.Bytes, member.Sha256) is not { } data)
-                return false;
-            files.Add((member, data));
-        }
-
-        // Another cleaner has begun it.
-        if (await store.FindLengthAsync(ContainerKey.IndexOf(to), cancellationToken) is not null)
-            return false;
-        var (image, index) = ContainerImage.Build(files);
-        try
-        {
-            await containers.WriteAsync(to, image, index, readsBack: true, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsConflict)
-        {
-            return false;
-        }
-        catch (StoreException exception) when (exception.IsMissing)
-        {
-            // Another cleaner has taken it for the remains of an interrupted cleaning, and replaced it.
-            if (await store.FindLengthAsync(ContainerKey.IndexOf(to), cancellationToken) is null)
-                return false;
-            throw;
-        }
-
-        await store.FlushAsync(cancellationToken);
-        return true;
-    }
-
-    // What a store has of one container.
-    private sealed record Stored(string First, DateTimeOffset Written)
-    {
-        // Those with a tar file or an index.
-        public SortedSet<int> Generations { get; } = [];
-
-        public Dictionary<int, long> Lengths { get; } = [];
-    }
-
-    private sealed record Candidate(Stored Stored, string Key, IReadOnlyList<MemberRecord> Members)
-    {
-        public HashSet<MemberRecord> Live { get; } = [];
     }
 }

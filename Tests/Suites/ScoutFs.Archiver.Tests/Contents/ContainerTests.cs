@@ -125,7 +125,8 @@ internal sealed class ContainerTests
         var recall = new ContentsRecall(archive.Volume, archive.Contents);
         foreach (ulong ino in All)
             Assert.That(() => recall.RecallAsync(ino, 0, 1, None), Throws.TypeOf<StoreException>());
-        await recall.RecallManyAsync(All, 2, outcome => Assert.That(outcome.Failure, Is.Not.Null), None);
+        await new BulkRecall(recall)
+            .RecallManyAsync(All, 2, outcome => Assert.That(outcome.Failure, Is.Not.Null), None);
         Assert.That(archive.Store.Restores, Is.EqualTo(archive.KeysIn("contents")));
     }
 
@@ -341,7 +342,8 @@ internal sealed class ContainerTests
     private static async Task<IEnumerable<RecallOutcome>> RecallManyAsync(SimulatedArchive archive)
     {
         var outcomes = new ConcurrentQueue<RecallOutcome>();
-        await new ContentsRecall(archive.Volume, archive.Contents).RecallManyAsync(All, 2, outcomes.Enqueue, None);
+        await new BulkRecall(new ContentsRecall(archive.Volume, archive.Contents))
+            .RecallManyAsync(All, 2, outcomes.Enqueue, None);
         Assert.That(outcomes.Select(outcome => outcome.Ino), Is.EquivalentTo(All));
         return outcomes;
     }
