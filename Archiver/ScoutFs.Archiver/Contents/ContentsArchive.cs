@@ -3,7 +3,6 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -118,58 +117,31 @@ internal sealed class ContentsArchive
         if (places.Count == 0 && version is not null
             && (await _volume.FindInodeAsync(inode.Ino, cancellationToken))?.DataVersion != inode.DataVersion)
             return null;
-        var pieces = new List<ContentsPiece>(places.Count);
         long expected = places.Sum(place => (long)place.Length);
-        using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        ulong bytes = 0;
+        await using var writer = _store.Create(key, expected);
         try
         {
-            await using var writer = _store.Create(key, expected);
-            var (writing, hashing) = (Task.CompletedTask, Task.CompletedTask);
-            await ReadAhead.OverlapAsync(
+            var (pieces, sha256) = await PieceTransfer.WriteAsync(
                 places,
-                (int)Math.Min(ContentsPiece.MaxBytes, expected),
-                (place, buffer, cancellation) => _volume.ReadAsync(
-                    inode.Ino, version, place.Offset, buffer[..(int)place.Length], cancellation),
-                (place, buffer) =>
+                (offset, buffer) => _volume.ReadAsync(inode.Ino, version, offset, buffer, cancellationToken),
+                async bytes =>
                 {
-                    var piece = buffer[..(int)place.Length];
-                    writing = WritePieceAsync(writing, place, piece);
-
-                    // With a single piece, its checksum is that of the whole object.
-                    if (places.Count > 1)
-                        hashing = AppendAsync(hashing, whole, piece);
-                    return Task.WhenAll(writing, hashing);
-                },
-                cancellationToken);
+                    await writer.WriteAsync(bytes, cancellationToken);
+                    copied?.Invoke(bytes.Length);
+                });
             var copy = new CopyRecord
             {
                 Key = key,
                 Version = inode.DataVersion,
                 Size = inode.Size,
-                Bytes = bytes,
-                Sha256 = pieces is [var only] ? only.Sha256 : Convert.ToHexStringLower(whole.GetHashAndReset()),
+                Bytes = (ulong)expected,
+                Sha256 = sha256,
                 IsMapped = pieces is not [{ Offset: 0 } single] || single.Length != inode.Size,
             };
             if (copy.IsMapped)
                 copy = copy with { MapSha256 = ContentsPiece.HashOfMap(pieces) };
             await PublishAsync(writer, copy, pieces, isRepair: copy == bad, cancellationToken);
             return copy;
-
-            async Task WritePieceAsync(Task previous, FileExtent place, Memory<byte> piece)
-            {
-                var sha256 = Task.Run(() => ContentsPiece.HashOf(piece.Span), CancellationToken.None);
-                await Task.WhenAll(sha256, Task.Run(WriteInOrderAsync, CancellationToken.None));
-                pieces.Add(new ContentsPiece(place.Offset, place.Length, bytes, await sha256));
-                bytes += place.Length;
-                copied?.Invoke(piece.Length);
-
-                async Task WriteInOrderAsync()
-                {
-                    await previous;
-                    await writer.WriteAsync(piece, cancellationToken);
-                }
-            }
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
         {
@@ -237,12 +209,6 @@ internal sealed class ContentsArchive
 
         await UnverifiedCopies.AddAsync(_store, copy.Key, cancellationToken);
         return null;
-    }
-
-    private static async Task AppendAsync(Task previous, IncrementalHash hash, Memory<byte> bytes)
-    {
-        await previous;
-        await Task.Run(() => hash.AppendData(bytes.Span), CancellationToken.None);
     }
 
     /// <summary>Gives a file a copy of its own with the data of another copy, without a recall. It is durable after the
@@ -450,31 +416,8 @@ internal sealed class ContentsArchive
     private async Task CompareAsync(
         CopyRecord copy, IReadOnlyList<ContentsPiece> pieces, bool checksWhole, CancellationToken cancellationToken)
     {
-        if (pieces.Any(piece => piece.Length > ContentsPiece.MaxBytes))
-            throw Differs(copy);
-        await using var stream = await _store.OpenAsync(copy.Key, 0, null, cancellationToken);
-        using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        await ReadAhead.OverlapAsync(
-            pieces,
-            (int)Math.Min(Math.Max(copy.Bytes, copy.Size), ContentsPiece.MaxBytes),
-            async (piece, buffer, cancellation) =>
-            {
-                var bytes = buffer[..(int)piece.Length];
-                if (await stream.ReadAtLeastAsync(bytes, bytes.Length, false, cancellation) < bytes.Length)
-                    throw Differs(copy);
-                if (checksWhole)
-                    whole.AppendData(bytes.Span);
-            },
-            (piece, buffer) => Task.Run(
-                () =>
-                {
-                    if (ContentsPiece.HashOf(buffer.Span[..(int)piece.Length]) != piece.Sha256)
-                        throw Differs(copy);
-                },
-                CancellationToken.None),
-            cancellationToken);
-        if (await stream.ReadAsync(new byte[1], cancellationToken) > 0
-            || (checksWhole && Convert.ToHexStringLower(whole.GetHashAndReset()) != copy.Sha256))
+        if (pieces.Any(piece => piece.Length > ContentsPiece.MaxBytes)
+            || !await PieceTransfer.MatchesAsync(_store, copy, pieces, checksWhole, cancellationToken))
             throw Differs(copy);
     }
 

@@ -1,15 +1,20 @@
 using System;
-using System.Buffers;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Contents;
 
-/// <summary>Moves data in steps through two buffers, so that reading the next step overlaps using the current
-/// one.</summary>
+/// <summary>Moves data in steps, so that reading the next step overlaps using the current one.</summary>
 internal static class ReadAhead
 {
+    /// <summary>The longest step of <see cref="FanOutAsync"/>.</summary>
+    public const int StepBytes = BufferPool.BufferBytes / Slots;
+
+    private const int Slots = 4;
+
     /// <summary>Runs all steps in order. Reads never overlap each other, and nor do uses.</summary>
     /// <param name="steps">What to move.</param>
     /// <param name="bufferBytes">The most that a step needs.</param>
@@ -26,21 +31,25 @@ internal static class ReadAhead
         if (steps.Count == 0)
             return;
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        byte[] current = ArrayPool<byte>.Shared.Rent(bufferBytes);
-        byte[] next = ArrayPool<byte>.Shared.Rent(steps.Count > 1 ? bufferBytes : 0);
+        using var first = BufferPool.Shared.Rent(bufferBytes);
+        using var second = steps.Count > 1 ? BufferPool.Shared.TryRent(bufferBytes) : null;
+        var (current, next) = (first.Memory, (second ?? first).Memory);
         var reading = Task.CompletedTask;
         try
         {
             await read(steps[0], current, cancellationToken);
             for (int i = 0; i < steps.Count; i++, (current, next) = (next, current))
             {
+                if (second is null)
+                    await use(steps[i], current);
                 if (i + 1 < steps.Count)
                 {
                     var (step, buffer) = (steps[i + 1], next);
                     reading = Task.Run(() => read(step, buffer, end.Token), CancellationToken.None);
                 }
 
-                await use(steps[i], current);
+                if (second is not null)
+                    await use(steps[i], current);
                 await reading;
             }
         }
@@ -49,34 +58,38 @@ internal static class ReadAhead
             // No buffer goes back to the pool while it is being filled.
             await end.CancelAsync();
             await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            ArrayPool<byte>.Shared.Return(current);
-            ArrayPool<byte>.Shared.Return(next);
         }
     }
 
-    /// <summary>As <see cref="RunAsync"/>, but uses overlap each other. They begin in order; a use that depends on the
-    /// previous one must wait for it.</summary>
-    /// <remarks>A third buffer keeps all stages busy although their speed varies.</remarks>
-    public static async Task OverlapAsync<T>(
-        IReadOnlyList<T> steps,
-        int bufferBytes,
-        Func<T, Memory<byte>, CancellationToken, Task> read,
-        Func<T, Memory<byte>, Task> beginUse,
-        CancellationToken cancellationToken)
+    /// <summary>Reads several steps concurrently, and passes each to consumers that also run concurrently.</summary>
+    /// <param name="steps">What to move. The last one is read after all others, so its read can validate them.</param>
+    /// <param name="stepBytes">The most that a step needs, up to <see cref="StepBytes"/>.</param>
+    /// <param name="read">Fills a buffer.</param>
+    /// <param name="consumers">Each gets the steps in order, and none after a step that it has missed.</param>
+    public static async Task FanOutAsync<T>(
+        IEnumerable<T> steps,
+        int stepBytes,
+        Func<T, Memory<byte>, Task> read,
+        params Func<T, Memory<byte>, Task>[] consumers)
     {
-        const int MaxBuffers = 3;
-        var buffers = new List<byte[]>(MaxBuffers);
-        var uses = new Queue<Task>(MaxBuffers);
+        using var ring = BufferPool.Shared.Rent(Slots * stepBytes);
+        using var step = steps.GetEnumerator();
+        var running = new Queue<(Task Read, Task All)>(Slots);
+        Task[] uses = [.. consumers.Select(_ => Task.CompletedTask)];
         try
         {
-            for (int i = 0; i < steps.Count; i++)
+            for (var (slot, hasMore) = (0, step.MoveNext()); hasMore; slot = (slot + 1) % Slots)
             {
-                if (i < MaxBuffers)
-                    buffers.Add(ArrayPool<byte>.Shared.Rent(bufferBytes));
-                else
-                    await uses.Dequeue();
-                await read(steps[i], buffers[i % MaxBuffers], cancellationToken);
-                uses.Enqueue(beginUse(steps[i], buffers[i % MaxBuffers]));
+                var (current, buffer) = (step.Current, ring.Memory.Slice(slot * stepBytes, stepBytes));
+                hasMore = step.MoveNext();
+                if (running.Count == Slots)
+                    await running.Dequeue().All;
+                if (!hasMore)
+                    await Task.WhenAll(running.Select(earlier => earlier.Read));
+                var reading = read(current, buffer);
+                uses = [.. uses.Zip(consumers, (previous, use) => AfterAsync(
+                    Task.WhenAll(previous, reading), () => use(current, buffer)))];
+                running.Enqueue((reading, Task.WhenAll(uses)));
             }
 
             await Task.WhenAll(uses);
@@ -84,7 +97,12 @@ internal static class ReadAhead
         finally
         {
             await Task.WhenAll(uses).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            buffers.ForEach(buffer => ArrayPool<byte>.Shared.Return(buffer));
+        }
+
+        static async Task AfterAsync(Task ready, Func<Task> use)
+        {
+            await ready;
+            await Task.Run(use);
         }
     }
 }

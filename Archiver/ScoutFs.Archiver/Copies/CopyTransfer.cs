@@ -1,5 +1,4 @@
 using System;
-using System.Buffers;
 using System.Collections.Generic;
 using System.Linq;
 using System.Security.Cryptography;
@@ -76,43 +75,37 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
         async Task<bool> WriteAsync(IReadOnlyList<ContentsPiece> pieces)
         {
             using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-            byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(copy.Bytes, ContentsPiece.MaxBytes));
-            try
+            using var lease = BufferPool.Shared.Rent((int)Math.Min(copy.Bytes, ContentsPiece.MaxBytes));
+            var buffer = lease.Memory;
+            await using var writer = target.Create(copy.Key, (long)copy.Bytes);
+            foreach (var piece in pieces)
             {
-                await using var writer = target.Create(copy.Key, (long)copy.Bytes);
-                foreach (var piece in pieces)
-                {
-                    var data = await StoreFallback.ReadAsync(
-                        sources,
-                        async store =>
-                        {
-                            await contents.ForStore(store).ReadPieceAsync(copy, piece, buffer, cancellationToken);
-                            return buffer.AsMemory(0, (int)piece.Length);
-                        },
-                        RestoreAsync);
-                    if (copy.IsMapped)
-                        whole.AppendData(data.Span);
-                    await writer.WriteAsync(data, cancellationToken);
-                }
-
+                var data = await StoreFallback.ReadAsync(
+                    sources,
+                    async store =>
+                    {
+                        await contents.ForStore(store).ReadPieceAsync(copy, piece, buffer, cancellationToken);
+                        return buffer[..(int)piece.Length];
+                    },
+                    RestoreAsync);
                 if (copy.IsMapped)
-                {
-                    if (Convert.ToHexStringLower(whole.GetHashAndReset()) != copy.Sha256)
-                        throw new DamagedCopyException($"{copy.Key} is not the copy that its record describes.");
-                    await target.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
-                }
+                    whole.AppendData(data.Span);
+                await writer.WriteAsync(data, cancellationToken);
+            }
 
-                // An object that another process has made meanwhile stays, and is read back in place of this one.
-                if (isNew)
-                    isNew = await writer.TryCompleteNewAsync(cancellationToken);
-                else
-                    await writer.CompleteAsync(cancellationToken);
-                return true;
-            }
-            finally
+            if (copy.IsMapped)
             {
-                ArrayPool<byte>.Shared.Return(buffer);
+                if (Convert.ToHexStringLower(whole.GetHashAndReset()) != copy.Sha256)
+                    throw new DamagedCopyException($"{copy.Key} is not the copy that its record describes.");
+                await target.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
             }
+
+            // An object that another process has made meanwhile stays, and is read back in place of this one.
+            if (isNew)
+                isNew = await writer.TryCompleteNewAsync(cancellationToken);
+            else
+                await writer.CompleteAsync(cancellationToken);
+            return true;
         }
     }
 }

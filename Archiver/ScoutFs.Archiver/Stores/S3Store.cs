@@ -1,11 +1,9 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Linq;
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Amazon;
@@ -401,24 +399,26 @@ internal sealed class S3Store : IObjectStore
 
     private sealed class Writer : IObjectWriter
     {
-        // How many minimum-size parts may be in flight while the next one is filled.
+        // How many parts may be in flight while the next one is filled.
         private const int MaxSending = 3;
 
         private readonly S3Store _store;
         private readonly string _key;
         private readonly int _partBytes;
         private readonly CancellationTokenSource _ending = new();
-        private readonly Queue<(Task<PartETag> Upload, MemoryStream Part)> _sending = new();
+        private readonly Queue<Task<PartETag>> _sending = new();
         private readonly List<PartETag> _sent = [];
-        private MemoryStream _part;
         private string? _uploadId;
+
+        // The part that is being filled. One that is being sent belongs to its upload.
+        private UploadBuffer? _part;
 
         public Writer(S3Store store, string key, int partBytes, long expectedBytes)
         {
             _store = store;
             _key = key;
             _partBytes = partBytes;
-            _part = new MemoryStream((int)Math.Clamp(expectedBytes, 0, partBytes));
+            _part = new UploadBuffer(BufferPool.Shared.Rent((int)Math.Clamp(expectedBytes, 0, partBytes)));
         }
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
@@ -426,18 +426,13 @@ internal sealed class S3Store : IObjectStore
             while (bytes.Length > 0)
             {
                 // Send a full part only when more data follows, so that a small object takes one request.
-                if (_part.Length == _partBytes)
+                if (_part!.Length == _partBytes)
                 {
                     await BeginPartAsync(cancellationToken);
-
-                    // Upload the first part alone: some services date an upload only by its parts.
-                    bool hasSpace = _sent.Count > 0 && (long)_sending.Count * _partBytes <= MaxSending * MinPartBytes;
-                    _part = hasSpace ? new MemoryStream(_partBytes) : await EndPartAsync(cancellationToken);
+                    _part = new UploadBuffer(await RentAsync(cancellationToken));
                 }
 
-                int count = Math.Min(bytes.Length, _partBytes - (int)_part.Length);
-                _part.Write(bytes.Span[..count]);
-                bytes = bytes[count..];
+                bytes = bytes[_part.Append(bytes.Span, _partBytes)..];
             }
         }
 
@@ -457,10 +452,10 @@ internal sealed class S3Store : IObjectStore
         public async ValueTask DisposeAsync()
         {
             await _ending.CancelAsync();
-            Task uploads = Task.WhenAll(_sending.Select(sending => sending.Upload));
+            Task uploads = Task.WhenAll(_sending);
             await uploads.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _ending.Dispose();
-            await _part.DisposeAsync();
+            _part?.Dispose();
             if (_uploadId is null)
                 return;
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
@@ -474,9 +469,19 @@ internal sealed class S3Store : IObjectStore
             }
         }
 
-        [SuppressMessage("Security", "CA5351", Justification = "Buckets with Object Lock require Content-MD5.")]
-        private static string DigestOf(MemoryStream part) =>
-            Convert.ToBase64String(MD5.HashData(part.GetBuffer().AsSpan(0, (int)part.Length)));
+        private async Task<BufferPool.Lease> RentAsync(CancellationToken cancellationToken)
+        {
+            while (_sending.Count > 0)
+            {
+                // Upload the first part alone: some services date an upload only by its parts.
+                if (_sent.Count > 0 && _sending.Count <= MaxSending
+                    && BufferPool.Shared.TryRent(_partBytes) is { } more)
+                    return more;
+                await EndPartAsync(cancellationToken);
+            }
+
+            return BufferPool.Shared.Rent(_partBytes);
+        }
 
         private async Task EndPartsAsync(CancellationToken cancellationToken)
         {
@@ -484,7 +489,7 @@ internal sealed class S3Store : IObjectStore
                 return;
             await BeginPartAsync(cancellationToken);
             while (_sending.Count > 0)
-                _ = await EndPartAsync(cancellationToken);
+                await EndPartAsync(cancellationToken);
         }
 
         private async Task PublishAsync(string? ifNoneMatch, CancellationToken cancellationToken)
@@ -493,19 +498,21 @@ internal sealed class S3Store : IObjectStore
             string key = _store._place.Prefix + _key;
             if (_uploadId is null)
             {
-                _part.Position = 0;
                 var whole = new PutObjectRequest
                 {
                     BucketName = bucket,
                     Key = key,
-                    InputStream = _part,
                     AutoCloseStream = false,
                     ContentType = "application/octet-stream",
-                    MD5Digest = DigestOf(_part),
                     UseChunkEncoding = false,
                     IfNoneMatch = ifNoneMatch,
                 };
-                _ = await _store.UploadAsync(_key, end => _store._client.PutObjectAsync(whole, end), cancellationToken);
+                _ = await _part!.SendAsync((body, md5) =>
+                {
+                    (whole.InputStream, whole.MD5Digest) = (body, md5);
+                    return _store.UploadAsync(
+                        _key, end => _store._client.PutObjectAsync(whole, end), cancellationToken);
+                });
                 return;
             }
 
@@ -538,12 +545,18 @@ internal sealed class S3Store : IObjectStore
                 _uploadId = begun.UploadId;
             }
 
-            var (part, number) = (_part, _sent.Count + _sending.Count + 1);
-            _sending.Enqueue((Task.Run(SendAsync, CancellationToken.None), part));
+            var (part, number) = (_part!, _sent.Count + _sending.Count + 1);
+            _part = null;
+            _sending.Enqueue(Task.Run(
+                async () =>
+                {
+                    using (part)
+                        return await part.SendAsync(SendAsync);
+                },
+                CancellationToken.None));
 
-            async Task<PartETag> SendAsync()
+            async Task<PartETag> SendAsync(Stream body, string md5)
             {
-                part.Position = 0;
                 var request = new UploadPartRequest
                 {
                     BucketName = bucket,
@@ -551,8 +564,8 @@ internal sealed class S3Store : IObjectStore
                     UploadId = _uploadId,
                     PartNumber = number,
                     PartSize = part.Length,
-                    InputStream = part,
-                    MD5Digest = DigestOf(part),
+                    InputStream = body,
+                    MD5Digest = md5,
                     UseChunkEncoding = false,
                 };
                 var response = await _store.UploadAsync(
@@ -561,13 +574,11 @@ internal sealed class S3Store : IObjectStore
             }
         }
 
-        // Waits for the oldest upload, and returns its buffer.
-        private async Task<MemoryStream> EndPartAsync(CancellationToken cancellationToken)
+        // Waits for the oldest upload.
+        private async Task EndPartAsync(CancellationToken cancellationToken)
         {
-            _sent.Add(await _sending.Peek().Upload.WaitAsync(cancellationToken));
-            var part = _sending.Dequeue().Part;
-            part.SetLength(0);
-            return part;
+            _sent.Add(await _sending.Peek().WaitAsync(cancellationToken));
+            _ = _sending.Dequeue();
         }
     }
 }

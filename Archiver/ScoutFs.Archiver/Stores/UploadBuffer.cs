@@ -1,0 +1,52 @@
+using System;
+using System.Diagnostics.CodeAnalysis;
+using System.IO;
+using System.Security.Cryptography;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>The body of one S3 request, in a pooled buffer that grows as needed. Not thread-safe.</summary>
+internal sealed class UploadBuffer(BufferPool.Lease lease) : IDisposable
+{
+    private BufferPool.Lease _lease = lease;
+
+    /// <summary>The bytes so far.</summary>
+    public int Length { get; private set; }
+
+    /// <summary>Appends as much as fits within a total length, and returns how much that was.</summary>
+    public int Append(ReadOnlySpan<byte> bytes, int maxBytes)
+    {
+        int count = Math.Min(bytes.Length, maxBytes - Length);
+        if (Length + count > _lease.Array.Length)
+        {
+            using var old = _lease;
+            _lease = BufferPool.Shared.Rent((int)Math.Clamp(2L * Length, Length + count, maxBytes));
+            old.Array.AsSpan(0, Length).CopyTo(_lease.Array);
+        }
+
+        bytes[..count].CopyTo(_lease.Array.AsSpan(Length));
+        Length += count;
+        return count;
+    }
+
+    /// <summary>Runs a request, which gets the body and its Content-MD5.</summary>
+    [SuppressMessage("Security", "CA5351", Justification = "Buckets with Object Lock require Content-MD5.")]
+    public async Task<T> SendAsync<T>(Func<Stream, string, Task<T>> send)
+    {
+        using var body = new MemoryStream(_lease.Array, 0, Length, writable: false, publiclyVisible: true);
+        try
+        {
+            return await send(body, Convert.ToBase64String(MD5.HashData(_lease.Array.AsSpan(0, Length))));
+        }
+        catch
+        {
+            // A request that has timed out may still be sending.
+            _lease.IsReusable = false;
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _lease.Dispose();
+}
