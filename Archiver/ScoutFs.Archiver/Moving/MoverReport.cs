@@ -104,6 +104,9 @@ internal sealed class MoverReport
         _recalledBytes.Add((long)bytes);
     }
 
+    /// <summary>Counts bytes that were recalled ahead of a reader.</summary>
+    public void Prefetch(ulong bytes) => _recalledBytes.Add((long)bytes);
+
     /// <summary>Logs an ordinary event, with names escaped.</summary>
     public void Inform(string message) => _inform(NameText.Escape(message));
 

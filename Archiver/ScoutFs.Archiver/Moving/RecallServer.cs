@@ -17,10 +17,10 @@ namespace ScoutFs.Archiver.Moving;
 /// Only permanently lost data ends the wait, with EIO, and data that cannot fit, with ENOSPC.</remarks>
 internal sealed class RecallServer : IDisposable
 {
-    // Readahead: a sequential reader waits only once per this many pieces.
-    private const int PiecesAhead = 4;
-    private const ulong StepBytes = PiecesAhead * ContentsPiece.MaxBytes;
+    // A recall for a change checks after this much whether the change still waits.
+    private const ulong StepBytes = 4 * ContentsPiece.MaxBytes;
     private const ulong MaxReadBytes = 1 << 20;
+    private const ulong BlockBytes = 4096;
 
     // How often the same data is staged again for one operation.
     private const int MaxRestarts = 5;
@@ -43,6 +43,10 @@ internal sealed class RecallServer : IDisposable
     private readonly TimeProvider _time;
     private readonly Lock _mutex = new();
     private readonly SemaphoreSlim _changed = new(0);
+    private readonly RecallReadahead _readahead;
+
+    // Limits the steps of recalls that have given up their slot in the queue.
+    private readonly SemaphoreSlim _longSteps;
 
     // Files for which the node shows a reason.
     private readonly ConcurrentDictionary<ulong, bool> _explained = new();
@@ -64,6 +68,13 @@ internal sealed class RecallServer : IDisposable
         _report = report;
         _failures = report.Counter("recall_failures", "Recalls that ended with EIO because every copy is lost.");
         _time = time;
+        int half = Math.Max(1, settings.ParallelCount / 2);
+        _longSteps = new SemaphoreSlim(half);
+        _readahead = new RecallReadahead(_recall, half, (ino, bytes) =>
+        {
+            report.Prefetch(bytes);
+            Space.AddRecalled(ino);
+        });
     }
 
     /// <summary>Requests for free space, which the releaser serves.</summary>
@@ -102,7 +113,11 @@ internal sealed class RecallServer : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _changed.Dispose();
+    public void Dispose()
+    {
+        _changed.Dispose();
+        _longSteps.Dispose();
+    }
 
     // Returns false if the node ended the stream.
     private async Task<bool> WatchAsync(CancellationToken cancellationToken)
@@ -147,6 +162,7 @@ internal sealed class RecallServer : IDisposable
         }
 
         await Task.WhenAll(running);
+        await _readahead.WaitAsync();
     }
 
     private RecallRequest? Take()
@@ -160,7 +176,7 @@ internal sealed class RecallServer : IDisposable
         try
         {
             bool fits = request.Piece == RecallRequest.ForChange
-                ? await RecallForChangeAsync(request.Ino, cancellationToken)
+                ? await RecallForChangeAsync(request, cancellationToken)
                 : await RecallForReadAsync(request.Ino, request.Piece, cancellationToken);
             if (!fits)
                 await RefuseAsync(request.Ino, cancellationToken);
@@ -185,13 +201,13 @@ internal sealed class RecallServer : IDisposable
     private async Task<bool> RecallForReadAsync(ulong ino, ulong piece, CancellationToken cancellationToken)
     {
         ulong start = piece * ContentsPiece.MaxBytes;
-        var (offset, length) = (start, StepBytes);
+        var (offset, length, isFull) = (start, (ulong)ContentsPiece.MaxBytes, false);
         var waits = new HashSet<(ulong Offset, long SinceMs)>();
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                if (await TryRecallAsync(ino, offset, length, attempt, cancellationToken))
+                if (await TryRecallAsync(ino, offset, length, attempt, ReadAheadAsync, cancellationToken))
                     return true;
                 await Task.Delay(Pause, _time, cancellationToken);
             }
@@ -200,9 +216,9 @@ internal sealed class RecallServer : IDisposable
                 // What was staged may be what fills the volume. Reading ahead would only fill it again.
                 Space.AddRecalled(ino);
                 await WaitForSpaceAsync(ino, exception, cancellationToken);
-                if (length == StepBytes)
+                if (!isFull)
                 {
-                    length = ContentsPiece.MaxBytes;
+                    isFull = true;
                     continue;
                 }
 
@@ -222,12 +238,22 @@ internal sealed class RecallServer : IDisposable
                     return false;
             }
         }
+
+        // A small file needs no further calls.
+        async Task ReadAheadAsync(ulong recalled)
+        {
+            if (isFull || (piece == 0 && recalled < ContentsPiece.MaxBytes))
+                return;
+            var space = await _volume.GetSpaceAsync(cancellationToken);
+            _readahead.Advance(ino, piece, space.FreeBlocks, cancellationToken);
+        }
     }
 
     // A change needs its data online all at once, so the file is held until the change can run. Returns false if the
     // data does not fit.
-    private async Task<bool> RecallForChangeAsync(ulong ino, CancellationToken cancellationToken)
+    private async Task<bool> RecallForChangeAsync(RecallRequest request, CancellationToken cancellationToken)
     {
+        ulong ino = request.Ino;
         try
         {
             bool isAlone = false;
@@ -244,12 +270,13 @@ internal sealed class RecallServer : IDisposable
                 ulong free = inode.Size <= ContentsPiece.MaxBytes ? ulong.MaxValue : space.FreeBlocks;
                 if (Space.TryHold(ino, inode.OfflineBlocks, isAlone ? 0 : free))
                 {
-                    if (await RecallHeldAsync(ino, cancellationToken) is { } fits)
+                    if (await RecallHeldAsync(request, cancellationToken) is { } fits)
                         return fits;
                     Space.EndHold(ino);
                     isAlone = true;
                 }
 
+                Detach(request);
                 await ExplainAsync(ino, "Waiting for the recall of another file. Both do not fit.", cancellationToken);
                 await Task.Delay(Pause, _time, cancellationToken);
             }
@@ -261,8 +288,9 @@ internal sealed class RecallServer : IDisposable
     }
 
     // Returns whether the data fits, or null if this file must make way for another.
-    private async Task<bool?> RecallHeldAsync(ulong ino, CancellationToken cancellationToken)
+    private async Task<bool?> RecallHeldAsync(RecallRequest request, CancellationToken cancellationToken)
     {
+        ulong ino = request.Ino;
         var (offset, missing, exhausted) = (0UL, ulong.MaxValue, 0L);
         var (attempt, restarts, absences, isStepDone) = (1, 0, 0, false);
         while (await _volume.DescribeAsync([ino], cancellationToken) is [{ Inode.OfflineBlocks: > 0 and var offline }])
@@ -295,7 +323,7 @@ internal sealed class RecallServer : IDisposable
 
             try
             {
-                isStepDone = await TryRecallAsync(ino, offset, StepBytes, attempt++, cancellationToken);
+                isStepDone = await TryStepAsync(request, offset, offline, attempt++, cancellationToken);
                 if (!isStepDone)
                     await Task.Delay(Pause, _time, cancellationToken);
             }
@@ -313,6 +341,31 @@ internal sealed class RecallServer : IDisposable
         }
 
         return true;
+    }
+
+    // The recall of a whole large file may take hours, so it leaves its slot to others.
+    private async Task<bool> TryStepAsync(
+        RecallRequest request, ulong offset, ulong offlineBlocks, int attempt, CancellationToken cancellationToken)
+    {
+        if (offlineBlocks * BlockBytes <= ContentsPiece.MaxBytes)
+            return await TryRecallAsync(request.Ino, offset, StepBytes, attempt, null, cancellationToken);
+        Detach(request);
+        await _longSteps.WaitAsync(cancellationToken);
+        try
+        {
+            return await TryRecallAsync(request.Ino, offset, StepBytes, attempt, null, cancellationToken);
+        }
+        finally
+        {
+            _ = _longSteps.Release();
+        }
+    }
+
+    private void Detach(RecallRequest request)
+    {
+        lock (_mutex)
+            _queue.Detach(request);
+        _ = _changed.Release();
     }
 
     private async Task<WaitingProgram?> FindChangeAsync(ulong ino, CancellationToken cancellationToken) =>
@@ -340,7 +393,12 @@ internal sealed class RecallServer : IDisposable
     }
 
     private async Task<bool> TryRecallAsync(
-        ulong ino, ulong offset, ulong length, int attempt, CancellationToken cancellationToken)
+        ulong ino,
+        ulong offset,
+        ulong length,
+        int attempt,
+        Func<ulong, Task>? afterSuccess,
+        CancellationToken cancellationToken)
     {
         try
         {
@@ -366,6 +424,8 @@ internal sealed class RecallServer : IDisposable
 
             await ExplainAsync(ino, "", cancellationToken);
             await ExplainAsync(AllFiles, "", cancellationToken);
+            if (afterSuccess is not null)
+                await afterSuccess(recalled);
             return true;
         }
         catch (DamagedCopyException exception)

@@ -21,6 +21,9 @@ internal sealed class RecallQueue
     private readonly Dictionary<(ulong Ino, ulong Piece), RecallRequest> _again = [];
     private readonly HashSet<(ulong Ino, ulong Piece)> _running = [];
 
+    // Running, but without a slot.
+    private readonly HashSet<(ulong Ino, ulong Piece)> _detached = [];
+
     /// <summary>Creates an empty queue.</summary>
     public RecallQueue(RecallSettings settings) => _settings = settings;
 
@@ -50,7 +53,7 @@ internal sealed class RecallQueue
     /// <returns>Null when there is none, or the limits are reached.</returns>
     public RecallRequest? Take()
     {
-        if (_running.Count >= _settings.ParallelCount)
+        if (_running.Count - _detached.Count >= _settings.ParallelCount)
             return null;
         var next = _programs.Values
             .Where(program => program.Waiting.Count > 0 && program.RunningCount < _settings.CountPerProgram)
@@ -64,13 +67,22 @@ internal sealed class RecallQueue
         return request;
     }
 
-    /// <summary>Records that a recall has succeeded or failed, so that its piece can be requested again.</summary>
-    public void End(RecallRequest request)
+    /// <summary>Frees the slot of a long recall, which continues. It may be repeated.</summary>
+    public void Detach(RecallRequest request)
     {
+        if (!_detached.Add((request.Ino, request.Piece)))
+            return;
         var program = _programs[request.Program];
         program.RunningCount--;
         if (program.RunningCount == 0 && program.Waiting.Count == 0)
             _ = _programs.Remove(request.Program);
+    }
+
+    /// <summary>Records that a recall has succeeded or failed, so that its piece can be requested again.</summary>
+    public void End(RecallRequest request)
+    {
+        Detach(request);
+        _ = _detached.Remove((request.Ino, request.Piece));
         _ = _known.Remove((request.Ino, request.Piece));
         _ = _running.Remove((request.Ino, request.Piece));
         if (_again.Remove((request.Ino, request.Piece), out var again))

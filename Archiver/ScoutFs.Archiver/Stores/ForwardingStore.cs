@@ -38,7 +38,7 @@ internal abstract class ForwardingStore : IObjectStore
         await (await GetInnerAsync(cancellationToken)).DeleteAsync(key, cancellationToken);
 
     /// <inheritdoc/>
-    public async Task RequireAvailableAsync(CancellationToken cancellationToken) =>
+    public virtual async Task RequireAvailableAsync(CancellationToken cancellationToken) =>
         await (await GetInnerAsync(cancellationToken)).RequireAvailableAsync(cancellationToken);
 
     /// <inheritdoc/>

@@ -46,7 +46,9 @@ internal sealed class ResumingStream : ReadOnlyStream
                 or OperationCanceledException or AmazonClientException)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (attempt == MaxAttempts || exception is AmazonClientException)
+                bool hasProgressed = attempt == 1 && _done > 0;
+                if (attempt == MaxAttempts || exception is AmazonClientException
+                    || (!hasProgressed && RetryBudget.Current?.TrySpend() == false))
                 {
                     string reason = end.IsCancellationRequested ? "The response has stalled." : exception.Message;
                     throw new StoreException($"Cannot read {_name}: {reason}", inner: exception);

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.IO;
 using System.Linq;
@@ -19,6 +20,9 @@ namespace ScoutFs.Archiver.Stores;
 /// </remarks>
 internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : ForwardingStore
 {
+    /// <summary>Copies of this length and more are written in segments, so that they can be resumed.</summary>
+    public const long MinResumableBytes = 8L << 30;
+
     private const string Notes = "unfinished/";
 
     // S3 takes 5 TiB. To learn that would waste an upload of as much.
@@ -30,7 +34,14 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
     private const long LargeSegmentBytes = 1 << 30;
     private const long SmallSegmentBytes = 16 << 20;
 
+    private const int MaxCachedManifests = 1000;
+
+    private static readonly TimeSpan ManifestLifetime = TimeSpan.FromMinutes(1);
+
     private readonly Lock _lock = new();
+
+    // For reads of ranges, which then cost one request each.
+    private readonly ConcurrentDictionary<string, (SegmentManifest Manifest, long Since)> _manifests = new();
 
     // Objects of this length and more are split. Written under _lock.
     private long _limit = DefaultLimit;
@@ -46,6 +57,8 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
     public override async Task<Stream> OpenAsync(
         string key, long offset, long? length, CancellationToken cancellationToken)
     {
+        if (length is { } bytes && await TryOpenCachedAsync(key, offset, bytes, cancellationToken) is { } stream)
+            return stream;
         try
         {
             return await inner.OpenAsync(key, offset, length, cancellationToken);
@@ -54,9 +67,20 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
         {
             if (await FindManifestAsync(key, cancellationToken) is not { } manifest)
                 throw;
+            if (_manifests.Count >= MaxCachedManifests)
+                _manifests.Clear();
+            _manifests[key] = (manifest, time.GetTimestamp());
             long end = Math.Min(manifest.Bytes, offset + length ?? long.MaxValue);
             return new Reader(this, key, manifest, offset, end);
         }
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>A reader calls this before it reads bad data again, so cached manifests are dropped.</remarks>
+    public override Task RequireAvailableAsync(CancellationToken cancellationToken)
+    {
+        _manifests.Clear();
+        return inner.RequireAvailableAsync(cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -128,6 +152,25 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
 
     private static bool IsFileData(string key) => ArchiveKeys.IsOfContents(key)
         && !key.EndsWith(".map", StringComparison.Ordinal) && !key.EndsWith(".tar", StringComparison.Ordinal);
+
+    private async Task<Stream?> TryOpenCachedAsync(
+        string key, long offset, long length, CancellationToken cancellationToken)
+    {
+        if (!_manifests.TryGetValue(key, out var cached) || time.GetElapsedTime(cached.Since) > ManifestLifetime)
+            return null;
+        var (number, start) = Math.DivRem(offset, cached.Manifest.SegmentBytes);
+        if (start + length > cached.Manifest.SegmentBytes || offset + length > cached.Manifest.Bytes)
+            return null;
+        try
+        {
+            return await inner.OpenAsync(cached.Manifest.SegmentOf(key, number), start, length, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            _ = _manifests.TryRemove(key, out _);
+            return null;
+        }
+    }
 
     // Null: the object is not to be split.
     private async Task<long?> ChooseSegmentBytesAsync(long expectedBytes, CancellationToken cancellationToken)
@@ -331,6 +374,7 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
             _isPublishing = true;
             if (_manifest is { Bytes: > 0 })
                 _isPublishing = await store.TryPublishAsync(key, _manifest, mayReplace, cancellationToken);
+            _ = store._manifests.TryRemove(key, out _);
             return _isPublishing;
         }
 

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Volumes;
@@ -40,6 +41,9 @@ internal sealed record SimulatedInode
     public CopyRecord[] Released { get; init; } = [];
 
     public int CountBlocks => (Contents.Length + Block - 1) / Block;
+
+    public ReadOnlySpan<byte> BytesOf(int block) =>
+        Contents.AsSpan(block * Block, Math.Min(Block, Contents.Length - (block * Block)));
 
     public InodeState ToState() => new()
     {

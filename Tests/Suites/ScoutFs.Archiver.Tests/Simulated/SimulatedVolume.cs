@@ -568,7 +568,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
             for (int block = (int)(offset / Block); block < inode.CountBlocks; block++)
             {
                 ulong at = (ulong)block * Block;
-                bool isHole = inode.Contents.Skip(block * Block).Take(Block).All(value => value == 0);
+                bool isHole = !inode.BytesOf(block).ContainsAnyExcept((byte)0);
                 if (at < offset + length && (inode.Offline.Contains(block) || !isHole))
                     extents.Add(new FileExtent(at, Block, inode.Offline.Contains(block)));
             }
