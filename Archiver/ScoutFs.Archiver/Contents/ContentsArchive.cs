@@ -121,12 +121,17 @@ internal sealed class ContentsArchive
         await using var writer = _store.Create(key, expected);
         try
         {
+            // What the store has already is still read, for the checksums.
+            long stored = version is not null && bad is null ? await writer.ResumeAsync(cancellationToken) : 0;
             var (pieces, sha256) = await PieceTransfer.WriteAsync(
                 places,
                 (offset, buffer) => _volume.ReadAsync(inode.Ino, version, offset, buffer, cancellationToken),
                 async bytes =>
                 {
-                    await writer.WriteAsync(bytes, cancellationToken);
+                    int skipped = (int)Math.Min(stored, bytes.Length);
+                    stored -= skipped;
+                    if (skipped < bytes.Length)
+                        await writer.WriteAsync(bytes[skipped..], cancellationToken);
                     copied?.Invoke(bytes.Length);
                 });
             var copy = new CopyRecord
@@ -145,6 +150,7 @@ internal sealed class ContentsArchive
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
         {
+            await writer.AbortAsync(cancellationToken);
             return null;
         }
     }
@@ -157,6 +163,7 @@ internal sealed class ContentsArchive
         bool isRepair,
         CancellationToken cancellationToken)
     {
+        bool isCompared = false;
         if (isRepair)
         {
             await writer.CompleteAsync(cancellationToken);
@@ -168,7 +175,10 @@ internal sealed class ContentsArchive
             throw new StoreException($"{copy.Key} in {_store.Name} exists, with other data.") { IsConflict = true };
         }
 
-        if (await ReadBackAsync(copy, pieces, cancellationToken) is { } fault)
+        // Data that was just compared is not read a second time.
+        if (isCompared && copy.MapSha256 is not null)
+            _ = await ReadMapAsync(copy, cancellationToken);
+        else if (await ReadBackAsync(copy, pieces, cancellationToken) is { } fault)
             throw new StoreException($"{fault} It was written just now. Check the store.");
 
         // Another mover, or an attempt that was interrupted, may have written the same bytes.
@@ -176,7 +186,8 @@ internal sealed class ContentsArchive
         {
             try
             {
-                if (!await writer.TryCompleteNewAsync(cancellationToken))
+                isCompared = !await writer.TryCompleteNewAsync(cancellationToken);
+                if (isCompared)
                     await CompareAsync(copy, pieces, checksWhole: false, cancellationToken);
                 return !copy.IsMapped
                     || await _store.TryWriteNewTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
@@ -55,9 +56,6 @@ internal sealed class ChangeArchiver
     private readonly HashSet<ulong> _directories = [];
     private long _directoriesSince;
 
-    // Interlocked: the offline blocks of the files that are being recalled.
-    private long _reservedBlocks;
-
     // The digest of the record that RecordRootAsync wrote last.
     private string? _rootDigest;
 
@@ -84,6 +82,12 @@ internal sealed class ChangeArchiver
         _excluded = new ExcludedPaths(settings.Exclude);
         _untagged = new UntaggedCopies(volume, store);
     }
+
+    /// <summary>Takes over the large files; null: they are copied in their turn.</summary>
+    public LargeFileQueue? LargeFiles { get; init; }
+
+    /// <summary>Interlocked: the offline blocks of the files that a mover's instances are recalling.</summary>
+    public StrongBox<long> ReservedBlocks { get; init; } = new();
 
     /// <summary>Processes all changes in the given shards up to a seq.</summary>
     /// <returns>The number of changes processed.</returns>
@@ -178,6 +182,37 @@ internal sealed class ChangeArchiver
         return busy.Copied;
     }
 
+    /// <summary>Runs the jobs of a queue until it has none for this mover.</summary>
+    /// <param name="fsid">The volume.</param>
+    /// <param name="queue">Not this instance's own <see cref="LargeFiles"/>.</param>
+    /// <param name="shards">Returns the mover's current shards.</param>
+    /// <param name="mark">As for <see cref="ArchiveBusyAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task ArchiveLargeAsync(
+        ulong fsid,
+        LargeFileQueue queue,
+        Func<IReadOnlySet<int>> shards,
+        Func<CancellationToken, Task> mark,
+        CancellationToken cancellationToken)
+    {
+        while (queue.Take(shards()) is { } job)
+        {
+            try
+            {
+                // This instance is not notified of a rollback of the store.
+                ForgetRecorded();
+                var (outcome, busy) = (new ChangePositions(), job.IsBusy ? new BusyBatch(mark, []) : null);
+                ulong durableAt = await ArchiveBatchAsync(fsid, outcome, [job.Change], busy, cancellationToken);
+                queue.Finish(job, outcome, durableAt, busy is { Copied.IsEmpty: false });
+            }
+            catch
+            {
+                queue.Return(job);
+                throw;
+            }
+        }
+    }
+
     /// <summary>Archives one batch of inodes out of turn, except those that changed after their given seq.</summary>
     public Task ArchiveNowAsync(
         ulong fsid, ChangePositions positions, IEnumerable<ChangedInode> changes, CancellationToken cancellation) =>
@@ -231,8 +266,16 @@ internal sealed class ChangeArchiver
 
         var still = new ChangePositions();
         ulong durableAt = 0;
-        foreach (var batch in now.Chunk(BatchChanges))
-            durableAt = Math.Max(durableAt, await ArchiveBatchAsync(fsid, still, [.. batch], null, cancellationToken));
+        foreach (var changes in now.Chunk(BatchChanges))
+        {
+            var batch = await PeekAsync(still, [.. changes], null, cancellationToken);
+            var packed = await PackAsync(fsid, batch, cancellationToken);
+            durableAt = Math.Max(durableAt, await RecordBatchAsync(fsid, batch, packed, cancellationToken));
+
+            // These stay failed until their job has succeeded.
+            _ = failed.RemoveAll(batch.Queued.Contains);
+        }
+
         foreach (ulong ino in failed.Except(still.ListFailed().Keys))
             positions.Recover(ino);
 
@@ -290,7 +333,14 @@ internal sealed class ChangeArchiver
         foreach (var change in changes)
             seqs[change.Ino] = change.Seq;
         var seen = seqs.Count == 0 ? [] : await _volume.PeekEachAsync(seqs.Keys, FailAsync, cancellation);
-        return new Batch(seen, busy, IsUnchanged, FailAsync);
+        var queued = seen.Where(TryQueue).Select(file => file.Inode.Ino).ToHashSet();
+        seen = [.. seen.Where(file => !queued.Contains(file.Inode.Ino))];
+        return new Batch(seen, queued, busy, IsUnchanged, FailAsync);
+
+        bool TryQueue(InodeDescription file) => LargeFiles is not null && IsUnchanged(file) && LargeFiles.TryAdd(
+            new ChangedInode(seqs[file.Inode.Ino], file.Inode.Ino),
+            file.Inode.Size >= _settings.LargeFileSize && MovesData(file),
+            isBusy: busy is not null);
 
         // A later change has its own entry in the feed. Two records with the same seq could not be ordered.
         bool IsUnchanged(InodeDescription file) => busy is not null || file.Inode.MetaSeq <= seqs[file.Inode.Ino];
@@ -306,7 +356,7 @@ internal sealed class ChangeArchiver
     }
 
     private static bool FitsOneContainer(Batch batch) => batch.Files
-        .Where(file => NeedsCopy(file) || (file.IsPinned && file.Inode.OfflineBlocks > 0))
+        .Where(MovesData)
         .Sum(file => (double)file.Inode.Size) <= ContainerImage.MaxBytes;
 
     // Returns the seq with which the tags of the batch are durable.
@@ -370,6 +420,9 @@ internal sealed class ChangeArchiver
 
         return remaining;
     }
+
+    private static bool MovesData(InodeDescription file) =>
+        NeedsCopy(file) || (file.IsPinned && file.Inode.OfflineBlocks > 0);
 
     private static bool NeedsCopy(InodeDescription file) =>
         FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false).Step
@@ -616,7 +669,7 @@ internal sealed class ChangeArchiver
     private async Task<ulong?> RecallWholeAsync(InodeState inode, CancellationToken cancellationToken)
     {
         long blocks = (long)inode.OfflineBlocks;
-        long reserved = Interlocked.Add(ref _reservedBlocks, blocks);
+        long reserved = Interlocked.Add(ref ReservedBlocks.Value, blocks);
         try
         {
             return reserved <= (long)(await _volume.GetSpaceAsync(cancellationToken)).FreeBlocks
@@ -626,7 +679,7 @@ internal sealed class ChangeArchiver
         }
         finally
         {
-            _ = Interlocked.Add(ref _reservedBlocks, -blocks);
+            _ = Interlocked.Add(ref ReservedBlocks.Value, -blocks);
         }
     }
 
@@ -636,6 +689,7 @@ internal sealed class ChangeArchiver
 
     private sealed record Batch(
         IReadOnlyList<InodeDescription> Files,
+        HashSet<ulong> Queued,
         BusyBatch? Busy,
         Func<InodeDescription, bool> IsUnchanged,
         Func<ulong, Exception, Task> Fail);

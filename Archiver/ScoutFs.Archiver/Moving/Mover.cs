@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
@@ -40,11 +41,16 @@ internal sealed class Mover : IDisposable
     private readonly TimeProvider _time;
     private readonly ContentsArchive _contents;
     private readonly RecallServer _recalls;
+    private readonly StrongBox<long> _reservedBlocks = new();
+
+    // Serializes the updates of the epoch by the change feed and by copies of large files.
+    private readonly SemaphoreSlim _marking = new(1);
 
     // Set by joining, before the work on a mount begins.
     private ChangePositions _positions = new();
     private VolumeEpoch? _life;
     private MoverGroup? _group;
+    private LargeFileQueue? _large;
     private CatalogueUpkeep? _catalogue;
 
     // Replaced as a whole.
@@ -112,10 +118,11 @@ internal sealed class Mover : IDisposable
         await _volume.SyncAsync(cancellationToken);
         HasGaps = !await _catalogue!.RepairAsync(cancellationToken);
         _ = await BeginReviewAsync(cancellationToken);
-        var archiver = MakeArchiver();
+        var archiver = MakeArchiver(_large);
         ulong reached = await SettleAsync(archiver, cancellationToken);
         var pending = await ListPendingAsync(reached, cancellationToken);
         _ = await archiver.ArchiveBusyAsync(_life!.Number, _positions, pending, MarkAsync, cancellationToken);
+        await DrainLargeAsync(cancellationToken);
 
         // Before the replication, which passes the progress and the failures on.
         _group!.ArchivedUntil = began.ToUnixTimeSeconds();
@@ -139,6 +146,7 @@ internal sealed class Mover : IDisposable
     public void Dispose()
     {
         _recalls.Dispose();
+        _marking.Dispose();
         Copies.Dispose();
     }
 
@@ -147,7 +155,28 @@ internal sealed class Mover : IDisposable
 
     private bool LeadsReplication() => _group!.LeadsReplication;
 
-    private ChangeArchiver MakeArchiver() => new(_volume, _store, _settings.Archive, _contents, _report, _time);
+    private ChangeArchiver MakeArchiver(LargeFileQueue? large = null) =>
+        new(_volume, _store, _settings.Archive, _contents, _report, _time)
+        {
+            LargeFiles = large,
+            ReservedBlocks = _reservedBlocks,
+        };
+
+    private Task ArchiveLargeAsync(CancellationToken cancellationToken) =>
+        MakeArchiver().ArchiveLargeAsync(_life!.Number, _large!, () => _shares, MarkAsync, cancellationToken);
+
+    private Task DrainLargeAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        Enumerable.Range(0, _settings.Archive.ParallelCount).Select(_ => ArchiveLargeAsync(cancellationToken)));
+
+    private async Task ServeLargeAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var changed = _large!.Changed;
+            await ArchiveLargeAsync(cancellationToken);
+            await changed.WaitAsync(cancellationToken);
+        }
+    }
 
     private SpaceReleaser MakeReleaser() =>
         new(_volume, _life!.Number, _settings.Release, _settings.Archive.Exclude, _contents, _report, _time)
@@ -187,6 +216,7 @@ internal sealed class Mover : IDisposable
             var space = await _volume.GetSpaceAsync(cancellationToken);
             _positions.Commit(space.CommittedSeq);
             var (count, _) = await PassAsync(archiver, space.CommittedSeq, space.CommittedSeq, cancellationToken);
+            await DrainLargeAsync(cancellationToken);
             if (count == 0 ? _positions.IsSettled : ++passes == MaxPassesOnce)
                 return space.CommittedSeq;
 
@@ -209,8 +239,16 @@ internal sealed class Mover : IDisposable
 
     private async Task MarkAsync(CancellationToken cancellationToken)
     {
-        await _volume.SyncAsync(cancellationToken);
-        await _life!.MarkAsync((await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
+        await _marking.WaitAsync(cancellationToken);
+        try
+        {
+            await _volume.SyncAsync(cancellationToken);
+            await _life!.MarkAsync((await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
+        }
+        finally
+        {
+            _ = _marking.Release();
+        }
     }
 
     private async Task ShareWorkAsync(CancellationTokenSource mount)
@@ -220,6 +258,8 @@ internal sealed class Mover : IDisposable
             KeepAsync(token => GuardAsync(mount, token), mount),
             KeepAsync(BeatAsync, mount),
             KeepAsync(ArchiveAsync, mount),
+            Task.WhenAll(
+                Enumerable.Range(0, _settings.Archive.ParallelCount).Select(_ => KeepAsync(ServeLargeAsync, mount))),
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
             KeepAsync(ReleaseAsync, mount),
             KeepAsync(token => _catalogue!.RunAsync(IsLeader, token), mount),
@@ -272,6 +312,8 @@ internal sealed class Mover : IDisposable
         _group.MountId = _volume.MountId;
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
+        _large = new LargeFileQueue(_positions);
+        _ = _large.Reach(_group.ArchivedUntil);
         _catalogue = new CatalogueUpkeep(_volume, _store, life, Copies, _settings.Clean, _report, _time);
         await _catalogue.NoteClockAsync(cancellationToken);
     }
@@ -306,7 +348,7 @@ internal sealed class Mover : IDisposable
 
     private async Task ArchiveAsync(CancellationToken cancellationToken)
     {
-        var archiver = MakeArchiver();
+        var archiver = MakeArchiver(_large);
         var quiet = new ChangeDebouncer(_settings.Archive.Quiet);
         var busy = new BusyFiles(_settings.Archive.MaxDelay, _settings.Archive.BusyInterval);
         long start = _time.GetTimestamp();
@@ -319,9 +361,11 @@ internal sealed class Mover : IDisposable
             var until = _time.GetUtcNow() - _settings.Archive.Quiet - PollInterval;
             var (count, reached) = await PassAsync(archiver, limit, space.CommittedSeq, cancellationToken);
             if (limit > 0)
-                _group!.ArchivedUntil = until.ToUnixTimeSeconds();
+                _group!.ArchivedUntil = _large!.Reach(until.ToUnixTimeSeconds());
             await ForgetResolvedAsync(reached, cancellationToken);
             var now = _time.GetElapsedTime(start);
+            foreach (ulong ino in _large!.TakeCopiedBusy())
+                busy.Finish(ino, now);
             if (limit > 0 && busy.IsPollDue(now))
             {
                 var overdue = busy.Poll(now, await ListPendingAsync(limit, cancellationToken));
@@ -350,7 +394,7 @@ internal sealed class Mover : IDisposable
             {
                 var inode = await _volume.FindInodeAsync(file.Ino, cancellationToken);
                 if (inode is null || (inode.MetaSeq > file.Seq && inode.MetaSeq <= reached))
-                    _positions.Recover(file.Ino);
+                    _positions.Recover(file.Ino, file.Seq);
             }
             catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
             {
@@ -362,15 +406,25 @@ internal sealed class Mover : IDisposable
     private async Task<(int Count, ulong Reached)> PassAsync(
         ChangeArchiver archiver, ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
     {
-        if (await _life!.FindStoreRollbackAsync(cancellationToken) is { } markSeq)
+        ulong reached;
+        await _marking.WaitAsync(cancellationToken);
+        try
         {
-            await _life.ClaimAsync(cancellationToken);
-            archiver.ForgetRecorded();
-            await RepairStoreAsync(markSeq, cancellationToken);
+            if (await _life!.FindStoreRollbackAsync(cancellationToken) is { } markSeq)
+            {
+                await _life.ClaimAsync(cancellationToken);
+                archiver.ForgetRecorded();
+                await RepairStoreAsync(markSeq, cancellationToken);
+            }
+
+            reached = await _life.ReachAsync(lastSeq, committedSeq, cancellationToken);
+            await archiver.RecordRootAsync(_life, _shares, cancellationToken);
+        }
+        finally
+        {
+            _ = _marking.Release();
         }
 
-        ulong reached = await _life.ReachAsync(lastSeq, committedSeq, cancellationToken);
-        await archiver.RecordRootAsync(_life, _shares, cancellationToken);
         return (await archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken), reached);
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Planning;
@@ -13,7 +14,7 @@ namespace ScoutFs.Archiver.Planning;
 /// writes are durable only once the volume has committed them. Until then its position is valid for that mover only,
 /// not for one that resumes after a crash.</para>
 /// <para>A file that cannot be copied holds back the position of its shard. After a restart the later changes are
-/// examined again and found to be done.</para>
+/// examined again and found to be done. So does a change that is deferred.</para>
 /// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class ChangePositions
@@ -27,6 +28,10 @@ internal sealed class ChangePositions
     private readonly ulong[] _committed = new ulong[ShardAssignment.Count];
     private readonly Queue<(ulong Position, IReadOnlyCollection<int> Shares, ulong DurableAt)> _waiting = new();
     private readonly Dictionary<ulong, ulong> _failed = [];
+    private readonly ulong[] _learned = new ulong[ShardAssignment.Count];
+
+    // The value is the seq with which the change is durably done; the maximum while it is not done.
+    private readonly Dictionary<ChangedInode, ulong> _deferred = [];
 
     // Includes failures of an earlier run or mount, until their changes have been retried.
     private readonly Dictionary<ulong, FailedFile> _causes = [];
@@ -37,7 +42,7 @@ internal sealed class ChangePositions
         get
         {
             lock (_mutex)
-                return _waiting.Count == 0;
+                return _waiting.Count == 0 && _deferred.Count == 0;
         }
     }
 
@@ -47,7 +52,8 @@ internal sealed class ChangePositions
         lock (_mutex)
         {
             ulong[] durable = [.. _committed];
-            foreach (var (ino, seq) in _failed)
+            var failed = _failed.Select(file => new ChangedInode(file.Value, file.Key));
+            foreach (var (seq, ino) in _deferred.Keys.Concat(failed))
             {
                 int shard = ShardAssignment.ShardOf(ino);
                 durable[shard] = Math.Min(durable[shard], seq - 1);
@@ -66,6 +72,7 @@ internal sealed class ChangePositions
             {
                 _committed[shard] = Math.Max(_committed[shard], positions[shard]);
                 _done[shard] = Math.Max(_done[shard], positions[shard]);
+                _learned[shard] = Math.Max(_learned[shard], positions[shard]);
             }
         }
     }
@@ -89,19 +96,44 @@ internal sealed class ChangePositions
         }
     }
 
-    /// <summary>Notes that a file could not be copied.</summary>
-    public void Fail(ulong ino, ulong seq, string cause, string? path = null, bool isDamaged = false)
+    /// <summary>Whether the stored position of any mover has passed a change.</summary>
+    public bool IsDoneInStore(ChangedInode change)
     {
-        var file = new FailedFile(
+        lock (_mutex)
+            return change.Seq <= _learned[ShardAssignment.ShardOf(change.Ino)];
+    }
+
+    /// <summary>Keeps the durable position before a change that is processed out of order.</summary>
+    public void Defer(ChangedInode change)
+    {
+        lock (_mutex)
+            _deferred[change] = ulong.MaxValue;
+    }
+
+    /// <summary>Notes that a deferred change is done or has failed, durably once the volume has committed a
+    /// seq.</summary>
+    public void FinishDeferred(ChangedInode change, ulong durableAt)
+    {
+        lock (_mutex)
+            _deferred[change] = durableAt;
+    }
+
+    /// <summary>Notes that a file could not be copied.</summary>
+    public void Fail(ulong ino, ulong seq, string cause, string? path = null, bool isDamaged = false) =>
+        Fail(new FailedFile(
             ino,
             seq,
             NameText.Escape(cause[..Math.Min(cause.Length, MaxCauseLength)]),
             path is null ? null : NameText.Escape(path),
-            isDamaged);
+            isDamaged));
+
+    /// <summary>The same for a failure that another instance has noted.</summary>
+    public void Fail(FailedFile file)
+    {
         lock (_mutex)
         {
-            _ = _failed.TryAdd(ino, seq);
-            _causes[ino] = file;
+            _ = _failed.TryAdd(file.Ino, file.Seq);
+            _causes[file.Ino] = file;
         }
     }
 
@@ -122,7 +154,7 @@ internal sealed class ChangePositions
         {
             foreach (var (ino, file) in _causes)
             {
-                if (!_failed.ContainsKey(ino) && IsDone(ino, file.Seq))
+                if (!_failed.ContainsKey(ino) && IsDone(ino, file.Seq) && !_deferred.ContainsKey(new(file.Seq, ino)))
                     _ = _causes.Remove(ino);
             }
 
@@ -137,11 +169,14 @@ internal sealed class ChangePositions
             return _failed.ToDictionary();
     }
 
-    /// <summary>Records that a failed file has been copied or deleted.</summary>
-    public void Recover(ulong ino)
+    /// <summary>Records that a failed file has been copied or deleted, unless a change after a seq has failed
+    /// since.</summary>
+    public void Recover(ulong ino, ulong lastSeq = ulong.MaxValue)
     {
         lock (_mutex)
         {
+            if (_causes.GetValueOrDefault(ino)?.Seq > lastSeq)
+                return;
             _ = _failed.Remove(ino);
             _ = _causes.Remove(ino);
         }
@@ -152,6 +187,8 @@ internal sealed class ChangePositions
     {
         lock (_mutex)
         {
+            foreach (var (change, _) in _deferred.Where(change => change.Value <= committedSeq))
+                _ = _deferred.Remove(change);
             while (_waiting.TryPeek(out var next) && next.DurableAt <= committedSeq)
             {
                 _ = _waiting.Dequeue();
@@ -171,6 +208,7 @@ internal sealed class ChangePositions
             durable.CopyTo(_committed, 0);
             durable.CopyTo(_done, 0);
             _failed.Clear();
+            _deferred.Clear();
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed record ArchiveSettings(
     /// <summary>Files up to this length are stored in containers, from archive format 2 on; 0: none.</summary>
     public ulong SmallFileSize { get; init; }
 
+    /// <summary>Files of this length and more are copied beside the change feed.</summary>
+    public ulong LargeFileSize { get; init; } = 256 << 20;
+
     /// <summary>As configured; zero: the default.</summary>
     public TimeSpan ConfiguredMaxDelay { get; init; }
 

@@ -74,6 +74,12 @@ internal abstract class ForwardingStore : IObjectStore
     {
         private IObjectWriter? _inner;
 
+        public async Task<long> ResumeAsync(CancellationToken cancellationToken) =>
+            await (await OpenAsync(cancellationToken)).ResumeAsync(cancellationToken);
+
+        public Task AbortAsync(CancellationToken cancellationToken) =>
+            _inner?.AbortAsync(cancellationToken) ?? Task.CompletedTask;
+
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
             await store.WriteAsync(await OpenAsync(cancellationToken), key, bytes, cancellationToken);
 

@@ -8,6 +8,15 @@ namespace ScoutFs.Archiver.Stores;
 /// <remarks>Disposing it before it is published drops what was written.</remarks>
 internal interface IObjectWriter : IAsyncDisposable
 {
+    /// <summary>Before the first write: continues an interrupted write of this key and exact length, and lets a later
+    /// one continue this one, if the store can. The object must be published with <see cref="TryCompleteNewAsync"/>,
+    /// which returns false if it has bytes of another write, so that the caller compares it.</summary>
+    /// <returns>The number of leading bytes that the caller must leave out.</returns>
+    Task<long> ResumeAsync(CancellationToken cancellationToken) => Task.FromResult(0L);
+
+    /// <summary>Drops what was kept for a later <see cref="ResumeAsync"/>, because the source has changed.</summary>
+    Task AbortAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Adds bytes; they are copied before it returns.</summary>
     ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken);
 

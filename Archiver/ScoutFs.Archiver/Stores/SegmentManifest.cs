@@ -6,7 +6,7 @@ using ScoutFs.Archiver.Catalogue;
 namespace ScoutFs.Archiver.Stores;
 
 /// <summary>Describes file data that a store holds in several objects: one line, "ID SEGMENT_BYTES BYTES".</summary>
-/// <param name="Id">Unique to one write, so that no write changes the segments of another.</param>
+/// <param name="Id">Unique to one write and those that resume it.</param>
 /// <param name="SegmentBytes">Length of every segment but the last.</param>
 /// <param name="Bytes">Length of all segments.</param>
 internal sealed record SegmentManifest(Guid Id, long SegmentBytes, long Bytes)

@@ -9,8 +9,8 @@ using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>Stores file data that exceeds the store's size limit as several objects, and presents them as one.
-/// </summary>
+/// <summary>Stores file data that is very large or exceeds the store's size limit as several objects, and presents
+/// them as one.</summary>
 /// <remarks>
 /// <para>Records and tags do not know about it, so each store of an archive can have its own limit. The limit is
 /// learned from the first refusal: see <see cref="StoreRetry.UntilItFitsAsync"/>. Splitting needs format 2.</para>
@@ -18,15 +18,12 @@ namespace ScoutFs.Archiver.Stores;
 /// lets cleaning delete segments that no manifest names, so the loss of a manifest destroys no data. A plain object
 /// under the same key takes precedence.</para>
 /// </remarks>
-internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : ForwardingStore
+internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider time) : ForwardingStore
 {
     /// <summary>Copies of this length and more are written in segments, so that they can be resumed.</summary>
     public const long MinResumableBytes = 8L << 30;
 
     private const string Notes = "unfinished/";
-
-    // S3 takes 5 TiB. To learn that would waste an upload of as much.
-    private const long DefaultLimit = 4L << 40;
 
     // The refusal of less than this is not about size.
     private const long MinLimit = 64 << 10;
@@ -44,7 +41,10 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
     private readonly ConcurrentDictionary<string, (SegmentManifest Manifest, long Since)> _manifests = new();
 
     // Objects of this length and more are split. Written under _lock.
-    private long _limit = DefaultLimit;
+    private long _limit = MinResumableBytes;
+
+    /// <summary>From which length on a write can be resumed, and the length of its segments.</summary>
+    public (long MinBytes, long SegmentBytes) Resumable { get; init; } = (MinResumableBytes, LargeSegmentBytes);
 
     /// <inheritdoc/>
     public override string Name => inner.Name;
@@ -98,7 +98,7 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
         await inner.DeleteAsync(key, cancellationToken);
         if (!IsFileData(key) || await FindManifestAsync(key, cancellationToken) is not { } manifest)
             return;
-        await WriteNoteAsync(key, manifest.Id, cancellationToken);
+        await WriteDeletionNoteAsync(key, manifest.Id, cancellationToken);
         await inner.DeleteAsync(SegmentManifest.KeyOf(key), cancellationToken);
         await DropSegmentsAsync(key, manifest.Id, cancellationToken);
     }
@@ -207,15 +207,24 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
             .Select(segment => segment.Bytes)
             .SumAsync(cancellationToken);
 
-    private Task WriteNoteAsync(string key, Guid id, CancellationToken cancellationToken) => inner.WriteTextAsync(
-        $"{Notes}{id:n}",
-        string.Create(CultureInfo.InvariantCulture, $"{key} {time.GetUtcNow().ToUnixTimeSeconds()}\n"),
-        cancellationToken);
+    private Task WriteNoteAsync(string key, Guid id, CancellationToken cancellationToken) =>
+        WriteNoteAsync(key, id, time.GetUtcNow(), cancellationToken);
+
+    // The note of segments that are about to be deleted is too old for any write to resume them.
+    private Task WriteDeletionNoteAsync(string key, Guid id, CancellationToken cancellationToken) =>
+        WriteNoteAsync(key, id, time.GetUtcNow() - (1.5 * MaxResumeAge), cancellationToken);
+
+    private Task WriteNoteAsync(string key, Guid id, DateTimeOffset at, CancellationToken cancellationToken) =>
+        inner.WriteTextAsync(
+            $"{Notes}{id:n}",
+            string.Create(CultureInfo.InvariantCulture, $"{key} {at.ToUnixTimeSeconds()}\n"),
+            cancellationToken);
 
     private async Task DropSegmentsAsync(string key, Guid id, CancellationToken cancellationToken)
     {
         var segments = inner.ListAsync(SegmentManifest.FolderOf(key, id), cancellationToken);
-        foreach (var segment in await segments.ToListAsync(cancellationToken))
+        foreach (var segment in await segments.OrderBy(one => one.Key, StringComparer.Ordinal)
+            .ToListAsync(cancellationToken))
             await inner.DiscardAsync(segment.Key, cancellationToken);
         await inner.DiscardAsync($"{Notes}{id:n}", cancellationToken);
     }
@@ -240,7 +249,7 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
         if (old is not null && !mayReplace)
             return false;
         if (old is not null)
-            await WriteNoteAsync(key, old.Id, cancellationToken);
+            await WriteDeletionNoteAsync(key, old.Id, cancellationToken);
         await inner.WriteTextAsync(SegmentManifest.KeyOf(key), manifest.ToText(), cancellationToken);
         await inner.FlushAsync(cancellationToken);
         await inner.DiscardAsync($"{Notes}{manifest.Id:n}", cancellationToken);
@@ -309,6 +318,22 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
         private SegmentManifest? _manifest;
         private bool _isPublishing;
 
+        // Other writers may use the same segments.
+        private bool _isResumable;
+        private bool _hasOthersBytes;
+
+        public async Task<long> ResumeAsync(CancellationToken cancellationToken)
+        {
+            _manifest = await store.FindResumableAsync(key, expectedBytes, cancellationToken);
+            (_isResumable, _hasOthersBytes) = (_manifest is not null, _manifest?.Bytes > 0);
+            return _manifest?.Bytes ?? 0;
+        }
+
+        public Task AbortAsync(CancellationToken cancellationToken) =>
+            _isResumable && _manifest is { Bytes: > 0 } && _manifest.Bytes < expectedBytes
+                ? store.DropResumableAsync(key, _manifest with { Bytes = expectedBytes }, cancellationToken)
+                : Task.CompletedTask;
+
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
         {
             try
@@ -341,7 +366,8 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
             (_manifest is null
                 ? await store.FindManifestAsync(key, cancellationToken) is null
                 : await inner.FindLengthAsync(key, cancellationToken) is null)
-            && await PublishAsync(mayReplace: false, cancellationToken);
+            && await PublishAsync(mayReplace: false, cancellationToken)
+            && !_hasOthersBytes;
 
         public async ValueTask DisposeAsync()
         {
@@ -349,7 +375,7 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
                 await _object.DisposeAsync();
 
             // A failed write of the manifest may have taken effect. Cleaning decides that, and finishes this.
-            if (_manifest is null || _isPublishing)
+            if (_manifest is null || _isPublishing || _isResumable)
                 return;
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
             await store.DropSegmentsAsync(key, _manifest.Id, timeout.Token)
@@ -360,10 +386,12 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
         {
             try
             {
-                _object ??= inner.Create(key, expectedBytes);
-                if (_manifest is not { Bytes: > 0 } && !mayReplace)
-                    return await _object.TryCompleteNewAsync(cancellationToken);
-                await _object.CompleteAsync(cancellationToken);
+                if (_manifest is { Bytes: > 0 })
+                    await EndSegmentAsync(cancellationToken);
+                else if (mayReplace)
+                    await (_object ??= inner.Create(key, expectedBytes)).CompleteAsync(cancellationToken);
+                else
+                    return await (_object ??= inner.Create(key, expectedBytes)).TryCompleteNewAsync(cancellationToken);
             }
             catch (StoreException exception) when (exception.IsTooLarge)
             {
@@ -378,18 +406,25 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
             return _isPublishing;
         }
 
+        private async Task EndSegmentAsync(CancellationToken cancellationToken)
+        {
+            if (_object is null)
+                return;
+            if (_isResumable)
+                _hasOthersBytes |= !await _object.TryCompleteNewAsync(cancellationToken);
+            else
+                await _object.CompleteAsync(cancellationToken);
+            await _object.DisposeAsync();
+            _object = null;
+        }
+
         private async Task<int> WriteSegmentAsync(
             SegmentManifest written, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
         {
             var (number, offset) = Math.DivRem(written.Bytes, written.SegmentBytes);
             if (offset == 0)
             {
-                if (_object is not null)
-                {
-                    await _object.CompleteAsync(cancellationToken);
-                    await _object.DisposeAsync();
-                    _object = null;
-                }
+                await EndSegmentAsync(cancellationToken);
 
                 // Renewed for each segment, since the whole may take days.
                 await store.WriteNoteAsync(key, written.Id, cancellationToken);
