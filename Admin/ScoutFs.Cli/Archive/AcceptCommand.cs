@@ -143,7 +143,7 @@ internal static class AcceptCommand
         ArchiveClient archive, List<(Description File, string Path)> files, bool isDry, CancellationToken cancellation)
     {
         var isCorrupt = files.ToLookup(
-            one => DamageMark.SaysCorrupt(MarkOf(one.File)!.Value.Span, one.File.State.DataVersion));
+            one => DamagedVersion.SaysCorrupt(MarkOf(one.File)!.Value.Span, one.File.State.DataVersion));
         var changes = isCorrupt[false].Select(one => new FileChange
         {
             RemoveXattr = new XattrRequest { Ino = one.File.State.Ino, Name = ArchiveClient.ToName(Mark) },

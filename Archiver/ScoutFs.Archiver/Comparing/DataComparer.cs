@@ -11,7 +11,7 @@ using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Comparing;
 
@@ -68,7 +68,7 @@ internal sealed class DataComparer(IArchiveVolume volume, ContentsArchive conten
 
     /// <summary>Marks the current data of a file as corrupt.</summary>
     public Task MarkAsync(InodeState inode, CancellationToken cancellationToken) => volume.SetXattrAsync(
-        inode.Ino, InodeDescription.DamagedXattr, DamageMark.ValueFor(inode.DataVersion), cancellationToken);
+        inode.Ino, InodeDescription.DamagedXattr, DamagedVersion.ValueFor(inode.DataVersion), cancellationToken);
 
     /// <summary>The copy that the tag names for the current data of a file; null: there is none.</summary>
     public static CopyRecord? CurrentCopyOf(InodeDescription file) =>

@@ -11,7 +11,7 @@ using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Comparing;
 
@@ -161,7 +161,7 @@ internal sealed class FileComparing(
                 return await ClearAsync(file, cancellationToken);
         }
 
-        if (inode.Size == copy.Size && DamageMark.IsSameVersion(inode.DataVersion, copy.Version))
+        if (inode.Size == copy.Size && DamagedVersion.IsSameVersion(inode.DataVersion, copy.Version))
             return await RestoreAsync(file, copy, cancellationToken);
         return Stays($"It differs from the archive's latest copy, which is of another version. {Advice}");
     }

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -26,7 +26,7 @@ internal sealed record InodeDescription(
     public bool IsDamaged => Inode.IsFile && Xattrs.ContainsKey(DamagedXattr);
 
     /// <summary>A comparison has found that its current data differs from the archive's checksum.</summary>
-    public bool IsCorrupt => IsDamaged && DamageMark.SaysCorrupt(Xattrs[DamagedXattr], Inode.DataVersion);
+    public bool IsCorrupt => IsDamaged && DamagedVersion.SaysCorrupt(Xattrs[DamagedXattr], Inode.DataVersion);
 
     /// <summary>It is a file whose data_version has no copy, so a relaxed read does not describe it reliably.</summary>
     public bool HasNewVersion => Inode.IsFile && Tag?.Copy?.Version != Inode.DataVersion;

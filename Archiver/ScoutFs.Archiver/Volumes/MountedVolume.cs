@@ -13,8 +13,6 @@ using ScoutFs.AdminApi;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Client;
-using ScoutFs.Cluster.Nodes;
-using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 using static ScoutFs.Archiver.Volumes.ClientCalls;
@@ -140,8 +138,8 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public async Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodes.AllowsAny(
-        await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, LinuxNodes.XattrName, cancellationToken)));
+    public async Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodesText.AllowsAny(
+        await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, LinuxNodesText.XattrName, cancellationToken)));
 
     /// <inheritdoc/>
     public async ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken)

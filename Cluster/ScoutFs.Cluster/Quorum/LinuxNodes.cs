@@ -2,9 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
-using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -18,13 +18,10 @@ namespace ScoutFs.Cluster.Quorum;
 public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
 {
     /// <summary>Name of the xattr. Only administrators can access the trusted namespace.</summary>
-    public const string XattrName = "trusted.scoutfs.linux_nodes";
+    public const string XattrName = LinuxNodesText.XattrName;
 
     /// <summary>Exceeds the number of nodes that a volume can have.</summary>
-    public const int MaxAddresses = 1000;
-
-    private const string RefuseWord = "refuse";
-    private const string AllowWord = "allow";
+    public const int MaxAddresses = LinuxNodesText.MaxAddresses;
 
     /// <summary>The default, which allows no node.</summary>
     public static LinuxNodes None { get; } = new(ImmutableSortedSet<uint>.Empty);
@@ -40,40 +37,25 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
 
     /// <summary>Parses the value of the xattr: <c>refuse</c>, or <c>allow 10.0.0.4 10.0.0.5</c>.</summary>
     /// <returns>False if the value is invalid; no node is allowed then.</returns>
-    public static bool TryParse(ReadOnlySpan<byte> value, out LinuxNodes nodes)
-    {
-        nodes = None;
-        string[] words = Encoding.ASCII.GetString(value).Split(
-            [' ', ',', '\n', '\0'], StringSplitOptions.RemoveEmptyEntries);
-        if (words is [] or [RefuseWord])
-            return true;
-        return words is [AllowWord, _, ..] && TryParseAddresses(words[1..], out nodes);
-    }
+    public static bool TryParse(ReadOnlySpan<byte> value, out LinuxNodes nodes) =>
+        TryCreate(LinuxNodesText.Parse(value), out nodes);
 
     /// <summary>Whether a value of the xattr allows any node.</summary>
-    public static bool AllowsAny(ReadOnlySpan<byte> value) => TryParse(value, out var nodes) && !nodes.Allowed.IsEmpty;
+    public static bool AllowsAny(ReadOnlySpan<byte> value) => LinuxNodesText.AllowsAny(value);
 
     /// <summary>Parses dotted-decimal addresses.</summary>
     /// <returns>False if one is invalid or there are too many.</returns>
-    public static bool TryParseAddresses(IReadOnlyCollection<string> texts, out LinuxNodes nodes)
-    {
-        nodes = None;
-        if (texts.Count > MaxAddresses)
-            return false;
-        var addresses = ImmutableSortedSet.CreateBuilder<uint>();
-        foreach (string text in texts)
-        {
-            if (!QuorumSlot.TryParseAddress(text, out uint address) || address == 0)
-                return false;
-            _ = addresses.Add(address);
-        }
-
-        nodes = new LinuxNodes(addresses.ToImmutable());
-        return true;
-    }
+    public static bool TryParseAddresses(IReadOnlyCollection<string> texts, out LinuxNodes nodes) =>
+        TryCreate(LinuxNodesText.ParseAddresses(texts), out nodes);
 
     /// <summary>The value of the xattr.</summary>
     public override string ToString() => Allowed.IsEmpty
-        ? RefuseWord
-        : $"{AllowWord} {string.Join(' ', Allowed.Select(QuorumSlot.TextOf))}";
+        ? LinuxNodesText.RefuseWord
+        : $"{LinuxNodesText.AllowWord} {string.Join(' ', Allowed.Select(QuorumSlot.TextOf))}";
+
+    private static bool TryCreate(ImmutableSortedSet<uint>? allowed, out LinuxNodes nodes)
+    {
+        nodes = allowed is { IsEmpty: false } ? new LinuxNodes(allowed) : None;
+        return allowed is not null;
+    }
 }

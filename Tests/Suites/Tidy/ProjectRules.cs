@@ -40,11 +40,9 @@ public static class ProjectRules
                 "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster", "ScoutFs.Cluster.Grpc", "ScoutFs.Driver",
                 "ScoutFs.Driver.WinFsp", "ScoutFs.Platform", "ScoutFs.AdminApi",
             ],
-            ["ScoutFs.Archiver"] =
-            [
-                "ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Volume", "ScoutFs.Cluster", "ScoutFs.Client",
-                "ScoutFs.AdminApi",
-            ],
+
+            // It reaches a volume only through the daemon, like any other archive agent.
+            ["ScoutFs.Archiver"] = ["ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Client", "ScoutFs.AdminApi"],
             ["ScoutFs.Installer"] = [],
 
             // The package contains these assemblies, so they all target .NET 8.

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Volume.Format;
 
@@ -24,22 +25,7 @@ public readonly record struct QuorumSlot(int Nr, uint Address, ushort Port)
 
     /// <summary>Reads a dotted IPv4 address of four decimal numbers.</summary>
     /// <returns>False for anything else, also for short forms that name resolvers accept.</returns>
-    public static bool TryParseAddress(string text, out uint address)
-    {
-        address = 0;
-        string[] parts = text.Split('.');
-        if (parts.Length != 4)
-            return false;
-        foreach (string part in parts)
-        {
-            bool isByte = byte.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out byte value);
-            if (!isByte || part.Length > 3)
-                return false;
-            address = (address << 8) | value;
-        }
-
-        return true;
-    }
+    public static bool TryParseAddress(string text, out uint address) => Ipv4Text.TryParse(text, out address);
 
     /// <summary>The slots of a volume, in order.</summary>
     public static IReadOnlyList<QuorumSlot> Of(in QuorumConfig config)

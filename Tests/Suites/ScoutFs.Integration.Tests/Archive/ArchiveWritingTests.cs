@@ -5,7 +5,7 @@ using System.Threading.Tasks;
 using Google.Protobuf;
 using NUnit.Framework;
 using ScoutFs.AdminApi;
-using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Integration.Tests.Archive;
 
@@ -210,7 +210,7 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
             using (node)
             {
                 var state = await node.Archive.GetFileAsync(await node.Archive.FindFileAsync(inside, default), default);
-                byte[] value = file == corrupt ? DamageMark.ValueFor(state.DataVersion) : [];
+                byte[] value = file == corrupt ? DamagedVersion.ValueFor(state.DataVersion) : [];
                 await node.Archive.SetXattrAsync(state.Ino, Mark, ByteString.CopyFrom(value), default);
             }
         }

@@ -6,7 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
-using ScoutFs.Cluster.Nodes;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Data;

@@ -1,5 +1,6 @@
 using System;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Repair.Sorting;
 using ScoutFs.Volume.Offline.Repair.Target;
@@ -234,7 +235,7 @@ internal sealed class InodeWriter(
 
         // Offline data is staged by its version.
         if (blocks.Offline == 0)
-            (inode.DataVersion, inode.DataSeq) = (inode.DataVersion + DamageMark.VersionStep, seq);
+            (inode.DataVersion, inode.DataSeq) = (inode.DataVersion + DamagedVersion.VersionStep, seq);
         if (_file.HasMark)
             return;
         _mark = Keys.Xattr(_ino, XattrName.Hash(DamageMark.Name), inode.NextXattrId, 0);

@@ -1,7 +1,7 @@
 using System;
 using System.Globalization;
 
-namespace ScoutFs.Cluster.Nodes;
+namespace ScoutFs.Platform.Text;
 
 /// <summary>The xattr of the root directory with which a mount shows other nodes that its operations wait for offline
 /// data. The value is the start of the oldest wait, in decimal milliseconds since 1970.</summary>

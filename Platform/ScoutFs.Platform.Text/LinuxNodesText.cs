@@ -1,0 +1,50 @@
+using System;
+using System.Collections.Generic;
+using System.Collections.Immutable;
+using System.Text;
+
+namespace ScoutFs.Platform.Text;
+
+/// <summary>The xattr of a volume's root directory that lists the allowed kernel-module nodes.</summary>
+public static class LinuxNodesText
+{
+    /// <summary>Name of the xattr.</summary>
+    public const string XattrName = "trusted.scoutfs.linux_nodes";
+
+    /// <summary>Exceeds the number of nodes that a volume can have.</summary>
+    public const int MaxAddresses = 1000;
+
+    /// <summary>The value that allows no node.</summary>
+    public const string RefuseWord = "refuse";
+
+    /// <summary>The word before the allowed addresses.</summary>
+    public const string AllowWord = "allow";
+
+    /// <summary>The addresses that a value allows; null if it is invalid.</summary>
+    public static ImmutableSortedSet<uint>? Parse(ReadOnlySpan<byte> value) =>
+        Encoding.ASCII.GetString(value).Split([' ', ',', '\n', '\0'], StringSplitOptions.RemoveEmptyEntries) switch
+        {
+            [] or [RefuseWord] => [],
+            [AllowWord, _, ..] words => ParseAddresses(words[1..]),
+            _ => null,
+        };
+
+    /// <summary>Whether a value allows any node.</summary>
+    public static bool AllowsAny(ReadOnlySpan<byte> value) => Parse(value) is { IsEmpty: false };
+
+    /// <summary>Parses dotted-decimal addresses; null if one is invalid or there are too many.</summary>
+    public static ImmutableSortedSet<uint>? ParseAddresses(IReadOnlyCollection<string> texts)
+    {
+        if (texts.Count > MaxAddresses)
+            return null;
+        var addresses = ImmutableSortedSet.CreateBuilder<uint>();
+        foreach (string text in texts)
+        {
+            if (!Ipv4Text.TryParse(text, out uint address) || address == 0)
+                return null;
+            _ = addresses.Add(address);
+        }
+
+        return addresses.ToImmutable();
+    }
+}
