@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -10,6 +9,7 @@ using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Hosting;
@@ -25,7 +25,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
 {
     private readonly ArchiverSettings _settings = ArchiverConfiguration.Read(config);
     private readonly DateTimeOffset _started = time.GetUtcNow();
-    private IAsyncDisposable? _metrics;
+    private MetricsListener? _metrics;
     private IDisposable? _nameLock;
     private CancellationTokenSource? _stop;
     private Task _explorer = Task.CompletedTask;
@@ -89,11 +89,13 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
             return;
         try
         {
-            _metrics ??= await MetricsServer.StartAsync(address, ReadFigures, FindProblem, cancellationToken);
+            var pages = new ArchiverPages(ReadFigures, FindProblem);
+            _metrics ??= await MetricsListener.StartAsync(
+                address, _settings.Metrics, pages, time, new ReportLogger(report), cancellationToken);
         }
-        catch (IOException exception)
+        catch (NodeException exception)
         {
-            report.Say($"{exception.Message} Change metricsAddress.");
+            report.Say($"{exception.Message} Nothing is served at metricsAddress.");
         }
     }
 

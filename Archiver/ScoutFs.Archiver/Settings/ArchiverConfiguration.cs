@@ -1,7 +1,6 @@
 using System;
 using System.IO;
 using System.Linq;
-using System.Net;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
@@ -43,7 +42,10 @@ internal static class ArchiverConfiguration
         if (volume.Length == 0 || volume.Contains('\0', StringComparison.Ordinal))
             throw reader.Refusal("volume", "it must be the directory where the volume is mounted");
         string name = ReadName(reader, volume);
-        var metricsAddress = ReadMetricsAddress(reader);
+        string address = reader.Text("metricsAddress");
+        var metrics = MetricsSettings.Read(reader);
+        if (metrics.FindFault(address, out var metricsAddress) is { } fault)
+            throw reader.Refusal("metricsAddress", fault);
         var overdue = TimeSpan.FromSeconds(reader.Number("status:overdueSeconds", 1, 31_536_000));
         var recallOverdue = TimeSpan.FromSeconds(reader.Number("status:recallSeconds", 1, 31_536_000));
         var stores = StoreConfiguration.Read(reader);
@@ -54,6 +56,7 @@ internal static class ArchiverConfiguration
             Store = stores[0],
             MoreStores = [.. stores.Skip(1)],
             MetricsAddress = metricsAddress,
+            Metrics = metrics,
             Overdue = overdue,
             RecallOverdue = recallOverdue,
             Archive = ReadArchive(reader),
@@ -72,16 +75,6 @@ internal static class ArchiverConfiguration
                 ComparesOnline = reader.Choice("scrub:online", ("true", true), ("false", false)),
             },
         };
-    }
-
-    private static IPEndPoint? ReadMetricsAddress(SettingsReader reader)
-    {
-        string text = reader.Text("metricsAddress");
-        if (text.Length == 0)
-            return null;
-        return IPEndPoint.TryParse(text, out var address) && IPAddress.IsLoopback(address.Address) && address.Port > 0
-            ? address
-            : throw reader.Refusal("metricsAddress", "it must be a loopback address with a port, as 127.0.0.1:9118");
     }
 
     // The default name includes the mount point, which distinguishes two movers on one host.

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Net;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Settings;
 
@@ -15,6 +16,9 @@ internal sealed record ArchiverSettings
 
     /// <summary>Where <c>run</c> serves metrics; null: nowhere.</summary>
     public IPEndPoint? MetricsAddress { get; init; }
+
+    /// <summary>TLS and authentication for that address.</summary>
+    public MetricsSettings Metrics { get; init; } = new();
 
     /// <summary>How long a change may remain unarchived after its quiet time before that is unhealthy.</summary>
     public TimeSpan Overdue { get; init; }

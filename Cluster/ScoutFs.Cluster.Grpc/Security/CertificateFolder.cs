@@ -5,6 +5,7 @@ using System.Linq;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;
 

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;
 

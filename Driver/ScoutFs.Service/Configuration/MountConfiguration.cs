@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Net;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Configuration;
 

@@ -7,7 +7,7 @@ using ScoutFs.Service.Lifecycle;
 namespace ScoutFs.Service.Observability;
 
 /// <summary>Answers <c>/healthz</c> and <c>/metrics</c>, for the admin socket and the metrics listener.</summary>
-internal sealed class MetricsPages(VolumeNode node, NodeMetrics metrics)
+internal sealed class MetricsPages(VolumeNode node, NodeMetrics metrics) : IMetricsPages
 {
     /// <summary>Answers <c>/healthz</c>.</summary>
     public Task AnswerHealthAsync(HttpContext context)

@@ -1,5 +1,4 @@
 using System;
-using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace ScoutFs.Service.Observability;
@@ -194,20 +193,6 @@ internal static partial class NodeMessages
 
     [LoggerMessage(2013, LogLevel.Information, "Listening at {Path} and {MetricsAddress}")]
     public static partial void Listening(this ILogger log, string path, string metricsAddress);
-
-    [LoggerMessage(6250, LogLevel.Warning,
-        "Refused a metrics request from {Client}: {Reason}. Further refusals are not logged for a minute")]
-    public static partial void MetricsRefused(this ILogger log, IPAddress? client, string reason);
-
-    [LoggerMessage(6251, LogLevel.Warning,
-        "Metrics are served at {Address} without TLS or without authentication, because metrics.allowInsecure is set")]
-    public static partial void MetricsExposed(this ILogger log, IPEndPoint address);
-
-    [LoggerMessage(6252, LogLevel.Information, "The metrics listener has loaded its changed certificates or token")]
-    public static partial void MetricsReloaded(this ILogger log);
-
-    [LoggerMessage(6253, LogLevel.Warning, "The metrics listener keeps its previous certificates and token. {Reason}")]
-    public static partial void MetricsNotReloaded(this ILogger log, string reason);
 
     [LoggerMessage(3900, LogLevel.Critical, "Internal error")]
     public static partial void Fault(this ILogger log, Exception exception);

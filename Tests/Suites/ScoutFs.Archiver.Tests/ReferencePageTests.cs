@@ -27,7 +27,14 @@ internal sealed partial class ReferencePageTests
     [
         ("volume", "Mount point of the volume.", null),
         ("name", "Name of this archiver among those of the volume.", "host name and mount point"),
-        ("metricsAddress", "Loopback address and port for [metrics](metrics.md) and health.", null),
+        ("metricsAddress", "Address and port for [metrics](metrics.md) and health. Any but a loopback address needs "
+            + "[TLS and authentication](../how-to/monitor.md#scrape-from-another-host).", null),
+        ("metrics.certificate", "Absolute path of the TLS certificate for `metricsAddress`: PEM with any "
+            + "intermediate certificates, or PFX without a password.", null),
+        ("metrics.key", "Absolute path of its private key, if that is in another file.", null),
+        ("metrics.clientCa", "Absolute path of the CA certificates that a scraper's certificate must come from.", null),
+        ("metrics.tokenFile", "Absolute path of a file with the bearer token that a scraper must send.", null),
+        ("metrics.allowInsecure", "Allows any `metricsAddress` without TLS and authentication.", null),
         ("status.overdueSeconds", "The archiver is unhealthy if a change is still unarchived this long after its "
             + "quiet time.", null),
         ("status.recallSeconds", "The archiver is unhealthy if an operation on any node has waited this long for a "

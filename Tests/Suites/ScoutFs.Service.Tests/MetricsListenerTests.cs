@@ -12,7 +12,6 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Observability;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Time;

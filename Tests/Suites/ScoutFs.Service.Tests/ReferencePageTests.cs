@@ -47,6 +47,7 @@ internal sealed class ReferencePageTests
     [
         ("Service", "SupervisorMessages"),
         ("Node", "NodeMessages"),
+        ("Metrics listener", "MetricsMessages"),
         ("Cluster network", "NetworkMessages"),
         ("File locks", "FileLockStatus"),
         ("Scrub", "ScrubMessages"),

@@ -22,12 +22,13 @@ public static class ProjectRules
         {
             ["ScoutFs.Platform.Text"] = [],
             ["ScoutFs.Platform"] = [],
-            ["ScoutFs.Hosting"] = ["ScoutFs.Platform.Text"],
+            ["ScoutFs.Hosting"] = ["ScoutFs.Platform.Text", "ScoutFs.Platform"],
             ["ScoutFs.AdminApi"] = ["ScoutFs.Platform.Text", "ScoutFs.Platform"],
             ["ScoutFs.Volume"] = ["ScoutFs.Platform.Text"],
             ["ScoutFs.Devices"] = ["ScoutFs.Platform", "ScoutFs.Volume"],
             ["ScoutFs.Cluster"] = ["ScoutFs.Volume"],
-            ["ScoutFs.Cluster.Grpc"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster"],
+            ["ScoutFs.Cluster.Grpc"] =
+                ["ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster"],
             ["ScoutFs.Driver"] = ["ScoutFs.Volume"],
             ["ScoutFs.Driver.WinFsp"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver", "WinFsp.Reference"],
             ["ScoutFs.Driver.Fuse"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver"],

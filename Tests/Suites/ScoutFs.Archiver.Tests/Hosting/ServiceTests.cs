@@ -1,12 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
-using System.Linq;
 using System.Net;
 using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Hosting;
@@ -14,6 +12,7 @@ using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Hosting;
@@ -84,14 +83,22 @@ internal sealed class ServiceTests
     {
         var report = new SimulatedArchive().Report;
         report.Release(4096);
-        await using var server = await MetricsServer.StartAsync(
-            new IPEndPoint(IPAddress.Loopback, 0), () => report.Figures, () => "Overdue.", CancellationToken.None);
-        string url = ((WebApplication)server).Urls.Single();
+        await using var server = await MetricsListener.StartAsync(
+            new IPEndPoint(IPAddress.Loopback, 0),
+            new MetricsSettings(),
+            new ArchiverPages(() => report.Figures, () => "Overdue."),
+            TimeProvider.System,
+            new ReportLogger(report),
+            CancellationToken.None);
+        string url = server.Address.GetLeftPart(UriPartial.Authority);
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         Assert.That(
             await client.GetStringAsync(new Uri($"{url}/metrics")),
             Does.Contain("released_bytes_total counter\nscoutfs_archiver_released_bytes_total 4096\n"));
         using var health = await client.GetAsync(new Uri($"{url}/healthz"));
         Assert.That(health.StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
+        using var request = new HttpRequestMessage(HttpMethod.Head, $"{url}/healthz");
+        using var head = await client.SendAsync(request);
+        Assert.That(head.StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
     }
 }

@@ -82,6 +82,7 @@ internal sealed class ArchiverConfigurationTests
     [TestCase("\"volume\": \"/v\\u0000\"", "where the volume is mounted")]
     [TestCase(Least + "\"name\": null", "must not be null")]
     [TestCase(Least + "\"metricsAddress\": \"0.0.0.0:9118\"", "loopback")]
+    [TestCase(Least + "\"metrics\": { \"certificate\": \"relative.pem\" }", "absolute path")]
     [TestCase(Least + "\"status\": { \"overdueSeconds\": 60.0 }", "whole number")]
     [TestCase(Least + "\"release\": { \"startPercent\": 70 }", "\"70\"")]
     public void Mistake_IsNamed_WithWhatIsPossible(string contents, string hint)

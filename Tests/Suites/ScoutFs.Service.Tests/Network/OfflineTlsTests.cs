@@ -9,6 +9,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;
@@ -66,7 +67,7 @@ internal sealed class OfflineTlsTests
     [TestCase(false, true, ExpectedResult = X509KeyStorageFlags.EphemeralKeySet)]
     [TestCase(false, false, ExpectedResult = X509KeyStorageFlags.EphemeralKeySet)]
     public X509KeyStorageFlags Key_OnWindows_IsStoredOnlyForSchannel(bool isTls, bool isPrivileged) =>
-        CertificateFiles.StorageFor(isTls ? KeyUse.Tls : KeyUse.Signing, isWindows: true, isPrivileged);
+        CertificateReader.StorageFor(isTls ? KeyUse.Tls : KeyUse.Signing, isWindows: true, isPrivileged);
 
     // As a company's CA issues them: with URLs for the issuer, OCSP and the CRL.
     private static ClusterCredentials Issue(TestAuthority authority, string address, string url)

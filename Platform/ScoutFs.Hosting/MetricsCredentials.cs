@@ -6,16 +6,12 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using ScoutFs.Cluster.Grpc.Security;
-using ScoutFs.Hosting;
 using ScoutFs.Platform.Permissions;
-using ScoutFs.Service.Configuration;
-using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Service.Observability;
+namespace ScoutFs.Hosting;
 
 /// <summary>The certificates and the token of the metrics listener, as read from their files. Immutable.</summary>
-internal sealed class MetricsCredentials
+public sealed class MetricsCredentials
 {
     private const int MinTokenLength = 16;
     private const int MaxTokenLength = 1024;
@@ -32,10 +28,10 @@ internal sealed class MetricsCredentials
     {
         _ = Load("key", settings.Key, static path => path);
         _certificate = Load("certificate", settings.Certificate, path => SslStreamCertificateContext.Create(
-            CertificateFiles.ReadWithKey(path, settings.Key is "" ? null : settings.Key, password: null, KeyUse.Tls),
-            CertificateFiles.ReadCertificates(path),
+            CertificateReader.ReadWithKey(path, settings.Key is "" ? null : settings.Key, password: null, KeyUse.Tls),
+            CertificateReader.ReadCertificates(path),
             offline: true));
-        _clientCas = Load("clientCa", settings.ClientCa, CertificateFiles.ReadCertificates);
+        _clientCas = Load("clientCa", settings.ClientCa, CertificateReader.ReadCertificates);
         _tokenHash = Load("tokenFile", settings.TokenFile, static path => Hash(ReadToken(path)));
     }
 
@@ -79,7 +75,7 @@ internal sealed class MetricsCredentials
         if (_clientCas is null)
             return options;
 
-        // A client's certificate must not make the daemon connect to the addresses in it.
+        // A client's certificate must not make this process connect to the addresses in it.
         var policy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
@@ -113,8 +109,8 @@ internal sealed class MetricsCredentials
             TrustedPaths.Require(path, $"metrics.{key} file");
             return read(path);
         }
-        catch (Exception exception) when (exception is VolumeException or IOException or UnauthorizedAccessException
-            or CryptographicException or NotSupportedException)
+        catch (Exception exception) when (exception is InvalidDataException or IOException
+            or UnauthorizedAccessException or CryptographicException or NotSupportedException)
         {
             throw new NodeException($"Cannot use metrics.{key}: {exception.Message}", ExitCodes.Usage, exception);
         }

@@ -1,8 +1,7 @@
 using System.IO;
 using System.Net;
-using ScoutFs.Hosting;
 
-namespace ScoutFs.Service.Configuration;
+namespace ScoutFs.Hosting;
 
 /// <summary>How the metrics listeners of this host are protected. A path is absolute, or empty for none.</summary>
 /// <param name="Certificate">The TLS server certificate, followed by any intermediate certificates.</param>
@@ -10,7 +9,7 @@ namespace ScoutFs.Service.Configuration;
 /// <param name="ClientCa">The CAs that a client's certificate must come from.</param>
 /// <param name="TokenFile">The bearer token that a client must send.</param>
 /// <param name="AllowsInsecure">Any address may be used without TLS and authentication.</param>
-internal sealed record MetricsSettings(
+public sealed record MetricsSettings(
     string Certificate = "", string Key = "", string ClientCa = "", string TokenFile = "", bool AllowsInsecure = false)
 {
     /// <summary>Reads the group "metrics". It does not open the files.</summary>

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading;
@@ -11,16 +12,16 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Hosting;
-using ScoutFs.Service.Configuration;
 
-namespace ScoutFs.Service.Observability;
+namespace ScoutFs.Hosting;
 
 /// <summary>Serves health and metrics, and nothing else, on a TCP port.</summary>
 /// <remarks>It is a web server of its own, so that no request on the port can reach the admin API or use up its
 /// resources.</remarks>
-internal sealed class MetricsListener : IAsyncDisposable
+public sealed class MetricsListener : IAsyncDisposable
 {
     /// <summary>Maximum number of connections from one IP address, so that one host cannot lock out the rest.</summary>
     public const int MaxPerClient = 16;
@@ -34,7 +35,7 @@ internal sealed class MetricsListener : IAsyncDisposable
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
     private readonly MetricsSettings _settings;
-    private readonly MetricsPages _pages;
+    private readonly IMetricsPages _pages;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly WebApplication _app;
@@ -48,7 +49,7 @@ internal sealed class MetricsListener : IAsyncDisposable
     private long? _warnedAt;
 
     private MetricsListener(
-        IPEndPoint address, MetricsSettings settings, MetricsPages pages, TimeProvider time, ILogger log)
+        IPEndPoint address, MetricsSettings settings, IMetricsPages pages, TimeProvider time, ILogger log)
     {
         (_settings, _pages, _time, _log) = (settings, pages, time, log);
         _stamp = MetricsCredentials.StampOf(settings);
@@ -57,10 +58,14 @@ internal sealed class MetricsListener : IAsyncDisposable
         // The web server has no log: any client could fill it.
         var builder = WebApplication.CreateEmptyBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         builder.WebHost.UseKestrelCore().ConfigureKestrel(options => Configure(options, address));
         _app = builder.Build();
         _app.Run(AnswerAsync);
     }
+
+    /// <summary>Where it listens, with the port that the OS has chosen.</summary>
+    public Uri Address => new(_app.Urls.Single());
 
     /// <summary>Starts listening.</summary>
     /// <param name="address">An address that the settings allow.</param>
@@ -73,7 +78,7 @@ internal sealed class MetricsListener : IAsyncDisposable
     public static async Task<MetricsListener> StartAsync(
         IPEndPoint address,
         MetricsSettings settings,
-        MetricsPages pages,
+        IMetricsPages pages,
         TimeProvider time,
         ILogger log,
         CancellationToken cancellationToken)
@@ -175,9 +180,9 @@ internal sealed class MetricsListener : IAsyncDisposable
 
         if (request.Path.Value is not ("/healthz" or "/metrics"))
             return RefuseAsync(StatusCodes.Status404NotFound);
-        if (!HttpMethods.IsGet(request.Method))
+        if (!HttpMethods.IsGet(request.Method) && !HttpMethods.IsHead(request.Method))
         {
-            response.Headers.Allow = HttpMethods.Get;
+            response.Headers.Allow = "GET, HEAD";
             return RefuseAsync(StatusCodes.Status405MethodNotAllowed);
         }
 
@@ -234,5 +239,13 @@ internal sealed class MetricsListener : IAsyncDisposable
                 warnedStamp = stamp;
             }
         }
+    }
+
+    // The default lifetime would swallow the second Ctrl-C, which ends the program at once.
+    private sealed class NoSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }
