@@ -128,7 +128,11 @@ internal static class FileCommands
             await session.WarnOfPathsAsync(cancellationToken);
             var output = new FileOutput(done, parse.GetValue(json));
             var operation = await makeOperation(session, output.Report, cancellationToken);
-            var walk = new TreeWalk(session.Volume, operation, output.Add);
+            var walk = new TreeWalk(session.Volume, operation, output.Add)
+            {
+                BatchCount = session.Settings.Archive.BatchCount,
+                Listing = output.ShowListing,
+            };
             return await output.RunAsync(async () =>
             {
                 await walk.RunAsync(parse.GetRequiredValue(paths), cancellationToken);

@@ -71,6 +71,10 @@ internal sealed class FileOutput
         return FailedCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
+    /// <summary>Shows <see cref="TreeWalk.Listing"/>.</summary>
+    public void ShowListing(long? count) =>
+        Phase = count is null ? null : FormattableString.Invariant($"{count} offline files found");
+
     /// <summary>Records the result for a file.</summary>
     public void Add(NamedFile file, ulong size, FileResult result)
     {

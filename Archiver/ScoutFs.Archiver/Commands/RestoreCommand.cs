@@ -203,7 +203,7 @@ internal sealed class RestoreCommand(
             ? null
             : await FileCommands.MakeArchivingAsync(session, output.Report, cancellationToken);
         var restoring = new FileRestoring(session.Volume, FileCommands.MakeRecall(session, output.Report), archiving);
-        var walk = new TreeWalk(session.Volume, restoring, output.Add);
+        var walk = new TreeWalk(session.Volume, restoring, output.Add) { Listing = output.ShowListing };
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
         var restorer = new InodeRestorer(session.Volume, contents) { IsBorrowing = true };
         var restore = new TreeRestore(session.Volume, restorer, DateTimeOffset.UtcNow.ToUnixTimeSeconds(), Fail)

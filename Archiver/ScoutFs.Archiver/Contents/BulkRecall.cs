@@ -13,40 +13,45 @@ namespace ScoutFs.Archiver.Contents;
 /// <summary>Recalls many whole files.</summary>
 internal sealed class BulkRecall(ContentsRecall recall)
 {
-    // Files that are described in one call. The files of a container are usually neighbors in a tree.
-    private const int FilesOfBatch = 4000;
+    // Members are staged when this much has been read.
+    private const int StageBytes = 4 << 20;
 
-    /// <summary>Recalls whole files, one container at a time. A failed file does not stop the others.</summary>
-    /// <param name="inos">The files; those of a directory should be next to each other.</param>
+    /// <summary>Recalls whole files in the order of their copies. A failed file does not stop the others.</summary>
+    /// <param name="files">Distinct files with offline blocks.</param>
     /// <param name="parallelCount">The number of containers and separate objects to read concurrently.</param>
     /// <param name="done">Called once for each file, on any thread.</param>
     /// <param name="cancellationToken">Cancels the recall. Blocks already staged stay online.</param>
     /// <exception cref="VolumeCallException">The mount has ended.</exception>
     public async Task RecallManyAsync(
-        IEnumerable<ulong> inos, int parallelCount, Action<RecallOutcome> done, CancellationToken cancellationToken)
+        IEnumerable<InodeDescription> files,
+        int parallelCount,
+        Action<RecallOutcome> done,
+        CancellationToken cancellationToken)
     {
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = parallelCount,
             CancellationToken = cancellationToken,
         };
-        foreach (ulong[] batch in inos.Distinct().Chunk(FilesOfBatch))
+        var objects = files.Select(file => (file.Inode, Copy: OfflineCopy.Of(file)))
+            .GroupBy(file => file.Copy?.Key)
+            .OrderBy(same => same.Key, StringComparer.Ordinal);
+        await Parallel.ForEachAsync(objects, options, async (same, end) =>
         {
-            // A file that is refused here fails again by itself, and is reported then.
-            var files = await recall.Volume.DescribeEachAsync(
-                batch, (_, _) => Task.CompletedTask, cancellationToken);
-            var online = files.Where(file => file.Inode.OfflineBlocks == 0).Select(file => file.Inode.Ino).ToList();
-            online.ForEach(ino => done(new RecallOutcome(ino, 0, null)));
-            var members = files
-                .Where(file => file.Inode.OfflineBlocks > 0 && OfflineCopy.Of(file) is { IsMember: true })
-                .ToList();
-            var others = batch.Except(online).Except(members.Select(file => file.Inode.Ino));
-            var jobs = members.GroupBy(file => OfflineCopy.Of(file)!.Key)
-                .Select(Func<CancellationToken, Task> (group) => end => RecallMembersAsync([.. group], done, end))
-                .Concat(others.Select(Func<CancellationToken, Task> (ino) => async end =>
-                    done(await TryRecallAsync(ino, end))));
-            await Parallel.ForEachAsync(jobs, options, async (job, end) => await job(end));
-        }
+            var isWhole = same.OrderBy(file => file.Copy?.Offset).ToLookup(file => file.Copy is { IsMember: true } copy
+                && ContentsRecall.IsAllOffline(file.Inode) && file.Inode.Size == copy.Size);
+            var members = isWhole[true].Select(file => (file.Inode, Copy: file.Copy!));
+            var left = isWhole.Contains(true) ? await RecallMembersAsync([.. members], done, end) : [];
+
+            // If the store fails for one file of an object, it is not asked again for the others.
+            StoreException? failure = null;
+            foreach (ulong ino in left.Concat(isWhole[false].Select(file => file.Inode.Ino)))
+            {
+                var outcome = failure is null ? await TryRecallAsync(ino, end) : new RecallOutcome(ino, 0, failure);
+                failure = outcome.Failure as StoreException;
+                done(outcome);
+            }
+        });
     }
 
     private async Task<RecallOutcome> TryRecallAsync(ulong ino, CancellationToken cancellationToken)
@@ -62,57 +67,52 @@ internal sealed class BulkRecall(ContentsRecall recall)
         }
     }
 
-    // Files that are wholly offline are staged together. All others fall back to a single-file recall.
-    private async Task RecallMembersAsync(
-        List<InodeDescription> files, Action<RecallOutcome> done, CancellationToken cancellationToken)
+    // Reads a container once, front to back. Returns the files that are left to a recall of their own.
+    private async Task<List<ulong>> RecallMembersAsync(
+        List<(InodeState Inode, CopyRecord Copy)> files, Action<RecallOutcome> done, CancellationToken cancellation)
     {
+        var left = new List<ulong>();
         var stages = new List<(InodeState Inode, ReadOnlyMemory<byte> Data)>();
-        Exception? ofContainer = null;
-        foreach (var file in files)
+        long bytes = 0;
+        bool hasFailed = false;
+        var last = files[^1].Copy;
+        await using var cursors = new ContainerCursors(last.Key, (long)(last.Offset + last.Bytes));
+        foreach (var (inode, copy) in files)
         {
-            var (inode, copy) = (file.Inode, OfflineCopy.Of(file)!);
-            if (ofContainer is not null)
-            {
-                done(new RecallOutcome(inode.Ino, 0, ofContainer));
-            }
-            else if (ContentsRecall.IsAllOffline(inode) && inode.Size == copy.Size
-                && await TryReadAsync(inode.Ino, copy) is { } data)
-            {
-                stages.Add((inode, data));
-            }
-            else
-            {
-                var outcome = await TryRecallAsync(inode.Ino, cancellationToken);
-                ofContainer = outcome.Failure as StoreException;
-                done(outcome);
-            }
+            if (hasFailed || !await TryReadAsync(inode, copy))
+                left.Add(inode.Ino);
+            else if ((bytes += (long)copy.Bytes) >= StageBytes)
+                await StageAsync();
         }
 
-        var failures = await recall.Volume.StageFilesAsync(stages, cancellationToken);
-        foreach (var (inode, _) in stages)
-        {
-            done(failures.ContainsKey(inode.Ino)
-                ? await TryRecallAsync(inode.Ino, cancellationToken)
-                : new RecallOutcome(inode.Ino, inode.Size, null));
-        }
+        await StageAsync();
+        return left;
 
-        async Task<byte[]?> TryReadAsync(ulong ino, CopyRecord copy)
+        async Task<bool> TryReadAsync(InodeState inode, CopyRecord copy)
         {
             try
             {
-                byte[] data = new byte[copy.Size];
                 await recall.Sources.ReadAsync(
-                    ino,
+                    inode.Ino,
                     copy,
-                    async archive => await archive.ReadPieceAsync(
-                        copy, (await archive.ReadMapAsync(copy, cancellationToken))[0], data, cancellationToken),
-                    cancellationToken);
-                return data;
+                    async from => stages.Add((inode, await cursors.In(from.Store).ReadAsync(copy, cancellation))),
+                    cancellation);
+                return true;
             }
             catch (Exception exception) when (exception is StoreException or DamagedCopyException)
             {
-                return null;
+                hasFailed = exception is StoreException;
+                return false;
             }
+        }
+
+        async Task StageAsync()
+        {
+            var failures = await recall.Volume.StageFilesAsync(stages, cancellation);
+            left.AddRange(failures.Keys);
+            foreach (var (inode, _) in stages.Where(file => !failures.ContainsKey(file.Inode.Ino)))
+                done(new RecallOutcome(inode.Ino, inode.Size, null));
+            (stages, bytes) = ([], 0);
         }
     }
 }

@@ -3,17 +3,19 @@ using System.Collections.Generic;
 using System.Formats.Tar;
 using System.IO;
 using System.Linq;
-using System.Runtime.InteropServices;
+using System.Runtime.CompilerServices;
 using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Contents;
 
-/// <summary>The bytes of a container: a GNU tar file of small files. Immutable.</summary>
+/// <summary>The format of a container: a GNU tar file of small files.</summary>
 /// <remarks>Damage costs only the members that it touches.</remarks>
-internal sealed class ContainerImage
+internal static class ContainerImage
 {
-    /// <summary>No container is longer. S3 takes it in one request.</summary>
+    /// <summary>No member is longer, nor a container before archive format 4. S3 takes it in one request.</summary>
     public const int MaxBytes = 16 << 20;
 
     /// <summary>The two empty blocks that end a tar file.</summary>
@@ -33,15 +35,6 @@ internal sealed class ContainerImage
     private const int NobodyId = 65534;
     private const long MaxSeconds = (1L << 33) - 1;
 
-    // Where the data of each intact member begins, by checksum. Needed only after repacking.
-    private readonly Lazy<Dictionary<string, int>> _starts;
-
-    /// <summary>Takes over the bytes of a container, which may be damaged.</summary>
-    public ContainerImage(ReadOnlyMemory<byte> bytes) => (Bytes, _starts) = (bytes, new(Scan));
-
-    /// <summary>All of it.</summary>
-    public ReadOnlyMemory<byte> Bytes { get; }
-
     /// <summary>Bytes that a member takes, with its headers.</summary>
     public static long SpaceOf(string name, ulong bytes)
     {
@@ -54,52 +47,43 @@ internal sealed class ContainerImage
     public static long SpaceOf(IEnumerable<MemberRecord> members) =>
         members.Sum(member => SpaceOf(member.Name, member.Bytes));
 
-    /// <summary>Builds a container from files.</summary>
-    /// <returns>It, and its index: the members in the same order, with their offsets.</returns>
-    public static (ContainerImage Image, IReadOnlyList<MemberRecord> Index) Build(
-        IReadOnlyCollection<(MemberRecord Member, ReadOnlyMemory<byte> Data)> files)
+    /// <summary>The tar entry of a member.</summary>
+    public static GnuTarEntry EntryOf(MemberRecord member, Stream data) => new(TarEntryType.RegularFile, member.Name)
     {
-        var index = new List<MemberRecord>(files.Count);
-        using var image = new MemoryStream(
-            (int)files.Sum(file => SpaceOf(file.Member.Name, file.Member.Bytes)) + EndBytes);
-        using (var tar = new TarWriter(image, TarEntryFormat.Gnu, leaveOpen: true))
+        DataStream = data,
+        Mode = (UnixFileMode)(member.Mode & Permissions),
+        Uid = member.Uid <= MaxId ? (int)member.Uid : NobodyId,
+        Gid = member.Gid <= MaxId ? (int)member.Gid : NobodyId,
+        ModificationTime = DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(member.Mtime, 0, MaxSeconds)),
+    };
+
+    /// <summary>A length with the padding of its last block.</summary>
+    public static long RoundUp(long bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
+
+    /// <summary>Finds the checksum and the offset of each member without an index.</summary>
+    /// <remarks>TarReader fails at a corrupt header, whereas this scan continues with the next valid one.</remarks>
+    public static async IAsyncEnumerable<(string Sha256, ulong Offset)> ScanAsync(
+        Stream tar, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        byte[] buffer = [];
+        long position = 0;
+        while (await ReadAsync(BlockBytes) == BlockBytes)
         {
-            foreach (var (member, data) in files)
-            {
-                var array = MemoryMarshal.TryGetArray(data, out var segment) ? segment : data.ToArray();
-                using var stream = new MemoryStream(array.Array!, array.Offset, array.Count, writable: false);
-                tar.WriteEntry(new GnuTarEntry(TarEntryType.RegularFile, member.Name)
-                {
-                    DataStream = stream,
-                    Mode = (UnixFileMode)(member.Mode & Permissions),
-                    Uid = member.Uid <= MaxId ? (int)member.Uid : NobodyId,
-                    Gid = member.Gid <= MaxId ? (int)member.Gid : NobodyId,
-                    ModificationTime = DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(member.Mtime, 0, MaxSeconds)),
-                });
-                index.Add(member with { Offset = (ulong)(image.Position - RoundUp(data.Length)) });
-            }
+            if (SizeOf(buffer) is not { } length || length > MaxBytes)
+                continue;
+            ulong start = (ulong)position;
+            if (await ReadAsync((int)RoundUp(length)) >= length)
+                yield return (ContentsPiece.HashOf(buffer.AsSpan(0, (int)length)), start);
         }
 
-        return (new ContainerImage(image.GetBuffer().AsMemory(0, (int)image.Length)), index);
+        async ValueTask<int> ReadAsync(int bytes)
+        {
+            if (buffer.Length < bytes)
+                buffer = new byte[bytes];
+            position += bytes;
+            return await tar.ReadAtLeastAsync(buffer.AsMemory(0, bytes), bytes, false, cancellationToken);
+        }
     }
-
-    /// <summary>The data of a member; null when nothing has its checksum.</summary>
-    /// <param name="offset">Where it is, unless the container was repacked.</param>
-    /// <param name="bytes">Its length.</param>
-    /// <param name="sha256">Its checksum.</param>
-    public ReadOnlyMemory<byte>? Find(ulong offset, ulong bytes, string sha256)
-    {
-        if (IsAt(offset))
-            return Bytes.Slice((int)offset, (int)bytes);
-        if (_starts.Value.TryGetValue(sha256, out int moved) && IsAt((ulong)moved))
-            return Bytes.Slice(moved, (int)bytes);
-        return null;
-
-        bool IsAt(ulong start) => start <= (ulong)Bytes.Length && bytes <= (ulong)Bytes.Length - start
-            && ContentsPiece.HashOf(Bytes.Span.Slice((int)start, (int)bytes)) == sha256;
-    }
-
-    private static long RoundUp(long bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
 
     // The size field of a header with a valid checksum; null for any other block.
     private static long? SizeOf(ReadOnlySpan<byte> header)
@@ -118,21 +102,5 @@ internal sealed class ContainerImage
         return digits.IsEmpty || digits.ContainsAnyExceptInRange((byte)'0', (byte)'7')
             ? null
             : Convert.ToInt64(Encoding.ASCII.GetString(digits), 8);
-    }
-
-    // TarReader fails at a corrupt header, whereas this scan continues with the next valid one.
-    private Dictionary<string, int> Scan()
-    {
-        var starts = new Dictionary<string, int>(StringComparer.Ordinal);
-        var all = Bytes.Span;
-        for (int start = BlockBytes; start < all.Length; start += BlockBytes)
-        {
-            if (SizeOf(all.Slice(start - BlockBytes, BlockBytes)) is not { } length || length > all.Length - start)
-                continue;
-            starts[ContentsPiece.HashOf(all.Slice(start, (int)length))] = start;
-            start += (int)RoundUp(length);
-        }
-
-        return starts;
     }
 }

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -23,7 +24,8 @@ internal sealed class ContainerPacker(
     private const int MaxNameBytes = 4000;
     private const ulong BlockBytes = 4096;
 
-    private readonly ContainerStore _containers = new(store);
+    // Files are read from the volume in slices of this size.
+    private const int SliceBytes = 8 << 20;
 
     /// <summary>Whether a file is small, online and without holes. Holes need the map of a separate object.</summary>
     public bool Takes(InodeState inode) => inode.Size > 0 && inode.Size <= settings.SmallFileSize
@@ -37,14 +39,19 @@ internal sealed class ContainerPacker(
         ulong fsid, IReadOnlyCollection<InodeDescription> files, CancellationToken cancellationToken)
     {
         var copies = new ConcurrentDictionary<ulong, CopyRecord>();
-        if (files.Count < MinMembers || !(await StoreMark.ReadAsync(store, cancellationToken)).AllowsContainers)
+        if (files.Count < MinMembers
+            || await StoreMark.ReadAsync(store, cancellationToken) is not { AllowsContainers: true } mark)
             return copies;
+
+        // Archivers that do not know format 4 would take a larger container for a damaged one.
+        long maxBytes = mark.Format >= 4 ? settings.ContainerSize : ContainerImage.MaxBytes;
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = settings.ParallelCount,
             CancellationToken = cancellationToken,
         };
-        var groups = Split(await NameAsync(files, cancellationToken)).Where(group => group.Count >= MinMembers);
+        var groups = Split(await NameAsync(files, cancellationToken), maxBytes)
+            .Where(group => group.Count >= MinMembers);
         await Parallel.ForEachAsync(groups, options, async (group, cancellation) =>
         {
             foreach (var (ino, copy) in await WriteAsync(fsid, group, cancellation))
@@ -53,14 +60,14 @@ internal sealed class ContainerPacker(
         return copies;
     }
 
-    private static IEnumerable<List<NamedFile>> Split(IEnumerable<NamedFile> files)
+    private static IEnumerable<List<NamedFile>> Split(IEnumerable<NamedFile> files, long maxBytes)
     {
         var group = new List<NamedFile>();
         long bytes = ContainerImage.EndBytes;
         foreach (var file in files)
         {
             long space = ContainerImage.SpaceOf(file.Name, file.Inode.Size);
-            if (bytes + space > ContainerImage.MaxBytes)
+            if (bytes + space > maxBytes)
             {
                 yield return group;
                 (group, bytes) = ([], ContainerImage.EndBytes);
@@ -112,20 +119,18 @@ internal sealed class ContainerPacker(
     private async Task<IEnumerable<(ulong Ino, CopyRecord Copy)>> WriteAsync(
         ulong fsid, List<NamedFile> group, CancellationToken cancellationToken)
     {
-        var read = await volume.ReadFilesAsync([.. group.Select(file => file.Inode)], cancellationToken);
-        if (read.Count < MinMembers)
-            return [];
-        var (image, index) = ContainerImage.Build(
-        [
-            .. from file in @group
-               where read.ContainsKey(file.Inode.Ino)
-               let data = read[file.Inode.Ino]
-               select (MemberOf(file, data.Span), data),
-        ]);
         string key = ContainerKey.New(fsid, time.GetUtcNow());
         try
         {
-            await _containers.WriteAsync(key, image, index, settings.ReadsBack, cancellationToken);
+            var index = await new ContainerWriter(store, key, settings.ReadsBack).WriteAsync(
+                ReadAsync(group, cancellationToken),
+                group.Sum(file => ContainerImage.SpaceOf(file.Name, file.Inode.Size)),
+                cancellationToken);
+            return index.Select(member => (member.Ino, member.ToCopy(key)));
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed)
+        {
+            return [];
         }
         catch (StoreException)
         {
@@ -135,8 +140,25 @@ internal sealed class ContainerPacker(
             await store.DiscardAsync(ContainerKey.IndexOf(key), cancellationToken);
             return [];
         }
+    }
 
-        return index.Select(member => (member.Ino, member.ToCopy(key)));
+    private async IAsyncEnumerable<(MemberRecord, ReadOnlyMemory<byte>)> ReadAsync(
+        List<NamedFile> group, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        int count = 0;
+        foreach (var slice in Split(group, SliceBytes))
+        {
+            var read = await volume.ReadFilesAsync([.. slice.Select(file => file.Inode)], cancellationToken);
+            count += read.Count;
+            foreach (var file in slice)
+            {
+                if (read.TryGetValue(file.Inode.Ino, out var data))
+                    yield return (MemberOf(file, data.Span), data);
+            }
+        }
+
+        if (count < MinMembers)
+            throw new VolumeCallException(VolumeFault.Changed, "Too few files of a container are unchanged.");
     }
 
     private static MemberRecord MemberOf(NamedFile file, ReadOnlySpan<byte> data) => new()

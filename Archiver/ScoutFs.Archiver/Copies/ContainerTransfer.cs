@@ -16,7 +16,6 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
 {
     // The target is the last source: what only it has intact must survive the repair.
     private readonly List<ArchiveStore> _sources = [.. target.Set.InReadOrder.OrderBy(store => store == target)];
-    private readonly Dictionary<ArchiveStore, Task<ContainerImage>> _images = [];
 
     /// <summary>Whether the target lists some members. Their data is not read.</summary>
     public async Task<bool> HasAsync(IReadOnlyCollection<CopyRecord> members, CancellationToken cancellationToken)
@@ -106,52 +105,54 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
     private async Task<HashSet<string>> WriteAsync(
         string key, IReadOnlyList<MemberRecord> index, CancellationToken cancellationToken)
     {
-        var files = new List<(MemberRecord, ReadOnlyMemory<byte>)>(index.Count);
         var intact = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var member in index)
-        {
-            try
-            {
-                files.Add((member, await ReadAsync(member.Offset, member.Bytes, member.Sha256, cancellationToken)));
-                _ = intact.Add(member.Sha256);
-            }
-            catch (Exception exception) when (StoreFallback.IsLoss(exception))
-            {
-                files.Add((member, new byte[member.Bytes]));
-            }
-        }
-
-        if (intact.Count == 0)
-            return intact;
-        var (image, placed) = ContainerImage.Build(files);
         bool isNew = await target.FindLengthAsync(key, cancellationToken) is null;
+        var writer = new ContainerWriter(target, key, readsBack)
+        {
+            Repaired = isNew ? [ContainerKey.IndexOf(key)] : [ContainerKey.IndexOf(key), key],
+        };
         try
         {
-            string[] repaired = isNew ? [ContainerKey.IndexOf(key)] : [ContainerKey.IndexOf(key), key];
-            await new ContainerStore(target).WriteAsync(key, image, placed, readsBack, cancellationToken, repaired);
+            _ = await writer.WriteAsync(ReadMembersAsync(), ContainerImage.SpaceOf(index), cancellationToken);
+        }
+        catch (DamagedCopyException) when (intact.Count == 0)
+        {
+            // Nothing is published.
         }
         catch (StoreException exception) when (isNew && exception is { IsConflict: false, IsCold: false })
         {
             // The next pass would accept it by its length, although its read-back failed. An intact one stays: another
             // replicator may have written it, and counts on it.
-            if (!await IsStoredAsync())
+            if (await writer.MayHaveLeftDamageAsync(cancellationToken))
                 await ((IObjectStore)target).DiscardAsync(key, cancellationToken);
             throw;
         }
 
         return intact;
 
-        async Task<bool> IsStoredAsync()
+        // The sources are closed before the target, which is one of them, is replaced.
+        async IAsyncEnumerable<(MemberRecord, ReadOnlyMemory<byte>)> ReadMembersAsync()
         {
-            try
+            intact.Clear();
+            await using var cursors = new ContainerCursors(container);
+            foreach (var member in index)
             {
-                var stored = await new ContainerStore(target).ReadAsync(key, cancellationToken);
-                return stored.Bytes.Span.SequenceEqual(image.Bytes.Span);
+                ReadOnlyMemory<byte> data;
+                try
+                {
+                    data = await ReadAsync(cursors, member.ToCopy(container), cancellationToken);
+                    _ = intact.Add(member.Sha256);
+                }
+                catch (Exception exception) when (StoreFallback.IsLoss(exception))
+                {
+                    data = new byte[member.Bytes];
+                }
+
+                yield return (member, data);
             }
-            catch (StoreException)
-            {
-                return false;
-            }
+
+            if (intact.Count == 0)
+                throw new DamagedCopyException($"No store has an intact member of {container}.");
         }
     }
 
@@ -161,49 +162,63 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
     {
         try
         {
-            var source = own is not null ? target : await StoreFallback.ReadAsync(_sources, async store =>
-            {
-                _ = await LoadAsync(store, cancellationToken);
-                return store;
-            });
-            var image = await LoadAsync(source, cancellationToken);
-            var lost = members.Where(member => image.Find(member.Offset, member.Bytes, member.Sha256) is null).ToList();
-            if (source != target && lost.Count < members.Count
-                && await new ContainerStore(source).FindCurrentAsync(container, cancellationToken) is { } current)
-            {
-                await using var writer = target.Create(current.Key, image.Bytes.Length);
-                await writer.WriteAsync(image.Bytes, cancellationToken);
-                if (await writer.TryCompleteNewAsync(cancellationToken))
-                    await UnverifiedCopies.AddAsync(target, current.Key, cancellationToken);
-            }
-
+            var (source, lost) = own is not null
+                ? await ListLostAsync(target)
+                : await StoreFallback.ReadAsync(_sources, ListLostAsync);
+            if (source == target || lost.Count == members.Count
+                || await new ContainerStore(source).FindCurrentAsync(container, cancellationToken) is not { } current)
+                return lost;
+            await CopyBytesAsync(new ContainerStore(source), current, cancellationToken);
             return lost;
         }
         catch (Exception exception) when (StoreFallback.IsLoss(exception))
         {
             return [.. members];
         }
+
+        async Task<(ArchiveStore, List<CopyRecord>)> ListLostAsync(ArchiveStore store)
+        {
+            var lost = new List<CopyRecord>();
+            await using var cursor = new ContainerCursor(store, container);
+            foreach (var member in members.OrderBy(member => member.Offset))
+            {
+                try
+                {
+                    _ = await cursor.ReadAsync(member, cancellationToken);
+                }
+                catch (DamagedCopyException)
+                {
+                    lost.Add(member);
+                }
+            }
+
+            return (store, lost);
+        }
+    }
+
+    private async Task CopyBytesAsync(ContainerStore source, StoredObject tar, CancellationToken cancellationToken)
+    {
+        await using var writer = target.Create(tar.Key, tar.Bytes);
+        byte[] buffer = new byte[Math.Min(tar.Bytes, ContainerImage.MaxBytes)];
+        for (long offset = 0; offset < tar.Bytes; offset += buffer.Length)
+        {
+            var chunk = buffer.AsMemory(0, (int)Math.Min(buffer.Length, tar.Bytes - offset));
+            if (!await source.FillAsync(tar.Key, offset, chunk, cancellationToken))
+                throw new StoreException($"{tar.Key} in {source.Name} has changed while it was copied.");
+            await writer.WriteAsync(chunk, cancellationToken);
+        }
+
+        if (await writer.TryCompleteNewAsync(cancellationToken))
+            await UnverifiedCopies.AddAsync(target, tar.Key, cancellationToken);
     }
 
     private Task<ReadOnlyMemory<byte>> ReadAsync(
-        ulong offset, ulong bytes, string sha256, CancellationToken cancellationToken) => StoreFallback.ReadAsync(
+        ContainerCursors cursors, CopyRecord member, CancellationToken cancellationToken) => StoreFallback.ReadAsync(
         _sources,
-        async store => (await LoadAsync(store, cancellationToken)).Find(offset, bytes, sha256)
-            ?? throw new DamagedCopyException($"A member of {container} in {store.Name} is damaged."),
+        store => cursors.In(store).ReadAsync(member, cancellationToken),
         async store =>
         {
             if (await new ContainerStore(store).FindCurrentAsync(container, cancellationToken) is { } current)
                 await store.RequestRestoreAsync(current.Key, cancellationToken);
         });
-
-    private Task<ContainerImage> LoadAsync(ArchiveStore store, CancellationToken cancellationToken)
-    {
-        if (!_images.TryGetValue(store, out var image))
-        {
-            var any = new CopyRecord { Key = container, Version = 0, Size = 0, Sha256 = "" };
-            _images[store] = image = new ContainerStore(store).ReadCurrentAsync(any, cancellationToken);
-        }
-
-        return image;
-    }
 }

@@ -13,6 +13,9 @@ namespace ScoutFs.Archiver.Files;
 internal sealed class FilePinning(IArchiveVolume volume, FileRecall? recall) : IFileOperation
 {
     /// <inheritdoc/>
+    public bool IsRecalling => recall is not null;
+
+    /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {

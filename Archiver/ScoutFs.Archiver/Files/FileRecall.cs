@@ -16,13 +16,15 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
     public Func<CancellationToken, Task>? OnCopiesLost { get; init; }
 
     /// <inheritdoc/>
+    public bool IsRecalling => true;
+
+    /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {
-        var isOffline = inodes.Select(found => found.Inode).Where(inode => inode.IsFile)
-            .ToLookup(inode => inode.OfflineBlocks > 0, inode => inode.Ino);
-        foreach (ulong ino in isOffline[false])
-            finish(ino, FileResult.Unchanged);
+        var isOffline = inodes.Where(found => found.Inode.IsFile).ToLookup(found => found.Inode.OfflineBlocks > 0);
+        foreach (var found in isOffline[false])
+            finish(found.Inode.Ino, FileResult.Unchanged);
         bool hasLoss = false;
         await new BulkRecall(recall).RecallManyAsync(isOffline[true], parallelCount, Finish, cancellationToken);
         if (hasLoss && OnCopiesLost is not null)

@@ -30,6 +30,9 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
     public long OfflineCount { get; private set; }
 
     /// <inheritdoc/>
+    public bool IsRecalling => true;
+
+    /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {

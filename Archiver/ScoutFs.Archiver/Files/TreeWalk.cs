@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
@@ -17,14 +18,21 @@ namespace ScoutFs.Archiver.Files;
 internal sealed class TreeWalk(
     IArchiveVolume volume, IFileOperation operation, Action<NamedFile, ulong, FileResult> report)
 {
-    // Small files of a batch share containers.
-    private const int BatchInodes = 2000;
+    // Enough files for several containers, which are then read concurrently.
+    private const int RecallBatchCount = 8000;
 
     private readonly List<NamedFile> _batch = [];
+
+    /// <summary>Inodes that are processed together. The small files among them share containers.</summary>
+    public int BatchCount { get; init; } = 2000;
+
+    /// <summary>Receives the number of offline files found so far, and null when their recall begins.</summary>
+    public Action<long?>? Listing { get; init; }
 
     /// <summary>Processes paths, and returns when the changes are durable.</summary>
     public async Task RunAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
     {
+        using var offline = new StoreOrder();
         foreach (string path in paths)
         {
             var inode = await volume.FindAsync(path, cancellationToken);
@@ -32,36 +40,49 @@ internal sealed class TreeWalk(
             if (inode is null)
                 Fail(operand, "There is no such file on the configured volume.");
             else if (inode.IsDirectory)
-                await WalkAsync(operand, cancellationToken);
+                await WalkAsync(operand, offline, cancellationToken);
             else if (inode.IsFile)
-                await AddAsync(operand, cancellationToken);
+                await AddAsync(operand, offline, cancellationToken);
             else
                 Fail(operand, "It is neither a regular file nor a directory.");
         }
 
-        await FlushAsync(cancellationToken);
-        await volume.SyncAsync(cancellationToken);
+        await FinishAsync(offline, cancellationToken);
     }
 
     /// <summary>The same for an inode that is already known.</summary>
     public async Task RunAsync(NamedFile top, bool isDirectory, CancellationToken cancellationToken)
     {
-        await (isDirectory ? WalkAsync(top, cancellationToken) : AddAsync(top, cancellationToken));
-        await FlushAsync(cancellationToken);
-        await volume.SyncAsync(cancellationToken);
+        using var offline = new StoreOrder();
+        await (isDirectory ? WalkAsync(top, offline, cancellationToken) : AddAsync(top, offline, cancellationToken));
+        await FinishAsync(offline, cancellationToken);
     }
 
     /// <summary>The same for exactly these inodes: directories are not entered.</summary>
     public async Task RunAsync(IEnumerable<NamedFile> inodes, CancellationToken cancellationToken)
     {
         _batch.AddRange(inodes);
-        await FlushAsync(cancellationToken);
+        await FlushAsync(null, cancellationToken);
         await volume.SyncAsync(cancellationToken);
     }
 
-    private async Task WalkAsync(NamedFile top, CancellationToken cancellationToken)
+    private async Task FinishAsync(StoreOrder offline, CancellationToken cancellationToken)
     {
-        await AddAsync(top, cancellationToken);
+        // The operation sorts a single batch by itself.
+        await FlushAsync(offline.Count > 0 ? offline : null, cancellationToken);
+        Listing?.Invoke(null);
+        foreach (var batch in offline.ReadBatches(RecallBatchCount))
+        {
+            _batch.AddRange(batch);
+            await FlushAsync(null, cancellationToken);
+        }
+
+        await volume.SyncAsync(cancellationToken);
+    }
+
+    private async Task WalkAsync(NamedFile top, StoreOrder offline, CancellationToken cancellationToken)
+    {
+        await AddAsync(top, offline, cancellationToken);
         var rules = (await volume.GetNamesAsync(cancellationToken)).Local;
         var pending = new Stack<NamedFile>([top]);
         while (pending.TryPop(out var directory))
@@ -72,7 +93,7 @@ internal sealed class TreeWalk(
             {
                 var (ino, name, isDirectory) = entries.Current;
                 var entry = new NamedFile(Path.Join(directory.Path, rules.ToShown(name)), ino, IsOperand: false);
-                await AddAsync(entry, cancellationToken);
+                await AddAsync(entry, offline, cancellationToken);
                 if (isDirectory)
                     pending.Push(entry);
             }
@@ -93,13 +114,13 @@ internal sealed class TreeWalk(
         }
     }
 
-    private Task AddAsync(NamedFile file, CancellationToken cancellationToken)
+    private Task AddAsync(NamedFile file, StoreOrder offline, CancellationToken cancellationToken)
     {
         _batch.Add(file);
-        return _batch.Count < BatchInodes ? Task.CompletedTask : FlushAsync(cancellationToken);
+        return _batch.Count < BatchCount ? Task.CompletedTask : FlushAsync(offline, cancellationToken);
     }
 
-    private async Task FlushAsync(CancellationToken cancellationToken)
+    private async Task FlushAsync(StoreOrder? offline, CancellationToken cancellationToken)
     {
         if (_batch.Count == 0)
             return;
@@ -117,7 +138,21 @@ internal sealed class TreeWalk(
         var sizes = inodes.ToDictionary(found => found.Inode.Ino, found => found.Inode.Size);
         foreach (ulong ino in names.Select(links => links.Key).Except(sizes.Keys))
             Finish(ino, failures.GetValueOrDefault(ino, FileResult.Deleted));
-        await operation.RunAsync(inodes, Finish, cancellationToken);
+        if (offline is not null && operation.IsRecalling)
+        {
+            var byKey = inodes.ToLookup(found => found.Inode.OfflineBlocks > 0 ? OfflineCopy.Of(found)?.Key : null);
+            foreach (var same in byKey.Where(same => same.Key is not null))
+            {
+                foreach (var name in same.SelectMany(found => names[found.Inode.Ino]))
+                    offline.Add(same.Key!, name);
+                Listing?.Invoke(offline.Count);
+            }
+
+            inodes = [.. byKey[null]];
+        }
+
+        if (inodes.Count > 0)
+            await operation.RunAsync(inodes, Finish, cancellationToken);
 
         void Finish(ulong ino, FileResult result)
         {

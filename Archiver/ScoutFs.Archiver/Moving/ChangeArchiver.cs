@@ -29,9 +29,6 @@ internal sealed class ChangeArchiver
     /// after a crash.</summary>
     public const int BatchInodes = 200;
 
-    // Changes that are read together. Their small files share containers and one part of the catalogue.
-    private const int BatchChanges = 2000;
-
     // Batches that are packed while earlier ones are recorded and tagged, so that node, CPU and store all have work.
     private const int MaxBatchesInFlight = 3;
 
@@ -102,7 +99,7 @@ internal sealed class ChangeArchiver
         if (first > lastSeq)
             return 0;
         int count = 0;
-        var changes = new List<ChangedInode>(BatchChanges);
+        var changes = new List<ChangedInode>(_settings.BatchCount);
         var inFlight = new Queue<Task>();
         var previous = Task.CompletedTask;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -115,7 +112,7 @@ internal sealed class ChangeArchiver
                     continue;
 
                 // A position covers a whole seq, so the last seq of a batch may be read again after a restart.
-                if (changes.Count >= BatchChanges)
+                if (changes.Count >= _settings.BatchCount)
                     await BeginAsync(change.Seq - 1);
                 changes.Add(change);
             }
@@ -177,7 +174,7 @@ internal sealed class ChangeArchiver
         CancellationToken cancellationToken)
     {
         var busy = new BusyBatch(mark, []);
-        foreach (var batch in changes.Chunk(BatchChanges))
+        foreach (var batch in changes.Chunk(_settings.BatchCount))
             _ = await ArchiveBatchAsync(fsid, positions, [.. batch], busy, cancellationToken);
         return busy.Copied;
     }
@@ -266,7 +263,7 @@ internal sealed class ChangeArchiver
 
         var still = new ChangePositions();
         ulong durableAt = 0;
-        foreach (var changes in now.Chunk(BatchChanges))
+        foreach (var changes in now.Chunk(_settings.BatchCount))
         {
             var batch = await PeekAsync(still, [.. changes], null, cancellationToken);
             var packed = await PackAsync(fsid, batch, cancellationToken);

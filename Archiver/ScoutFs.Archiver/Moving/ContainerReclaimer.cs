@@ -16,8 +16,6 @@ namespace ScoutFs.Archiver.Moving;
 /// </remarks>
 internal sealed class ContainerReclaimer(IObjectStore store)
 {
-    private readonly ContainerStore _containers = new(store);
-
     /// <summary>Only counts.</summary>
     public bool IsDry { get; init; }
 
@@ -69,33 +67,22 @@ internal sealed class ContainerReclaimer(IObjectStore store)
     {
         if (await store.IsColdAsync(from, cancellationToken))
             return false;
-        ContainerImage source;
-        try
-        {
-            source = await _containers.ReadAsync(from, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsCold || exception.IsMissing)
-        {
-            return false;
-        }
-
-        var files = new List<(MemberRecord, ReadOnlyMemory<byte>)>(live.Count);
-        foreach (var member in live)
-        {
-            if (source.Find(member.Offset, member.Bytes, member.Sha256) is not { } data)
-                return false;
-            files.Add((member, data));
-        }
 
         // Another cleaner has begun it.
         if (await store.FindLengthAsync(ContainerKey.IndexOf(to), cancellationToken) is not null)
             return false;
-        var (image, index) = ContainerImage.Build(files);
+        bool isRead = false;
         try
         {
-            await _containers.WriteAsync(to, image, index, readsBack: true, cancellationToken);
+            _ = await new ContainerWriter(store, to, readsBack: true)
+                .WriteAsync(ReadAsync(), ContainerImage.SpaceOf(live), cancellationToken);
         }
-        catch (StoreException exception) when (exception.IsConflict)
+        catch (DamagedCopyException)
+        {
+            return false;
+        }
+        catch (StoreException exception) when (exception.IsConflict
+            || (!isRead && (exception.IsCold || exception.IsMissing)))
         {
             return false;
         }
@@ -109,5 +96,15 @@ internal sealed class ContainerReclaimer(IObjectStore store)
 
         await store.FlushAsync(cancellationToken);
         return true;
+
+        async IAsyncEnumerable<(MemberRecord, ReadOnlyMemory<byte>)> ReadAsync()
+        {
+            isRead = false;
+            string first = ContainerKey.WithGeneration(from, 0);
+            await using var source = new ContainerCursor(store, first, from);
+            foreach (var member in live)
+                yield return (member, await source.ReadAsync(member.ToCopy(first), cancellationToken));
+            isRead = true;
+        }
     }
 }

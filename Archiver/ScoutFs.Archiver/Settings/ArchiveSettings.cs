@@ -18,6 +18,13 @@ internal sealed record ArchiveSettings(
     /// <summary>Files of this length and more are copied beside the change feed.</summary>
     public ulong LargeFileSize { get; init; } = 256 << 20;
 
+    /// <summary>The greatest length of a new container, from archive format 4 on.</summary>
+    public long ContainerSize { get; init; } = 16 << 20;
+
+    /// <summary>Changes that are archived together. Only their files share containers, so larger ones need more.
+    /// </summary>
+    public int BatchCount => (int)Math.Clamp(125 * (ContainerSize >> 20), 2000, 16_000);
+
     /// <summary>As configured; zero: the default.</summary>
     public TimeSpan ConfiguredMaxDelay { get; init; }
 

@@ -109,6 +109,9 @@ internal static class ArchiverConfiguration
         if (NumberParser.TryParseSize(reader.Text("archive:smallFileSize"), out ulong small) is not null
             || small > 4 << 20)
             throw reader.Refusal("archive:smallFileSize", "it must be a size from 0 to 4M, such as 512K");
+        if (NumberParser.TryParseSize(reader.Text("archive:containerSize"), out ulong container) is not null
+            || container is < 16 << 20 or > 4UL << 30)
+            throw reader.Refusal("archive:containerSize", "it must be a size from 16M to 4G, such as 1G");
         return new ArchiveSettings(
             TimeSpan.FromSeconds(quiet),
             patterns,
@@ -117,6 +120,7 @@ internal static class ArchiverConfiguration
         {
             ConfiguredMaxDelay = TimeSpan.FromSeconds(maxDelay),
             SmallFileSize = small,
+            ContainerSize = (long)container,
         };
     }
 

@@ -9,6 +9,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -104,7 +105,7 @@ internal sealed class ContainerTests
     }
 
     [Test]
-    public async Task Recall_OfAllMembers_CostsTwoRequests([Values] bool isTree)
+    public async Task Recall_OfAllMembers_CostsAtMostTwoRequests([Values] bool isTree)
     {
         var archive = await MakeReleasedAsync();
         var reads = CountReads(archive);
@@ -113,7 +114,7 @@ internal sealed class ContainerTests
             Assert.That((await RecallManyAsync(archive)).Select(one => one.Bytes), Is.All.Positive);
         else
             await Task.WhenAll(All.Select(ino => Task.Run(() => recall.RecallAsync(ino, 0, 1 << 20, None))));
-        Assert.That(reads, Has.Count.EqualTo(2));
+        Assert.That(reads, Has.Count.EqualTo(isTree ? 1 : 2));
         Assert.That(All.Select(archive.Volume.Read), Is.EqualTo(All.Select(DataOf)));
     }
 
@@ -125,9 +126,53 @@ internal sealed class ContainerTests
         var recall = new ContentsRecall(archive.Volume, archive.Contents);
         foreach (ulong ino in All)
             Assert.That(() => recall.RecallAsync(ino, 0, 1, None), Throws.TypeOf<StoreException>());
+        var files = await archive.Volume.DescribeAsync(All, None);
         await new BulkRecall(recall)
-            .RecallManyAsync(All, 2, outcome => Assert.That(outcome.Failure, Is.Not.Null), None);
+            .RecallManyAsync(files, 2, outcome => Assert.That(outcome.Failure, Is.Not.Null), None);
         Assert.That(archive.Store.Restores, Is.EqualTo(archive.KeysIn("contents")));
+    }
+
+    [Test]
+    public async Task Recall_OfATreeInAnotherOrder_ReadsEachContainerOnceInStoreOrder([Values] bool isCold)
+    {
+        const int Containers = 12;
+        var archive = await MakeAsync(0);
+        ulong[] inos = [.. Enumerable.Range((int)First, 3 * Containers).Select(ino => (ulong)ino)];
+        foreach (var batch in inos.GroupBy(ino => ino % Containers).Reverse())
+        {
+            foreach (ulong ino in batch)
+                archive.Volume.Write(ino, $"file{100 - ino}", DataOf(ino));
+            await archive.ArchiveAsync();
+            archive.Time.Advance(TimeSpan.FromMinutes(1));
+        }
+
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(inos.Length));
+        var reads = CountReads(archive);
+        if (isCold)
+            archive.Store.Opening = key => _ = IsContainer(key) ? throw new StoreException("") { IsCold = true } : 0;
+        var results = new List<FileOutcome>();
+        var recall = new FileRecall(new ContentsRecall(archive.Volume, archive.Contents), parallelCount: 1);
+        archive.Volume.TouchRoot();
+        await new TreeWalk(archive.Volume, recall, (_, _, result) => results.Add(result.Outcome)) { BatchCount = 5 }
+            .RunAsync(new NamedFile("/", 1, IsOperand: true), isDirectory: true, None);
+        Assert.That(isCold ? archive.Store.Restores : [.. reads], Is.EqualTo(archive.KeysIn("tar")));
+        Assert.That(results, Is.EqualTo(inos.Select(_ => isCold ? FileOutcome.Failed : FileOutcome.Done)));
+        if (!isCold)
+            Assert.That(inos.Select(archive.Volume.Read), Is.EqualTo(inos.Select(DataOf)));
+    }
+
+    [Test]
+    public async Task Recall_FromARepackedContainer_NeedsNoIndex([Values("missing", "garbage", "wrong")] string index)
+    {
+        var archive = await MakeReleasedAsync();
+        byte[] earlier = archive.Store.Objects[archive.KeysIn("indexes").Single()];
+        await DeleteAsync(archive, All[..8]);
+        Assert.That((await CleanAsync(archive)).RepackedCount, Is.EqualTo(1));
+        string key = archive.KeysIn("indexes").Single();
+        await using var writer = archive.Store.Create(key, 0);
+        await writer.WriteAsync(index == "wrong" ? earlier : earlier[1..], None);
+        await (index == "missing" ? archive.Store.DeleteAsync(key, None) : writer.CompleteAsync(None));
+        await AssertRecalledAsync(archive, All[8..]);
     }
 
     [Test]
@@ -342,9 +387,10 @@ internal sealed class ContainerTests
     private static async Task<IEnumerable<RecallOutcome>> RecallManyAsync(SimulatedArchive archive)
     {
         var outcomes = new ConcurrentQueue<RecallOutcome>();
+        var files = await archive.Volume.DescribeAsync(All, None);
         await new BulkRecall(new ContentsRecall(archive.Volume, archive.Contents))
-            .RecallManyAsync(All, 2, outcomes.Enqueue, None);
-        Assert.That(outcomes.Select(outcome => outcome.Ino), Is.EquivalentTo(All));
+            .RecallManyAsync(files, 2, outcomes.Enqueue, None);
+        Assert.That(outcomes.Select(outcome => outcome.Ino), Is.EquivalentTo(files.Select(file => file.Inode.Ino)));
         return outcomes;
     }
 

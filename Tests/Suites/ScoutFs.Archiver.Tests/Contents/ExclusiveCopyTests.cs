@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -60,9 +61,10 @@ internal sealed class ExclusiveCopyTests
         var site = await SimulatedSite.BeginAsync("a", hasContainers: true);
         var (copy, containers) = (await site.CopyOfAsync(12), new ContainerStore(site.Disks['a']));
         var member = (await containers.ReadIndexAsync(copy.Key, None))[0];
-        var (image, index) = ContainerImage.Build([(member, SimulatedSite.DataOf(member.Ino))]);
+        (MemberRecord, ReadOnlyMemory<byte>)[] files = [(member, SimulatedSite.DataOf(member.Ino))];
+        var writer = new ContainerWriter(site.Disks['a'], copy.Key, readsBack: true);
         var failure = await Assert.ThrowsAsync<StoreException>(
-            () => containers.WriteAsync(copy.Key, image, index, readsBack: true, None));
+            () => writer.WriteAsync(files.ToAsyncEnumerable(), 0, None));
         Assert.That(failure.IsConflict);
         Assert.That(await site.VerifyAsync(), Is.EqualTo((0L, 0L)));
     }

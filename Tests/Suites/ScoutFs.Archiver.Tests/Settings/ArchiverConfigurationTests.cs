@@ -82,6 +82,7 @@ internal sealed class ArchiverConfigurationTests
     [TestCase("\"volume\": \"/v\\u0000\"", "where the volume is mounted")]
     [TestCase(Least + "\"name\": null", "must not be null")]
     [TestCase(Least + "\"metricsAddress\": \"0.0.0.0:9118\"", "loopback")]
+    [TestCase(Least + "\"archive\": { \"containerSize\": \"5G\" }", "16M to 4G")]
     [TestCase(Least + "\"metrics\": { \"certificate\": \"relative.pem\" }", "absolute path")]
     [TestCase(Least + "\"status\": { \"overdueSeconds\": 60.0 }", "whole number")]
     [TestCase(Least + "\"release\": { \"startPercent\": 70 }", "\"70\"")]
