@@ -36,12 +36,19 @@ public sealed class FileEdit
     /// <summary>Frees the blocks of an archived file and marks them offline.</summary>
     /// <param name="version">The version that the archive holds.</param>
     /// <param name="length">Bytes from the start of the file, a multiple of 4096.</param>
-    public static FileEdit Release(FileVersion version, long length) => new(new NodeChange
+    public static FileEdit Release(FileVersion version, long length) => Release(version, 0, length);
+
+    /// <summary>Frees the blocks in a range of an archived file and marks them offline.</summary>
+    /// <param name="version">The version that the archive holds.</param>
+    /// <param name="offset">First byte, a multiple of 4096.</param>
+    /// <param name="length">Bytes, a multiple of 4096.</param>
+    public static FileEdit Release(FileVersion version, long offset, long length) => new(new NodeChange
     {
         Release = new ReleaseRequest
         {
             Ino = version.Ino,
             DataVersion = version.DataVersion,
+            Offset = (ulong)offset,
             Length = (ulong)length,
         },
     });

@@ -44,6 +44,11 @@ internal sealed record FileTag
     [JsonPropertyName("used")]
     public long Used { get; init; }
 
+    /// <summary>Only in a release note: how many 4 KiB blocks at the start of the file were not released.</summary>
+    [JsonPropertyName("kept_blocks")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong KeptBlocks { get; init; }
+
     /// <summary>Reads a value of the attribute.</summary>
     /// <returns>Null if the value is not a tag, or its key is not a valid key of file data.</returns>
     public static FileTag? TryParse(ReadOnlySpan<byte> value)

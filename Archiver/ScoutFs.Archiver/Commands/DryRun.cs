@@ -69,7 +69,7 @@ internal static class DryRun
                 var policy = await settings.Release.ForFileAsync(volume, file.Ino, cancellationToken);
                 if (FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now) is not null)
                     continue;
-                used -= Math.Min(used, inode.OnlineBlocks);
+                used -= Math.Min(used, inode.OnlineBlocks - policy.KeptBlocks);
                 releaseCount++;
                 var lastUse = DateTimeOffset.FromUnixTimeSeconds((long)file.Used);
                 string since = lastUse.ToString("u", CultureInfo.InvariantCulture);

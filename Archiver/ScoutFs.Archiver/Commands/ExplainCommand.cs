@@ -86,6 +86,7 @@ internal static class ExplainCommand
                 ? string.Create(
                     CultureInfo.InvariantCulture,
                     $"  release  when the volume is {session.Settings.Release.StartPercent} % full")
+                    + (policy.KeepFirst == 0 ? "" : $", except for its first {policy.KeepFirst} bytes")
                 : $"  release  no: {held}");
         }
 

@@ -39,7 +39,7 @@ internal sealed class OnlineScrub(
             return default;
         foreach (var file in await volume.PeekEachAsync(_pending, FailAsync, cancellationToken))
         {
-            if (file.IsDamaged || file.Inode.OnlineBlocks == 0 || DataComparer.CurrentCopyOf(file) is not { } copy)
+            if (file.IsDamaged || !file.HasReleasableData || DataComparer.CurrentCopyOf(file) is not { } copy)
                 continue;
             try
             {

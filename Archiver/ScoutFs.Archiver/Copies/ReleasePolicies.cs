@@ -33,6 +33,7 @@ internal static class ReleasePolicies
             Stores = [.. one.Stores.Union(other.Stores)],
             MinAge = one.MinAge > other.MinAge ? one.MinAge : other.MinAge,
             MinSize = Math.Max(one.MinSize, other.MinSize),
+            KeepFirst = Math.Max(one.KeepFirst, other.KeepFirst),
         });
 
     /// <summary>The lowest minimum age and size of any directory: no file below these is a candidate.</summary>
@@ -61,5 +62,6 @@ internal static class ReleasePolicies
             Stores = policy.Stores ?? above.Stores,
             MinAge = policy.MinAge ?? above.MinAge,
             MinSize = policy.MinSize ?? above.MinSize,
+            KeepFirst = policy.KeepFirst ?? above.KeepFirst,
         });
 }

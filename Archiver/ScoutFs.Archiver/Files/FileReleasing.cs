@@ -51,13 +51,18 @@ internal sealed class FileReleasing(
     private async Task<FileResult?> FindResultAsync(
         InodeDescription file, string? kept, int attempts, CancellationToken cancellationToken)
     {
-        if (file.Inode.OnlineBlocks == 0)
+        var policy = file.Inode.OnlineBlocks == 0
+            ? null
+            : await releaser.FindPolicyAsync(file.Inode.Ino, cancellationToken);
+        if (file.Inode is { OnlineBlocks: > 0, OfflineBlocks: 0 } && file.Inode.OnlineBlocks <= policy?.KeptBlocks)
+            return FileResult.Skipped(FilePlan.KeptFirstReason);
+        if (file.Inode.OnlineBlocks <= (policy?.KeptBlocks ?? 0))
             return attempts == 0 ? FileResult.Unchanged : FileResult.Done;
         if (kept is not null)
             return FileResult.Skipped(kept);
         if (await excluded.CoversAsync(volume, file, cancellationToken))
             return FileResult.Skipped(FilePlan.ExcludedReason);
-        if (await releaser.IsRetainedAsync(file.Inode.Ino, cancellationToken))
+        if (policy is not { KeptBy: null })
             return FileResult.Skipped("The policy of its directory keeps it online.");
         if (FilePlan.WhyNotRelease(file.Inode, file.Tag, isExcluded: false, null, time.GetUtcNow()) is { } reason)
             return FileResult.Failed($"{reason} {ArchiveFirst}");

@@ -621,7 +621,8 @@ internal sealed class ChangeArchiver
                 break;
         }
 
-        var record = await DescribeAsync(file with { Inode = inode }, copy, cancellationToken);
+        file = file with { Inode = inode };
+        var record = await DescribeAsync(file, copy, cancellationToken);
 
         // A later state of the same transaction must come after it.
         if (busy is not null)
@@ -635,7 +636,7 @@ internal sealed class ChangeArchiver
                 return (null, new TagChange(ino, old, ReleaseIndex.Excluded, null));
 
             // The file was recalled. Return it to the release index as just used.
-            if (copy is null || inode.OnlineBlocks == 0 || file.IsIndexed)
+            if (copy is null || !file.HasReleasableData || file.IsIndexed)
                 return null;
             var back = old with { Used = Math.Max(record.Time, old.Used + 1) };
             return (null, new TagChange(ino, back, ReleaseIndex.AttributeOf(back), null));
@@ -652,9 +653,9 @@ internal sealed class ChangeArchiver
         ulong dataSeq = busy is null ? inode.DataSeq : FileTag.OpenDataSeq;
         var tag = new FileTag { Copy = copy, DataSeq = dataSeq, Record = digest, Used = used };
 
-        // A file without online blocks is no candidate for release.
+        // A released file is no candidate for release.
         string? indexed = plan.Step == FileStep.Exclude ? ReleaseIndex.Excluded
-            : inode.OnlineBlocks > 0 ? ReleaseIndex.AttributeOf(tag)
+            : file.HasReleasableData ? ReleaseIndex.AttributeOf(tag)
             : null;
         string? unindexed = old is null ? null : ReleaseIndex.AttributeOf(old) ?? ReleaseIndex.Excluded;
         return (record, new TagChange(ino, tag, indexed, unindexed));

@@ -117,7 +117,7 @@ internal sealed class SpaceReleaser
                 batch, (ino, exception) => SayAsync(ino, exception, cancellationToken), cancellationToken))
             {
                 if (file is not { Tag: { Copy: not null } tag, HasNewVersion: false, IsIndexed: false }
-                    || file.Inode.OnlineBlocks == 0)
+                    || !file.HasReleasableData)
                     continue;
                 var used = tag with { Used = Math.Max(_time.GetUtcNow().ToUnixTimeSeconds(), tag.Used + 1) };
                 changes.Add(new TagChange(file.Inode.Ino, used, ReleaseIndex.AttributeOf(used), null));
@@ -140,7 +140,7 @@ internal sealed class SpaceReleaser
         await foreach (ulong[] batch in changed.Chunk(ChangeArchiver.BatchInodes).WithCancellation(cancellationToken))
         {
             var files = await _volume.PeekEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
-            var online = files.Where(file => file is { Inode: { IsFile: true, OnlineBlocks: > 0 } inode }
+            var online = files.Where(file => file is { Inode: { IsFile: true } inode, HasReleasableData: true }
                 && inode.Size >= minSize && !IsHeld(inode.Ino)).ToList();
             if ((await KeptFiles.FindAsync(_volume, online, cancellationToken)).Count < online.Count)
                 return true;
@@ -371,7 +371,7 @@ internal sealed class SpaceReleaser
                 && await PlanAsync(file, now, settings, copies, cancellationToken) is { } release)
             {
                 releases[file.Ino] = release;
-                planned += release.Inode.OnlineBlocks;
+                planned += release.FreedBlocks;
             }
         }
 
@@ -383,7 +383,7 @@ internal sealed class SpaceReleaser
         foreach (var file in latest)
         {
             if (kept.ContainsKey(file.Inode.Ino) || IsHeld(file.Inode.Ino)
-                || await IsRetainedAsync(file.Inode.Ino, cancellationToken))
+                || await FindPolicyAsync(file.Inode.Ino, cancellationToken) is not { KeptBy: null })
                 _ = releases.Remove(file.Inode.Ino);
         }
 
@@ -401,8 +401,8 @@ internal sealed class SpaceReleaser
         ulong blocks = 0;
         foreach (var release in releases.Values)
         {
-            blocks += release.Inode.OnlineBlocks;
-            _report.Release(release.Inode.OnlineBlocks * BlockBytes);
+            blocks += release.FreedBlocks;
+            _report.Release(release.FreedBlocks * BlockBytes);
         }
 
         return (examined, releases.Count, blocks);
@@ -423,16 +423,16 @@ internal sealed class SpaceReleaser
         _ = await _volume.SetTagsAsync([.. changes], cancellationToken);
     }
 
-    /// <summary>Whether a policy forbids the release of a file. One whose paths are unknown stays too.</summary>
-    public async Task<bool> IsRetainedAsync(ulong ino, CancellationToken cancellationToken)
+    /// <summary>The settings for a file; null if its paths are unknown, and so it must stay online.</summary>
+    public async Task<ReleaseSettings?> FindPolicyAsync(ulong ino, CancellationToken cancellationToken)
     {
         try
         {
-            return (await _settings.ForFileAsync(_volume, ino, cancellationToken)).KeptBy is not null;
+            return await _settings.ForFileAsync(_volume, ino, cancellationToken);
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
-            return true;
+            return null;
         }
     }
 
@@ -457,11 +457,11 @@ internal sealed class SpaceReleaser
             bool isExcluded = await _excluded.CoversAsync(_volume, found, cancellationToken);
             var policy = await (settings ?? _settings).ForFileAsync(_volume, file.Ino, cancellationToken);
             if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, _time.GetUtcNow())
-                is not null)
+                is not null || inode.OnlineBlocks <= policy.KeptBlocks)
                 return null;
             if (await copies.WhyNotReleaseAsync(file.Ino, tag!.Copy!, policy, SayFaultAsync, cancellationToken)
                 is not { } reason)
-                return new FileRelease(inode, tag.Copy!, found.Released, attribute);
+                return new FileRelease(inode, tag.Copy!, found.Released, attribute, policy.KeptBlocks);
             if (reason.Length > 0)
                 _report.Say($"A file is not released. {reason}");
             return null;

@@ -16,6 +16,9 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     /// <summary>Why a pinned file is not released.</summary>
     public const string PinnedReason = "It is pinned. \"scoutfs-archiver unpin\" allows its release.";
 
+    /// <summary>Why a file that has only the data to keep is not released.</summary>
+    public const string KeptFirstReason = "It has no more data than release.keepFirst keeps online.";
+
     /// <summary>Why an excluded file is not released.</summary>
     public const string ExcludedReason = "The configuration excludes it (archive.exclude).";
 
@@ -104,6 +107,8 @@ internal sealed record FilePlan(FileStep Step, string Reason)
             return null;
         if (settings.KeptBy is { } directory)
             return $"The policy of {directory} keeps it online.";
+        if (inode.OnlineBlocks <= settings.KeptBlocks)
+            return inode.OfflineBlocks == 0 ? KeptFirstReason : "It is released already, apart from release.keepFirst.";
         if (inode.Size < settings.MinSize)
             return string.Create(
                 CultureInfo.InvariantCulture, $"It is smaller than release.minSize, {settings.MinSize} bytes.");

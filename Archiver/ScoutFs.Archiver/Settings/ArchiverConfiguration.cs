@@ -152,6 +152,7 @@ internal static class ArchiverConfiguration
             minSize,
             reader.Choice("release:order", ("oldest", false), ("largest", true)))
         {
+            KeepFirst = reader.Size("release:keepFirst") ?? 0,
             EmergencyPercent = reader.Number("release:emergencyPercent", 0, 100),
             AreLinuxReadersServed = reader.Choice("release:linuxReadersServed", ("true", true), ("false", false)),
         };

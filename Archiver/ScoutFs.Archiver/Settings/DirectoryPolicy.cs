@@ -21,4 +21,7 @@ internal sealed record DirectoryPolicy(string Path)
 
     /// <summary>See <see cref="ReleaseSettings.MinSize"/>.</summary>
     public ulong? MinSize { get; init; }
+
+    /// <summary>See <see cref="ReleaseSettings.KeepFirst"/>.</summary>
+    public ulong? KeepFirst { get; init; }
 }

@@ -23,6 +23,7 @@ internal static class PolicyConfiguration
                     ? TimeSpan.FromHours(reader.Number($"{key}:minAgeHours", 0, 876_000))
                     : null,
                 MinSize = reader.Size($"{key}:minSize"),
+                KeepFirst = reader.Size($"{key}:keepFirst"),
             };
             if (policies.Exists(other => other.Path == policy.Path))
                 throw reader.Refusal($"{key}:path", "another policy is for the same directory");

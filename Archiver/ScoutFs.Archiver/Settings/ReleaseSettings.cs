@@ -19,6 +19,12 @@ internal sealed record ReleaseSettings(
     /// <summary>The administrator states that another agent stages files for kernel-module nodes.</summary>
     public bool AreLinuxReadersServed { get; init; }
 
+    /// <summary>This many bytes at the start of a file stay online.</summary>
+    public ulong KeepFirst { get; init; }
+
+    /// <summary>The same in 4 KiB blocks, rounded up.</summary>
+    public ulong KeptBlocks => KeepFirst == 0 ? 0 : ((KeepFirst - 1) / 4096) + 1;
+
     /// <summary>How many stores must have a verified copy.</summary>
     public int Copies { get; init; } = 1;
 

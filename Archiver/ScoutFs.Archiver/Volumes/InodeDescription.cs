@@ -22,6 +22,12 @@ internal sealed record InodeDescription(
     /// <summary>The xattr that <c>scoutfs repair</c> or a comparison puts on a file whose data may be wrong.</summary>
     public const string DamagedXattr = "scoutfs.hide.srch.damaged";
 
+    /// <summary>How many 4 KiB blocks at its start the last release left online.</summary>
+    public ulong KeptBlocks { get; init; }
+
+    /// <summary>It has online data beyond what its last release left, so it belongs in the release index.</summary>
+    public bool HasReleasableData => Inode.OnlineBlocks > (Inode.OfflineBlocks > 0 ? KeptBlocks : 0);
+
     /// <summary>The archive may have better data than the file, so its state must not be archived.</summary>
     public bool IsDamaged => Inode.IsFile && Xattrs.ContainsKey(DamagedXattr);
 

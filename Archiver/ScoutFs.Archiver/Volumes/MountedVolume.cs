@@ -489,14 +489,15 @@ internal sealed class MountedVolume : IArchiveVolume
         IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken)
     {
         var edits = new List<(ulong, FileEdit)>(4 * files.Count);
-        foreach (var (inode, copy, earlier, indexed) in files)
+        foreach (var (inode, copy, earlier, indexed, kept) in files)
         {
-            byte[] note = new FileTag { Archive = _archive, Copy = copy }.ToBytes();
+            byte[] note = new FileTag { Archive = _archive, Copy = copy, KeptBlocks = kept }.ToBytes();
             long length = ((long)inode.Size + BlockBytes - 1) / BlockBytes * BlockBytes;
             edits.Add((inode.Ino, FileEdit.SetXattr(inode.Ino, ReleasedCopy.AttributeOf(copy.Version), note)));
             if (earlier?.Version < copy.Version)
                 edits.Add((inode.Ino, FileEdit.RemoveXattr(inode.Ino, ReleasedCopy.AttributeOf(earlier.Version))));
-            edits.Add((inode.Ino, FileEdit.Release(new FileVersion(inode.Ino, inode.DataVersion), length)));
+            var (version, offset) = (new FileVersion(inode.Ino, inode.DataVersion), (long)kept * BlockBytes);
+            edits.Add((inode.Ino, FileEdit.Release(version, offset, length - offset)));
             edits.Add((inode.Ino, FileEdit.RemoveXattr(inode.Ino, indexed)));
         }
 
@@ -733,6 +734,7 @@ internal sealed class MountedVolume : IArchiveVolume
         ulong? released = file.Xattrs.Keys.Select(ReleasedCopy.VersionOf)
             .Where(version => version <= file.State.Version.DataVersion)
             .Max();
+        var note = released is null ? null : Parse(file.Xattrs[ReleasedCopy.AttributeOf(released.Value)]);
         return new InodeDescription(
             ToState(file.State),
             [.. file.Names.Select(name => new LinkRecord
@@ -742,8 +744,11 @@ internal sealed class MountedVolume : IArchiveVolume
             })],
             others,
             Parse(file.Xattrs.GetValueOrDefault(FileTag.Name)),
-            released is null ? null : Parse(file.Xattrs[ReleasedCopy.AttributeOf(released.Value)])?.Copy,
-            !_hasIndex || file.Xattrs.Keys.Any(ReleaseIndex.IsAttribute));
+            note?.Copy,
+            !_hasIndex || file.Xattrs.Keys.Any(ReleaseIndex.IsAttribute))
+        {
+            KeptBlocks = note?.KeptBlocks ?? 0,
+        };
     }
 
     private FileTag? Parse(byte[]? value) =>

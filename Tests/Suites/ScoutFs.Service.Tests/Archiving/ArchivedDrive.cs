@@ -21,6 +21,9 @@ namespace ScoutFs.Service.Tests.Archiving;
 /// served all the time, and every file that may be released is.</summary>
 internal sealed class ArchivedDrive : IAsyncDisposable
 {
+    /// <summary>A directory whose files keep their first two blocks online.</summary>
+    public const string Previewed = "/previewed";
+
     private static readonly CancellationToken None = CancellationToken.None;
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("scoutfs-archived-");
@@ -43,7 +46,8 @@ internal sealed class ArchivedDrive : IAsyncDisposable
             store = new { directory = _directory.CreateSubdirectory("store").FullName },
             archive = new { quietSeconds = 0, exclude },
             release = new { startPercent = 0, stopPercent = 0, minAgeHours = 0, minSize = "0" },
-            policies = kept.Select(path => new { path, release = false }),
+            policies = kept.Select(path => new { path, release = false })
+                .Append<object>(new { path = Previewed, keepFirst = "5K" }),
         }));
         _settings = ArchiverConfiguration.Read(file);
     }

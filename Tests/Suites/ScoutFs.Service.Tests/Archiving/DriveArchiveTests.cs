@@ -16,6 +16,31 @@ internal sealed class DriveArchiveTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Test]
+    public async Task Release_WithKeepFirst_LeavesTheStartReadableAndDoesNotRepeat()
+    {
+        const string Photo = ArchivedDrive.Previewed + "/photo";
+        const string Icon = ArchivedDrive.Previewed + "/icon";
+        string text = string.Concat(Enumerable.Range(10_000, 4000));
+        await using var drive = await ArchivedDrive.CreateAsync();
+        var files = drive.Files;
+        Expect(files.MakeDirectory(ArchivedDrive.Previewed), files.Write(Photo, text), files.Write(Icon, "icon"));
+        ulong ino = await drive.FindAsync(Photo);
+        for (int round = 0; round < 2; round++)
+        {
+            await drive.RunOnceAsync();
+            Assert.That(files.Read(Photo, 8192), Is.EqualTo(text[..8192]));
+            var file = (await drive.Volume.DescribeAsync([ino], None))[0];
+            Assert.That((file.Inode.OnlineBlocks, file.Inode.OfflineBlocks, file.IsIndexed), Is.EqualTo((2, 3, false)));
+            Assert.That(await drive.ReleaseAsync(Photo), Is.EqualTo(FileResult.Unchanged));
+            Assert.That(files.Read(Photo, text.Length), Is.EqualTo(text));
+            Assert.That((await drive.Volume.DescribeAsync([ino], None))[0].HasReleasableData);
+            Assert.That(await drive.ReleaseAsync(Photo), Is.EqualTo(FileResult.Done));
+        }
+
+        Assert.That((await drive.ReleaseAsync(Icon)).Message, Does.Contain("release.keepFirst"));
+    }
+
+    [Test]
     public async Task Name_ThatADeletedFileHadInAnotherCase_StaysWithTheCurrentOne(
         [Values] bool isRebuilt, [Values] bool hasOtherDeletion)
     {

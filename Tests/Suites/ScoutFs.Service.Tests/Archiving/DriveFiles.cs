@@ -74,9 +74,9 @@ internal sealed class DriveFiles
         (uint)_kernel.DeviceControl(file, SetPinCode, BitConverter.GetBytes(isPinned ? 1L : 0), new byte[64]).Status);
 
     /// <summary>All of a file or stream, which is recalled if necessary.</summary>
-    public string Read(string path)
+    public string Read(string path, int maxBytes = MaxFileBytes)
     {
-        byte[] buffer = new byte[MaxFileBytes];
+        byte[] buffer = new byte[maxBytes];
         int bytes = 0;
         Assert.That(With(path, Rights.AllRead, file => _calls.ReadFile(file, buffer, out bytes)), Is.Zero, path);
         return Encoding.UTF8.GetString(buffer, 0, bytes);
