@@ -22,6 +22,7 @@ internal sealed class SpaceReleaser
     private const int FilesOfCall = 64;
     private const int ParallelCount = 4;
     private const ulong BlockBytes = 4096;
+    private const int UrgentPercent = 97;
 
     // A call frees nothing before all of its copies are read, so it takes no further file after 1 GiB.
     private const ulong BlocksOfCall = 1 << 18;
@@ -34,6 +35,11 @@ internal sealed class SpaceReleaser
     private readonly CopyRepair _repair;
     private readonly MoverReport _report;
     private readonly TimeProvider _time;
+
+    // By cause, so that many pinned files do not delay a few that wait for replication.
+    private readonly SkippedFiles _kept;
+    private readonly SkippedFiles _recent;
+    private readonly SkippedFiles _lackingCopies;
 
     /// <summary>Creates a releaser for a volume and its number in the archive.</summary>
     public SpaceReleaser(
@@ -53,6 +59,7 @@ internal sealed class SpaceReleaser
         _repair = new CopyRepair(volume, fsid, contents);
         _report = report;
         _time = time;
+        (_kept, _recent, _lackingCopies) = (new(time), new(time), new(time));
     }
 
     /// <summary>Whether a blocked operation needs the online data of a file.</summary>
@@ -65,6 +72,8 @@ internal sealed class SpaceReleaser
         var space = await _volume.GetSpaceAsync(cancellationToken);
         if (space.UsedPercent < _settings.StartPercent || await IsRefusedAsync(cancellationToken))
             return 0;
+        foreach (var skipped in (SkippedFiles[])[_kept, _recent, _lackingCopies])
+            skipped.BeginPass(space.UsedPercent >= UrgentPercent);
         var (count, isEnough) = await ReleaseAsync(space, _settings, shards, cancellationToken);
         bool hasMinAge = _settings.MinAge > TimeSpan.Zero
             || _settings.Policies.Any(policy => policy.MinAge > TimeSpan.Zero);
@@ -165,8 +174,10 @@ internal sealed class SpaceReleaser
         VolumeSpace space, ReleaseSettings settings, IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
         var check = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
+        bool isEmergency = !ReferenceEquals(settings, _settings);
         var own = ListIndexedAsync(settings, cancellationToken)
-            .Where(file => shards.Contains(ShardAssignment.ShardOf(file.Ino)));
+            .Where(file => shards.Contains(ShardAssignment.ShardOf(file.Ino)) && !_kept.Contains(file.Ino)
+                && !_lackingCopies.Contains(file.Ino) && (isEmergency || !_recent.Contains(file.Ino)));
         await using var candidates = ReorderAsync(own, isDry: false, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         var next = new List<IndexedFile>();
@@ -253,6 +264,8 @@ internal sealed class SpaceReleaser
             var found = await DescribeAsync(files, cancellationToken);
             var moves = new List<TagChange>();
             var kept = await KeptFiles.FindAsync(_volume, found.Values, cancellationToken);
+            foreach (ulong ino in kept.Keys)
+                _kept.Add(ino);
             foreach (var file in files.Where(file => !kept.ContainsKey(file.Ino)))
             {
                 var placed = file;
@@ -458,10 +471,20 @@ internal sealed class SpaceReleaser
             var policy = await (settings ?? _settings).ForFileAsync(_volume, file.Ino, cancellationToken);
             if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, _time.GetUtcNow())
                 is not null || inode.OnlineBlocks <= policy.KeptBlocks)
+            {
+                // A file whose data has changed returns with its new copy, and must not be left out then.
+                if (isExcluded || policy.KeptBy is not null || inode.Size < policy.MinSize
+                    || inode.OnlineBlocks <= policy.KeptBlocks)
+                    _kept.Add(file.Ino);
+                else if (!found.HasNewVersion)
+                    _recent.Add(file.Ino);
                 return null;
+            }
+
             if (await copies.WhyNotReleaseAsync(file.Ino, tag!.Copy!, policy, SayFaultAsync, cancellationToken)
                 is not { } reason)
                 return new FileRelease(inode, tag.Copy!, found.Released, attribute, policy.KeptBlocks);
+            _lackingCopies.Add(file.Ino);
             if (reason.Length > 0)
                 _report.Say($"A file is not released. {reason}");
             return null;

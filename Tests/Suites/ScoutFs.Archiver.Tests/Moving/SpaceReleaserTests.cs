@@ -75,6 +75,32 @@ internal sealed class SpaceReleaserTests
         Assert.That(archive.Volume.Read(10), Is.Null);
     }
 
+    [Test]
+    public async Task Files_ThatCannotBeReleased_AreExaminedAgainOnlyAfterADelay([Values] bool isPinned)
+    {
+        var archive = new SimulatedArchive { Volume = { TotalBlocks = 2000, Folder = isPinned ? "" : "/kept/" } };
+        var (volume, none) = (archive.Volume, CancellationToken.None);
+        for (ulong ino = 10; ino < 1010; ino++)
+            volume.Write(ino, $"file{ino}", [1]);
+        _ = await volume.SetPinsAsync(volume.Inodes, isPinned, none);
+        await archive.ArchiveAsync();
+        var settings = archive.Release with { Policies = [new("/kept/") { IsReleased = false }] };
+        var releaser = new SpaceReleaser(
+            volume, SimulatedVolume.Fsid, settings, [], archive.Contents, archive.Report, archive.Time);
+        Assert.That(await releaser.ReleaseAsync(SimulatedArchive.AllShares, none), Is.Zero);
+        int found = volume.CountFound;
+        Assert.That(await releaser.ReleaseAsync(SimulatedArchive.AllShares, none), Is.Zero);
+        Assert.That(volume.CountFound, Is.EqualTo(found));
+
+        volume.Folder = "";
+        _ = await volume.SetPinsAsync(volume.Inodes, false, none);
+        volume.Write(2000, "new", [1], mtime: 1);
+        await archive.ArchiveAsync();
+        Assert.That(await releaser.ReleaseAsync(SimulatedArchive.AllShares, none), Is.EqualTo(1));
+        archive.Time.Advance(TimeSpan.FromSeconds(10));
+        Assert.That(await releaser.ReleaseAsync(SimulatedArchive.AllShares, none), Is.EqualTo(1000));
+    }
+
     private static async Task<SimulatedArchive> MakeAsync()
     {
         var archive = new SimulatedArchive();
