@@ -159,6 +159,21 @@ public sealed class ArchiveClient
         CancellationToken cancellationToken,
         IProgress<ulong>? staged = null)
     {
+        ulong done = 0;
+        while (staged is null && contents is MemoryStream memory && memory.TryGetBuffer(out var all)
+            && memory.Length - memory.Position >= PieceBytes)
+        {
+            var bytes = all.AsMemory((int)memory.Position);
+            bytes = bytes[..Math.Min(bytes.Length, SharedBuffer.MaxBytes)];
+            var piece = new StagePiece { Ino = ino, DataVersion = dataVersion, Offset = offset + done };
+            ulong count = await StageSharedAsync(piece, bytes, cancellationToken);
+            if (count == 0)
+                break;
+            (done, memory.Position) = (done + count, memory.Position + (long)count);
+            if (count < (ulong)bytes.Length || memory.Position == memory.Length)
+                return done;
+        }
+
         using var call = _calls.Stage(new CallOptions(cancellationToken: cancellationToken));
         byte[] buffer = new byte[StageBufferBytes(contents)];
         ulong sent = 0;
@@ -172,7 +187,7 @@ public sealed class ArchiveClient
             // The buffer can be reused once the chunk has been written.
             var piece = new StagePiece { Contents = UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, length)) };
             if (sent == 0)
-                (piece.Ino, piece.DataVersion, piece.Offset) = (ino, dataVersion, offset);
+                (piece.Ino, piece.DataVersion, piece.Offset) = (ino, dataVersion, offset + done);
             isTaken = await IsTakenAsync(call.RequestStream.WriteAsync(piece, cancellationToken));
             sent += (ulong)length;
             if (isTaken)
@@ -184,7 +199,7 @@ public sealed class ArchiveClient
             _ = await IsTakenAsync(call.RequestStream.CompleteAsync());
         try
         {
-            return (await call).Bytes;
+            return done + (await call).Bytes;
         }
         catch (RpcException exception)
         {
@@ -406,6 +421,34 @@ public sealed class ArchiveClient
         return contents.CanSeek
             ? (int)Math.Min(PieceBytes, (((contents.Length - contents.Position) / block) + 1) * block)
             : PieceBytes;
+    }
+
+    // Returns 0 if the data must be streamed instead.
+    private async Task<ulong> StageSharedAsync(
+        StagePiece piece, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        var shared = _channel.SharedBuffers.Rent();
+        try
+        {
+            if (shared is null || !shared.TryWrite(bytes.Span, 0))
+                return 0;
+            (piece.SharedBuffer, piece.SharedBytes) = (shared.Id, (uint)bytes.Length);
+            using var call = _calls.Stage(new CallOptions(cancellationToken: cancellationToken));
+            if (await IsTakenAsync(call.RequestStream.WriteAsync(piece, cancellationToken)))
+                _ = await IsTakenAsync(call.RequestStream.CompleteAsync());
+            ulong count = (await call).Bytes;
+            _channel.SharedBuffers.Return(shared);
+            shared = null;
+            return count;
+        }
+        catch (RpcException exception)
+        {
+            throw _channel.Failure(exception, cancellationToken);
+        }
+        finally
+        {
+            shared?.Dispose();
+        }
     }
 
     // Returns false if the node responded before the stream was complete; the response has the reason.

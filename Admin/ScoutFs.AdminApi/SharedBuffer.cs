@@ -7,12 +7,12 @@ using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>A memfd of a client, through which the node passes file data. Linux only. Not thread-safe.</summary>
+/// <summary>A memfd of a client, for file data to or from the node. Linux only. Not thread-safe.</summary>
 /// <remarks>It saves the copies and allocations of protobuf, HTTP/2 and the socket. Neither side maps it, so a process
 /// that dies or truncates it cannot crash the other.</remarks>
 public sealed class SharedBuffer : IDisposable
 {
-    /// <summary>The longest read that may use one.</summary>
+    /// <summary>The most data that one call may pass.</summary>
     public const int MaxBytes = 8 << 20;
 
     private const string NamePrefix = "scoutfs-";
@@ -50,7 +50,7 @@ public sealed class SharedBuffer : IDisposable
             string path = $"/proc/{id.Pid}/fd/{id.Fd}";
             if (!IsBuffer(path))
                 return null;
-            var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+            var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
 
             // The client may have closed the descriptor and reused its number since the first check.
             if (IsBuffer($"/proc/self/fd/{file.DangerousGetHandle()}"))
@@ -81,12 +81,12 @@ public sealed class SharedBuffer : IDisposable
         }
     }
 
-    /// <summary>Reads bytes that the node has stored.</summary>
+    /// <summary>Reads bytes that the other side has stored.</summary>
     /// <exception cref="IOException">The buffer is shorter.</exception>
     public void Read(Span<byte> bytes, long offset)
     {
         if (RandomAccess.Read(_file, bytes, offset) != bytes.Length)
-            throw new IOException("The shared buffer has less data than the node reported.");
+            throw new IOException("The shared buffer has less data than was reported.");
     }
 
     /// <inheritdoc/>

@@ -509,7 +509,7 @@ internal sealed class MountedVolume : IArchiveVolume
         ulong ino, ulong version, ulong offset, ReadOnlyMemory<byte> contents, CancellationToken cancellationToken)
     {
         var array = MemoryMarshal.TryGetArray(contents, out var segment) ? segment : contents.ToArray();
-        using var stream = new MemoryStream(array.Array!, array.Offset, array.Count, writable: false);
+        using var stream = new MemoryStream(array.Array!, array.Offset, array.Count, false, publiclyVisible: true);
         long staged = await RunAsync(_volume.StageAsync(
             new FileVersion(ino, version), stream, (long)offset, cancellationToken: cancellationToken));
 

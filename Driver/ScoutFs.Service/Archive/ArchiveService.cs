@@ -243,21 +243,8 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             if (!await requestStream.MoveNext(volume.Cancelled))
                 throw ArchiveFailure.Of(FsError.Invalid, "The stream is empty; its first message must name the file.");
             var first = requestStream.Current;
-            return await volume.UseAsync(first.Ino, async _ =>
-            {
-                var reply = new StageReply();
-                do
-                {
-                    var contents = requestStream.Current.Contents.Memory;
-                    int staged = await StageAsync(volume, first, first.Offset + reply.Bytes, contents);
-                    reply.Bytes += (ulong)staged;
-                    if (staged < contents.Length)
-                        break;
-                }
-                while (await requestStream.MoveNext(volume.Cancelled));
-
-                return reply;
-            });
+            return await volume.UseAsync(first.Ino, _ => StageStream.ReadAsync(
+                requestStream, (at, bytes) => StageAsync(volume, first, first.Offset + at, bytes), volume.Cancelled));
         });
 
     // Returns the number of bytes staged, which is short if the volume runs out of space.

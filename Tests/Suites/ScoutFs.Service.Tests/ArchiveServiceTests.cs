@@ -584,6 +584,24 @@ public sealed class ArchiveServiceTests
     }
 
     [Test]
+    public async Task Stage_FromAnExposedMemoryStream_WritesTheDataAtItsOffset(
+        [Values((1 << 20) + 5, SharedBuffer.MaxBytes + 5)] int length, CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        var archive = service.Client.Archive;
+        byte[] data = System.Security.Cryptography.RandomNumberGenerator.GetBytes(4096 + length);
+        ulong ino = await MakeFileAsync(service, "a file", data, cancellationToken);
+        ulong version = (await archive.GetFileAsync(ino, cancellationToken)).DataVersion;
+        await archive.ReleaseAsync(ino, version, 4096, 16 << 20, cancellationToken);
+        using var source = new MemoryStream(data, 96, data.Length - 96, false, true) { Position = 4000 };
+        Assert.That(await archive.StageAsync(ino, version, 4096, source, cancellationToken), Is.EqualTo(length));
+        using var read = new MemoryStream();
+        await foreach (var bytes in archive.ReadBytesAsync(new() { Ino = ino, IsAnyVersion = true }, cancellationToken))
+            read.Write(bytes.Span);
+        Assert.That(read.ToArray().AsSpan().SequenceEqual(data));
+    }
+
+    [Test]
     public async Task Xattrs_SetByNumber_AreFoundByTheirTags(CancellationToken cancellationToken)
     {
         const string name = "scoutfs.hide.srch.test";
