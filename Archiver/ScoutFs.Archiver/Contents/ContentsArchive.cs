@@ -42,7 +42,7 @@ internal sealed class ContentsArchive
     {
         (_volume, _store, _readsBack) = (volume, store, readsBack);
         _containers = new ContainerStore(store);
-        _cache = new ContainerCache(_containers);
+        _cache = new ContainerCache(_containers, ContainerWindows.Of(volume));
     }
 
     /// <summary>The clock.</summary>

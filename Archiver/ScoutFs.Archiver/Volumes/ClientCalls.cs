@@ -74,6 +74,20 @@ internal static class ClientCalls
         return (await Task.WhenAll(calls)).SelectMany(results => results);
     }
 
+    /// <summary>Divides edits into calls that stay below the message size limit.</summary>
+    /// <remarks>The edits of a file stay in one call, which skips those after a failed one.</remarks>
+    public static IEnumerable<List<(ulong Ino, T Edit)>> SplitEdits<T>(List<(ulong Ino, T Edit)> edits)
+    {
+        const int CallEdits = 4000;
+        for (int start = 0, end; start < edits.Count; start = end)
+        {
+            end = Math.Min(start + CallEdits, edits.Count);
+            while (end < edits.Count && edits[end].Ino == edits[end - 1].Ino)
+                end++;
+            yield return edits[start..end];
+        }
+    }
+
     /// <summary>Enumerates a list.</summary>
     public static async IAsyncEnumerable<T> ListAsync<T>(
         IAsyncEnumerable<T> entries, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -722,8 +722,15 @@ internal sealed class MountedVolume : IArchiveVolume
     private async Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeAsync(
         List<(ulong Ino, FileEdit Edit)> edits, CancellationToken cancellationToken)
     {
-        var failures = await RunAsync(_volume.ChangeFilesAsync(edits.Select(edit => edit.Edit), cancellationToken));
-        return failures.ToDictionary(failure => edits[failure.Key].Ino, failure => Failure(failure.Value));
+        var failures = new Dictionary<ulong, VolumeCallException>();
+        foreach (var some in SplitEdits(edits))
+        {
+            var failed = await RunAsync(_volume.ChangeFilesAsync(some.Select(edit => edit.Edit), cancellationToken));
+            foreach (var (index, failure) in failed)
+                failures[some[index].Ino] = Failure(failure);
+        }
+
+        return failures;
     }
 
     private InodeDescription ToDescription(FileDescription file)
