@@ -64,7 +64,7 @@ internal sealed class OverlapTests
             archive.Store.Opening = key =>
             {
                 if (key == copy.Key)
-                    archive.Store.Objects[key][at] ^= 1;
+                    archive.Store.Objects[key][at] = (byte)(contents[at] ^ 1);
             };
             var inode = (await archive.Volume.FindInodeAsync(FirstIno, None))!;
             _ = await Assert.ThrowsAsync<StoreException>(
