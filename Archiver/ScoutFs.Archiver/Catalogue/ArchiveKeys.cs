@@ -34,7 +34,17 @@ internal static class ArchiveKeys
     /// <summary>The key of one version of a file's data.</summary>
     public static string OfContents(ulong fsid, ulong ino, ulong version) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{OfVolume(fsid)}{Contents}/{ino >> FolderShift:x}/{ino:x}.{version:x}");
+        $"{FolderOf(fsid, ino)}{ino:x}.{version:x}");
+
+    /// <summary>The folder of that key.</summary>
+    public static string FolderOf(ulong fsid, ulong ino) =>
+        string.Create(CultureInfo.InvariantCulture, $"{OfVolume(fsid)}{Contents}/{ino >> FolderShift:x}/");
+
+    /// <summary>The inode number in the key of one file's data; null for a container.</summary>
+    public static ulong? InoOf(string key) => ulong.TryParse(
+        key[(key.LastIndexOf('/') + 1)..].Split('.')[0], NumberStyles.AllowHexSpecifier, provider: null, out ulong ino)
+        ? ino
+        : null;
 
     /// <summary>A key for data whose usual key is taken by other bytes. No other copy has it.</summary>
     public static string NewAlternative(string key) => $"{key}.alt{Guid.NewGuid():n}";

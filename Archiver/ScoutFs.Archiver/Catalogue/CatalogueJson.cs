@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Moving;
 
 namespace ScoutFs.Archiver.Catalogue;
@@ -6,6 +7,9 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <summary>Serializers for the archive's JSON objects. Zero and null values are omitted.</summary>
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
 [JsonSerializable(typeof(InodeRecord))]
+[JsonSerializable(typeof(CatalogueLine.IndexLine))]
+[JsonSerializable(typeof(CheckTotals))]
+[JsonSerializable(typeof(CleanState))]
 [JsonSerializable(typeof(CopyJson))]
 [JsonSerializable(typeof(FileTag))]
 [JsonSerializable(typeof(MemberRecord))]

@@ -63,6 +63,36 @@ internal static class CatalogueProof
             await store.DiscardAsync(ArchiveKeys.ReceiptOf(part), cancellationToken);
     }
 
+    /// <summary>Deletes the parts that others, which are durable and were read back, replace.</summary>
+    public static async Task ReplaceAsync(
+        IObjectStore store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
+    {
+        await MoveReceiptsAsync(store, parts, sources, end);
+
+        // An expiry must outlast the line that it cancels.
+        foreach (string source in sources.OrderBy(source => PartName.Of(source).Range.Last))
+            await store.DeleteAsync(source, end);
+    }
+
+    /// <summary>Writes the receipts of parts, and deletes those of the parts that they replace.</summary>
+    public static async Task MoveReceiptsAsync(
+        IObjectStore store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
+    {
+        if (!await StoreMark.HasProofAsync(store, end))
+            return;
+        var ranges = sources.Select(source => (Key: source, PartName.Of(source).Range)).ToList();
+        foreach (string part in parts)
+        {
+            var own = PartName.Of(part).Range;
+            var replaced = ranges.Where(source => source.Range.SharesInodes(own)).Select(source => source.Key);
+            await AddReceiptAsync(store, part, replaced, end);
+        }
+
+        await store.FlushAsync(end);
+        foreach (string source in sources)
+            await store.DiscardAsync(ArchiveKeys.ReceiptOf(source), end);
+    }
+
     /// <summary>The keys of the parts that have a receipt.</summary>
     public static async Task<HashSet<string>> ListReceiptsAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken)

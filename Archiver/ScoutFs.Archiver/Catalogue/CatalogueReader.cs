@@ -28,9 +28,18 @@ internal static class CatalogueReader
         IObjectStore store,
         IReadOnlyList<string> segments,
         Action<CatalogueGap>? skip,
-        CancellationToken cancellationToken) => MergeAsync(
-        segments.Select(part => (PartName.Of(part).Range.LowIno, ReadOneAsync(store, part, skip, cancellationToken))),
-        cancellationToken);
+        CancellationToken cancellationToken) =>
+        ReadLinesAsync(store, segments, KeyRanges.Inodes, skip, cancellationToken).Where(line => line.IsLiveInode);
+
+    /// <summary>Reads the lines of some keys. An expiry takes the place of the line that it cancels.</summary>
+    public static IAsyncEnumerable<InodeRecord> ReadLinesAsync(
+        IObjectStore store,
+        IEnumerable<string> parts,
+        KeyRanges wanted,
+        Action<CatalogueGap>? skip,
+        CancellationToken cancellation) => MergeAsync(
+        parts.Select(part => (PartName.Of(part).Range.LowIno, ReadOneAsync(store, part, wanted, skip, cancellation))),
+        cancellation);
 
     /// <summary>Merges sorted sources. Each is opened only when its lowest possible inode number is reached.</summary>
     public static async IAsyncEnumerable<InodeRecord> MergeAsync(
@@ -40,23 +49,23 @@ internal static class CatalogueReader
         var waiting = new Queue<(ulong LowIno, IAsyncEnumerable<InodeRecord> Records)>(
             sources.OrderBy(source => source.LowIno));
         var open = new List<IAsyncEnumerator<InodeRecord>>();
-        var next = new PriorityQueue<IAsyncEnumerator<InodeRecord>, (ulong Ino, ulong, long, ulong)>();
+        var next = new PriorityQueue<IAsyncEnumerator<InodeRecord>, (ulong Ino, ulong, long)>();
         try
         {
             await OpenAsync();
 
             // Records with the same sort key differ if two archivers have each put the file into a container.
-            var last = default((ulong, ulong, long, ulong));
-            var keys = new HashSet<string?>();
+            var same = new List<InodeRecord>();
             while (next.TryDequeue(out var source, out var place))
             {
-                if (place != last)
-                    keys.Clear();
-                if (keys.Add(source.Current.Copy?.Key))
-                    yield return source.Current;
-                last = place;
+                same.Add(source.Current);
                 await AdvanceAsync(source);
                 await OpenAsync();
+                if (next.TryPeek(out _, out var following) && following == place)
+                    continue;
+                foreach (var record in same.Count == 1 ? same : Combine(same))
+                    yield return record;
+                same.Clear();
             }
         }
         finally
@@ -77,7 +86,7 @@ internal static class CatalogueReader
         async ValueTask AdvanceAsync(IAsyncEnumerator<InodeRecord> source)
         {
             if (await source.MoveNextAsync())
-                next.Enqueue(source, PlaceOf(source.Current));
+                next.Enqueue(source, source.Current.Place);
         }
     }
 
@@ -89,11 +98,11 @@ internal static class CatalogueReader
         CancellationToken cancellationToken) =>
         GroupAsync(ReadAsync(store, segments, skip, cancellationToken));
 
-    /// <summary>Groups ordered records by inode, without the records of losses.</summary>
+    /// <summary>Groups ordered records by inode, without losses, expiries and index entries.</summary>
     public static async IAsyncEnumerable<IReadOnlyList<InodeRecord>> GroupAsync(IAsyncEnumerable<InodeRecord> records)
     {
         var ofOne = new List<InodeRecord>();
-        await foreach (var record in records.Where(record => record.Loss is null))
+        await foreach (var record in records.Where(record => record is { Loss: null, IsLiveInode: true }))
         {
             if (ofOne.Count > 0 && ofOne[0].Ino != record.Ino)
             {
@@ -171,17 +180,23 @@ internal static class CatalogueReader
         $"Other archivers merged the catalogue in {store.Name} {MaxAttempts} times while it was being read. Try "
         + "again.");
 
-    private static (ulong Ino, ulong Seq, long Time, ulong Version) PlaceOf(InodeRecord record) =>
-        (record.Ino, record.Seq, record.Time, record.Copy?.Version ?? 0);
+    private static List<InodeRecord> Combine(List<InodeRecord> same) =>
+    [
+        .. same.GroupBy(record => (Version: record.Copy?.Version ?? 0, record.Copy?.Key))
+            .OrderBy(equal => equal.Key.Version)
+            .Select(equal => equal.FirstOrDefault(record => record.IsExpired, equal.First())),
+    ];
 
     private static async IAsyncEnumerable<InodeRecord> ReadOneAsync(
         IObjectStore store,
         string key,
+        KeyRanges wanted,
         Action<CatalogueGap>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using var part = await FetchedPart.FetchAsync(store, key, cancellationToken);
-        await foreach (var record in part.ReadAsync(skip, cancellationToken))
+        await using var part = new FetchedPart(store, key);
+        await part.FetchAsync(wanted, cancellationToken);
+        await foreach (var record in part.ReadAsync(wanted, skip, cancellationToken))
             yield return record;
     }
 }

@@ -1,10 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
-using System.IO.Compression;
 using System.Linq;
 using System.Security.Cryptography;
-using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
@@ -17,24 +15,25 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <param name="fsid">The volume's number in it.</param>
 /// <param name="level">The level of the parts.</param>
 /// <param name="range">What they cover together.</param>
-/// <param name="time">The time for their names.</param>
-internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level, PartRange range, DateTimeOffset time)
-    : IAsyncDisposable
+/// <param name="run">The name of the run, which says whether its parts are indexed.</param>
+internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level, PartRange range, string run)
+    : IDisposable
 {
     /// <summary>The default of <see cref="PartBytes"/>. A part is kept in memory, because its name has its
     /// checksum.</summary>
-    public const long DefaultPartBytes = 32 << 20;
+    public const long DefaultPartBytes = 31 << 20;
 
-    private readonly string _run = PartName.NewRun(time);
-    private readonly MemoryStream _compressed = new();
+    private readonly PartBuilder _builder = new(PartName.IsIndexedRun(run));
     private readonly List<string> _parts = [];
-    private GZipStream? _gzip;
     private (ulong Ino, ulong Seq) _last;
     private ulong _lowIno = range.LowIno;
     private long _recordCount;
 
     /// <summary>A part that has reached this length ends before the next inode.</summary>
     public long PartBytes { get; init; } = DefaultPartBytes;
+
+    /// <summary>The parts that have been written.</summary>
+    public IReadOnlyList<string> Parts => _parts;
 
     /// <summary>Adds records to the catalogue as the next batch, and makes them durable together with all objects that
     /// were written before.</summary>
@@ -51,7 +50,11 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
             return;
         }
 
-        bool hasProof = await StoreMark.HasProofAsync(store, cancellationToken);
+        int format = await StoreMark.ReadFormatAsync(store, cancellationToken);
+        bool hasProof = format >= StoreMark.ProofFormat;
+        bool isIndexed = format >= StoreMark.IndexFormat || records.Any(record => !record.IsLiveInode);
+        int level = records.Any(record => record.IsExpired) ? PartName.ExpiryLevel : 0;
+        var lines = records.Concat(isIndexed ? IndexEntries.Of(fsid, records) : []).OrderBy(line => line.Place);
         ulong number = hasProof ? await CatalogueProof.ReadHeadAsync(store, fsid, cancellationToken) + 1 : 0;
         if (number == 1)
             await CatalogueProof.WriteHeadAsync(store, fsid, 0, cancellationToken);
@@ -59,11 +62,12 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
         // Another process may have merged a missing part already. Readers ignore duplicate records.
         for (bool wasMissing = false; ; wasMissing = true)
         {
-            await using var writer = new CatalogueWriter(store, fsid, 0, PartRange.OfBatch(number), time)
+            string run = PartName.NewRun(time, isIndexed);
+            using var writer = new CatalogueWriter(store, fsid, level, PartRange.OfBatch(number), run)
             {
                 PartBytes = long.MaxValue,
             };
-            foreach (var record in records.OrderBy(record => (record.Ino, record.Seq, record.Time)))
+            foreach (var record in lines)
                 await writer.AddAsync(record, cancellationToken);
             await writer.CompleteAsync(cancellationToken);
             string part = writer._parts[0];
@@ -86,10 +90,11 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
     {
         if ((record.Ino, record.Seq).CompareTo(_last) < 0 || !range.Contains(record.Ino))
             throw new InvalidOperationException("Records must be added in ascending order, within the range.");
-        if (record.Ino > _last.Ino && _gzip is not null && _compressed.Length >= PartBytes)
+        bool isFull = _builder.Bytes >= PartBytes || (_builder.IsFull && PartBytes != long.MaxValue);
+        if (record.Ino > _last.Ino && !_builder.IsEmpty && isFull)
             await SendAsync(record.Ino - 1, cancellationToken);
         (_last, _recordCount) = ((record.Ino, record.Seq), _recordCount + 1);
-        Compress(record);
+        _builder.Add(record);
     }
 
     /// <summary>Writes the last part, and makes all of them durable.</summary>
@@ -108,7 +113,8 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
         long found;
         try
         {
-            found = await CatalogueReader.ReadAsync(store, _parts, cancellationToken).LongCountAsync(cancellationToken);
+            found = await CatalogueReader.ReadLinesAsync(store, _parts, KeyRanges.All, null, cancellationToken)
+                .LongCountAsync(cancellationToken);
         }
         catch (Exception exception) when (exception is StoreException or IOException)
         {
@@ -128,64 +134,26 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
         return true;
     }
 
-    /// <summary>Deletes the parts that the completed ones replace.</summary>
-    public async Task ReplaceAsync(IReadOnlyCollection<string> sources, CancellationToken cancellationToken)
-    {
-        await MoveReceiptsAsync(sources, cancellationToken);
-        foreach (string source in sources)
-            await store.DeleteAsync(source, cancellationToken);
-    }
-
-    /// <summary>Writes the receipts of the completed parts, and deletes those of the parts that they replace.</summary>
-    public async Task MoveReceiptsAsync(IReadOnlyCollection<string> sources, CancellationToken cancellationToken)
-    {
-        if (!await StoreMark.HasProofAsync(store, cancellationToken))
-            return;
-        var ranges = sources.Select(source => (Key: source, PartName.Of(source).Range)).ToList();
-        foreach (string part in _parts)
-        {
-            var own = PartName.Of(part).Range;
-            var replaced = ranges.Where(source => source.Range.SharesInodes(own)).Select(source => source.Key);
-            await CatalogueProof.AddReceiptAsync(store, part, replaced, cancellationToken);
-        }
-
-        await store.FlushAsync(cancellationToken);
-        foreach (string source in sources)
-            await store.DiscardAsync(ArchiveKeys.ReceiptOf(source), cancellationToken);
-    }
-
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        if (_gzip is not null)
-            await _gzip.DisposeAsync();
-        await _compressed.DisposeAsync();
-    }
-
-    private void Compress(InodeRecord record)
-    {
-        _gzip ??= new GZipStream(_compressed, CompressionLevel.Fastest, leaveOpen: true);
-        JsonSerializer.Serialize(_gzip, record, CatalogueJson.Default.InodeRecord);
-        _gzip.WriteByte((byte)'\n');
-    }
+    public void Dispose() => _builder.Dispose();
 
     private async Task SendAsync(ulong highIno, CancellationToken cancellationToken)
     {
-        if (_gzip is not null)
-            await _gzip.DisposeAsync();
-        _gzip = null;
-        var bytes = _compressed.GetBuffer().AsMemory(0, (int)_compressed.Length);
+        var (table, blocks) = _builder.Finish();
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(table);
+        hash.AppendData(blocks.Span);
         var covered = range with { LowIno = _lowIno, HighIno = highIno };
-        string key = new PartName(level, _run, covered, bytes.Length, PartName.HashOf(SHA256.HashData(bytes.Span)))
-            .ToKey(fsid);
-        await using (var writer = store.Create(key, bytes.Length))
+        long bytes = table.Length + blocks.Length;
+        string key = new PartName(level, run, covered, bytes, PartName.HashOf(hash.GetHashAndReset())).ToKey(fsid);
+        await using (var writer = store.Create(key, bytes))
         {
-            await writer.WriteAsync(bytes, cancellationToken);
+            await writer.WriteAsync(table, cancellationToken);
+            await writer.WriteAsync(blocks, cancellationToken);
             await writer.CompleteAsync(cancellationToken);
         }
 
         _parts.Add(key);
         _lowIno = unchecked(highIno + 1);
-        _compressed.SetLength(0);
     }
 }

@@ -16,9 +16,11 @@ internal sealed record CopyJson
     public string? Container { get; init; }
 
     [JsonPropertyName("version")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required ulong Version { get; init; }
 
     [JsonPropertyName("size")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required ulong Size { get; init; }
 
     /// <summary>Always written, since older programs require it; they omit it when it is 0.</summary>

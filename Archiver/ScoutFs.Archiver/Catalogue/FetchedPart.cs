@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.IO.Compression;
+using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
@@ -14,23 +15,34 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>A catalogue part in a temporary file, compared with the length and checksum in its name. It can be read
-/// any number of times, also concurrently.</summary>
+/// <summary>A catalogue part, or some of its blocks, in a temporary file and compared with their checksums. It can be
+/// read any number of times, also concurrently.</summary>
 /// <remarks>A merge reads each part slowly, and the service would close idle connections.</remarks>
-internal sealed class FetchedPart : IAsyncDisposable
+/// <param name="store">The store.</param>
+/// <param name="key">The part's key.</param>
+internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDisposable
 {
-    private readonly FileStream _file;
-    private readonly string _key;
-    private readonly string _storeName;
-    private readonly PartName _name;
-    private long _bytes;
+    // One request for a part up to this length costs less than several for its blocks.
+    private const int SmallBytes = 512 << 10;
+
+    // Blocks between two wanted ones are fetched too if they have no more bytes than this.
+    private const int MaxSkippedBytes = 64 << 10;
+
+    // Where the file has each block, by its offset in the part.
+    private readonly Dictionary<long, long> _positions = [];
+    private IReadOnlyList<BlockTable.Block>? _blocks;
+    private FileStream? _file;
+    private bool _isWhole;
     private string? _fault;
 
-    private FetchedPart(FileStream file, string key, string storeName) =>
-        (_file, _key, _storeName, _name) = (file, key, storeName, PartName.Of(key));
+    /// <summary>What its key says.</summary>
+    public PartName Name { get; } = PartName.Of(key);
 
-    /// <summary>It has a checksum, and matches it.</summary>
-    public bool IsVerified => _name.Hash is not null && _fault is null;
+    /// <summary>It has a checksum, and what was fetched matches it.</summary>
+    public bool IsVerified => Name.Hash is not null && _fault is null;
+
+    /// <summary>The length of the temporary file.</summary>
+    public long FetchedBytes { get; private set; }
 
     /// <summary>Why a part cannot have a length; null: it can.</summary>
     public static string? FindLengthFault(PartName name, long bytes) => name.Bytes switch
@@ -41,8 +53,104 @@ internal sealed class FetchedPart : IAsyncDisposable
         _ => null,
     };
 
-    /// <summary>Downloads a part.</summary>
-    public static async Task<FetchedPart> FetchAsync(IObjectStore store, string key, CancellationToken cancellation)
+    /// <summary>Whether the part may have any of some keys.</summary>
+    public bool MayHave(KeyRanges wanted) => wanted.Overlaps(
+        Name.Range.LowIno, Name.IsIndexed ? Name.Range.HighIno : Math.Min(Name.Range.HighIno, KeyRanges.LastIno));
+
+    /// <summary>Downloads what is still needed to read some keys. No read may be in progress.</summary>
+    public async Task FetchAsync(KeyRanges wanted, CancellationToken cancellationToken)
+    {
+        if (_isWhole || !MayHave(wanted))
+            return;
+
+        // The whole part also shows what is wrong with a block, and may come from another store.
+        if (!Name.IsIndexed || Name.Bytes <= SmallBytes || wanted.Covers(0, KeyRanges.LastIno)
+            || wanted.Covers(Name.Range.LowIno, Name.Range.HighIno)
+            || !await TryFetchBlocksAsync(wanted, cancellationToken))
+            await FetchWholeAsync(cancellationToken);
+    }
+
+    /// <summary>Its blocks; null if it has no table, or that cannot be read.</summary>
+    public async ValueTask<IReadOnlyList<BlockTable.Block>?> ListBlocksAsync(CancellationToken cancellationToken)
+    {
+        if (_blocks is not null || Name is not { IsIndexed: true, Bytes: > 0 and long bytes })
+            return _blocks;
+        byte[] start = new byte[Math.Min(bytes, BlockTable.MaxBytes)];
+        await using var stream = _isWhole
+            ? new Cursor(_file!, [(0, FetchedBytes)])
+            : await store.OpenAsync(key, 0, start.Length, cancellationToken);
+        int count = await stream.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
+        return _blocks = BlockTable.TryParse(start.AsSpan(0, count), bytes);
+    }
+
+    /// <summary>Reads the lines of keys that were fetched. Of a truncated part these are the first ones, and of a
+    /// corrupt one none, because gzip spreads a wrong byte to later records.</summary>
+    /// <param name="wanted">The keys.</param>
+    /// <param name="skip">Receives the damage; null: it is thrown.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public async IAsyncEnumerable<InodeRecord> ReadAsync(
+        KeyRanges wanted, Action<CatalogueGap>? skip, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (!MayHave(wanted))
+            yield break;
+        if (_fault is not null)
+        {
+            Report(_fault);
+            if (FetchedBytes >= Name.Bytes)
+                yield break;
+        }
+
+        IEnumerable<(long, long)> extents = _blocks is null
+            ? [(0, FetchedBytes)]
+            : _blocks.Where(block => wanted.Overlaps(block.Low, block.High))
+                .Select(block => (_isWhole ? block.Offset : _positions[block.Offset], (long)block.Bytes));
+        await using var gzip = new GZipStream(new Cursor(_file!, extents), CompressionMode.Decompress);
+        await using var text = new CountingStream(gzip);
+        using var lines = new StreamReader(text, Encoding.UTF8, bufferSize: 16 << 10);
+        for (long number = 1; ; number++)
+        {
+            InodeRecord? record;
+            try
+            {
+                if (await lines.ReadLineAsync(cancellationToken) is not { } line)
+                    break;
+                record = CatalogueLine.Parse(line, wanted);
+            }
+            catch (Exception exception) when (exception is JsonException or InvalidDataException)
+            {
+                if (_fault is null)
+                    Report($"Line {number} cannot be read: {exception.Message}");
+                if (exception is InvalidDataException)
+                    yield break;
+                continue;
+            }
+
+            if (record is not null)
+                yield return record;
+        }
+
+        if (_fault is null && Name.Hash is null && !await EndsWithLengthAsync(text.Count, cancellationToken))
+            Report("It is truncated.");
+
+        void Report(string fault)
+        {
+            var gap = CatalogueGap.OfDamage(store.Name, key, Name.Range, fault);
+            if (skip is null)
+                throw new StoreException($"{gap.Message} Run \"scoutfs-archiver verify\".");
+            skip(gap);
+        }
+    }
+
+    /// <summary>Deletes the temporary file. The part may be fetched again.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_file is not null)
+            await _file.DisposeAsync();
+        (_file, _blocks, _isWhole, _fault, FetchedBytes) = (null, null, false, null, 0);
+        _positions.Clear();
+    }
+
+    private static FileStream CreateFile()
     {
         var options = new FileStreamOptions
         {
@@ -55,103 +163,94 @@ internal sealed class FetchedPart : IAsyncDisposable
         // The temporary file contains the names and attributes of all users' files.
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        var part = new FetchedPart(
-            new FileStream(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), options), key, store.Name);
+        return new FileStream(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), options);
+    }
+
+    private async Task FetchWholeAsync(CancellationToken cancellation)
+    {
+        await DisposeAsync();
+        _file = CreateFile();
+        await using (var stream = await store.OpenAsync(key, 0, null, cancellation))
+            await stream.CopyToAsync(_file, cancellation);
+        (FetchedBytes, _file.Position) = (_file.Length, 0);
+        string? fault = FindLengthFault(Name, FetchedBytes);
+        if (fault is null && Name.Hash is { } hash
+            && hash != PartName.HashOf(await SHA256.HashDataAsync(_file, cancellation)))
+            fault = "It does not match its checksum.";
+
+        // A gateway may have answered in place of the store.
+        if (fault is not null)
+            await store.RequireAvailableAsync(cancellation);
+        (_isWhole, _fault) = (true, fault);
+        if (fault is null)
+            _ = await ListBlocksAsync(cancellation);
+    }
+
+    private async Task<bool> TryFetchBlocksAsync(KeyRanges wanted, CancellationToken cancellationToken)
+    {
         try
         {
-            await using (var stream = await store.OpenAsync(key, 0, null, cancellation))
-                await stream.CopyToAsync(part._file, cancellation);
-            (part._bytes, part._file.Position) = (part._file.Length, 0);
-            part._fault = FindLengthFault(part._name, part._bytes);
-            if (part._fault is null && part._name.Hash is { } hash
-                && hash != PartName.HashOf(await SHA256.HashDataAsync(part._file, cancellation)))
-                part._fault = "It does not match its checksum.";
-
-            // A gateway may have answered in place of the store.
-            if (part._fault is not null)
-                await store.RequireAvailableAsync(cancellation);
-            return part;
-        }
-        catch
-        {
-            await part.DisposeAsync();
-            throw;
-        }
-    }
-
-    /// <summary>Reads the records. Of a truncated part these are the first ones, and of a corrupt one none, because
-    /// gzip spreads a wrong byte to later records.</summary>
-    /// <param name="skip">Receives the damage; null: it is thrown as a <see cref="StoreException"/>.</param>
-    /// <param name="cancellationToken">Cancels the reading.</param>
-    public async IAsyncEnumerable<InodeRecord> ReadAsync(
-        Action<CatalogueGap>? skip, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        if (_fault is not null)
-        {
-            Report(_fault);
-            if (_bytes >= _name.Bytes)
-                yield break;
-        }
-
-        await using var gzip = new GZipStream(new Cursor(_file), CompressionMode.Decompress);
-        await using var text = new CountingStream(gzip);
-        using var lines = new StreamReader(text, Encoding.UTF8);
-        for (long number = 1; ; number++)
-        {
-            InodeRecord record;
-            try
+            if (await ListBlocksAsync(cancellationToken) is not { } blocks)
+                return false;
+            _file ??= CreateFile();
+            for (int first = 0; first < blocks.Count; first++)
             {
-                if (await lines.ReadLineAsync(cancellationToken) is not { } line)
-                    break;
-                record = JsonSerializer.Deserialize(line, CatalogueJson.Default.InodeRecord)
-                    ?? throw new JsonException("The line is not a record.");
-            }
-            catch (Exception exception) when (exception is JsonException or InvalidDataException)
-            {
-                if (_fault is null)
-                    Report($"Line {number} cannot be read: {exception.Message}");
-                if (exception is InvalidDataException)
-                    yield break;
-                continue;
+                if (!IsNeeded(blocks[first]))
+                    continue;
+                int last = first;
+                for (int i = first + 1; i < blocks.Count && blocks[i].Offset - EndOf(last) <= MaxSkippedBytes; i++)
+                    last = IsNeeded(blocks[i]) ? i : last;
+                long start = blocks[first].Offset;
+                await using var stream = await store.OpenAsync(key, start, EndOf(last) - start, cancellationToken);
+                for (int i = first; i <= last; i++)
+                {
+                    byte[] bytes = new byte[blocks[i].Bytes];
+                    await stream.ReadExactlyAsync(bytes, cancellationToken);
+                    if (BlockTable.HashOf(bytes) != blocks[i].Hash)
+                        return false;
+                    await RandomAccess.WriteAsync(_file.SafeFileHandle, bytes, FetchedBytes, cancellationToken);
+                    _positions[blocks[i].Offset] = FetchedBytes;
+                    FetchedBytes += bytes.Length;
+                }
             }
 
-            yield return record;
+            return true;
+
+            long EndOf(int i) => blocks[i].Offset + blocks[i].Bytes;
         }
-
-        if (_fault is null && _name.Hash is null && !await EndsWithLengthAsync(text.Count, cancellationToken))
-            Report("It is truncated.");
-
-        void Report(string fault)
+        catch (Exception exception) when (exception is EndOfStreamException or StoreException { IsMissing: false })
         {
-            var gap = CatalogueGap.OfDamage(_storeName, _key, _name.Range, fault);
-            if (skip is null)
-                throw new StoreException($"{gap.Message} Run \"scoutfs-archiver verify\".");
-            skip(gap);
+            // S3 rejects a range past the end of a truncated object.
+            return false;
         }
-    }
 
-    /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _file.DisposeAsync();
+        bool IsNeeded(BlockTable.Block block) =>
+            wanted.Overlaps(block.Low, block.High) && !_positions.ContainsKey(block.Offset);
+    }
 
     // GZipStream takes a truncated stream for a complete one, which ends with the length of its text.
     private async Task<bool> EndsWithLengthAsync(long textBytes, CancellationToken cancellationToken)
     {
         byte[] trailer = new byte[sizeof(uint)];
-        long offset = Math.Max(0, _bytes - trailer.Length);
-        return await RandomAccess.ReadAsync(_file.SafeFileHandle, trailer, offset, cancellationToken) == trailer.Length
+        long offset = Math.Max(0, FetchedBytes - trailer.Length);
+        return await RandomAccess.ReadAsync(_file!.SafeFileHandle, trailer, offset, cancellationToken) == trailer.Length
             && textBytes > 0 && BinaryPrimitives.ReadUInt32LittleEndian(trailer) == unchecked((uint)textBytes);
     }
 
-    // Reads a file at a position of its own, and leaves it open.
-    private sealed class Cursor(FileStream file) : ReadOnlyStream
+    // Reads extents of a file one after the other, and leaves it open.
+    private sealed class Cursor(FileStream file, IEnumerable<(long Offset, long Bytes)> extents) : ReadOnlyStream
     {
-        private long _offsetBytes;
+        private readonly Queue<(long Offset, long Bytes)> _extents = new(extents);
+        private (long Offset, long Bytes) _rest;
 
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            int count = await RandomAccess.ReadAsync(file.SafeFileHandle, buffer, _offsetBytes, cancellationToken);
-            _offsetBytes += count;
+            if (_rest.Bytes == 0 && !_extents.TryDequeue(out _rest))
+                return 0;
+            buffer = buffer[..(int)Math.Min(buffer.Length, _rest.Bytes)];
+            int count = await RandomAccess.ReadAsync(file.SafeFileHandle, buffer, _rest.Offset, cancellationToken);
+            _rest = (_rest.Offset + count, _rest.Bytes - count);
             return count;
         }
     }

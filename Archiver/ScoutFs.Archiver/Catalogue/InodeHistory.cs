@@ -30,6 +30,12 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
         return new InodeHistory(kept, [.. dropped]);
     }
 
+    /// <summary>The time that the retention period must have passed before any of an inode's records can expire; null:
+    /// none can.</summary>
+    public static long? FindNextExpiry(IReadOnlyList<InodeRecord> records) => records is [{ IsGone: true } gone]
+        ? gone.Time + RememberedSeconds
+        : records.Skip(1).Where((_, i) => records[i].Seq != records[^1].Seq).Min(record => (long?)record.Time);
+
     /// <summary>The copies that a later copy of the same version replaces: a repair, or the twin that a second archiver
     /// made. The loss of one is no fault, unless the file's tag still names it.</summary>
     /// <param name="records">Records of an inode, ascending.</param>

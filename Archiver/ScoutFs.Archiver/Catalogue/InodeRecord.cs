@@ -87,6 +87,21 @@ internal sealed record InodeRecord
     [JsonPropertyName("loss")]
     public string? Loss { get; init; }
 
+    /// <summary>From format 4: it cancels the record with the same inode, seq, time and copy, in any part.</summary>
+    [JsonPropertyName("expired")]
+    public bool IsExpired { get; init; }
+
+    /// <summary>It is neither an expiry nor an index entry.</summary>
+    [JsonIgnore]
+    public bool IsLiveInode => !IsExpired && Ino <= KeyRanges.LastIno;
+
+    /// <summary>What a catalogue is sorted by.</summary>
+    [JsonIgnore]
+    public (ulong Ino, ulong Seq, long Time) Place => (Ino, Seq, Time);
+
+    /// <summary>The line that cancels this one.</summary>
+    public InodeRecord ToExpiry() => new() { Ino = Ino, Seq = Seq, Time = Time, Copy = Copy, IsExpired = true };
+
     /// <summary>The message for a <see cref="Loss"/>.</summary>
     public string DescribeLoss() =>
         $"Versions that were replaced or deleted before {ClockLog.TextOf(Time)} may be missing, because a catalogue "

@@ -23,6 +23,10 @@ internal sealed record MoverRecord
     [JsonPropertyName("replicates")]
     public bool Replicates { get; init; }
 
+    /// <summary>The newest archive format that it knows; 0: 3 or earlier.</summary>
+    [JsonPropertyName("format")]
+    public int Format { get; init; }
+
     /// <summary>When it was written, in seconds since 1970; 0: unknown. This and all that follows is for
     /// <c>status</c>.</summary>
     [JsonPropertyName("time")]

@@ -18,8 +18,22 @@ internal sealed partial record PartName(int Level, string Run, PartRange Range, 
     /// <summary>Level of the parts that a cleaning makes of all others.</summary>
     public const int WholeLevel = 9;
 
+    /// <summary>Level of an indexed batch that has expiries.</summary>
+    public const int ExpiryLevel = 1;
+
+    /// <summary>Level of an indexed merge of some parts.</summary>
+    public const int MergedLevel = 2;
+
+    /// <summary>Level of an indexed merge of all parts, which drops expiries with the lines that they cancel.</summary>
+    public const int PurgedLevel = 8;
+
+    // The version digit of the run's UUID: 4, or 8 in an indexed part.
+    private const int VersionDigit = 28;
     private const int HashBytes = 16;
     private const string TimeFormat = "yyyyMMddTHHmmss";
+
+    /// <summary>It has a <see cref="BlockTable"/>, and the catalogue has the index entries of its records.</summary>
+    public bool IsIndexed => Hash is not null && IsIndexedRun(Run);
 
     /// <summary>When it was written, by the writer's clock.</summary>
     public DateTimeOffset Time => DateTimeOffset.TryParseExact(
@@ -28,8 +42,17 @@ internal sealed partial record PartName(int Level, string Run, PartRange Range, 
         : default;
 
     /// <summary>A <see cref="Run"/> that no other part has.</summary>
-    public static string NewRun(DateTimeOffset time) =>
-        $"{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{Guid.NewGuid():n}";
+    public static string NewRun(DateTimeOffset time, bool isIndexed = false)
+    {
+        string run = $"{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{Guid.NewGuid():n}";
+        return isIndexed ? ToIndexedRun(run) : run;
+    }
+
+    /// <summary>The indexed run that takes the place of another.</summary>
+    public static string ToIndexedRun(string run) => $"{run[..VersionDigit]}8{run[(VersionDigit + 1)..]}";
+
+    /// <summary>Whether the parts of a run are indexed.</summary>
+    public static bool IsIndexedRun(string run) => run[VersionDigit] == '8';
 
     /// <summary>The <see cref="Hash"/> for a SHA-256.</summary>
     public static string HashOf(ReadOnlySpan<byte> sha256) => Convert.ToHexStringLower(sha256[..HashBytes]);

@@ -16,7 +16,13 @@ internal sealed record StoreMark
     public const string Key = "scoutfs-archive.json";
 
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
-    public const int CurrentFormat = 3;
+    public const int CurrentFormat = 4;
+
+    /// <summary>The first format with a <see cref="CatalogueProof"/>.</summary>
+    public const int ProofFormat = 3;
+
+    /// <summary>The first format with an indexed catalogue.</summary>
+    public const int IndexFormat = 4;
 
     /// <summary>Version of the archive's format.</summary>
     [JsonPropertyName("format")]
@@ -61,16 +67,25 @@ internal sealed record StoreMark
     }
 
     /// <summary>Whether the catalogues of an archive have a <see cref="CatalogueProof"/>.</summary>
-    public static async Task<bool> HasProofAsync(IObjectStore store, CancellationToken cancellationToken)
+    public static async Task<bool> HasProofAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        await ReadFormatAsync(store, cancellationToken) >= ProofFormat;
+
+    /// <summary>Whether catalogue parts are written with a <see cref="BlockTable"/> and <see cref="IndexEntries"/>.
+    /// </summary>
+    public static async Task<bool> HasIndexAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        await ReadFormatAsync(store, cancellationToken) >= IndexFormat;
+
+    /// <summary>The format in which to read and write the catalogue.</summary>
+    public static async Task<int> ReadFormatAsync(IObjectStore store, CancellationToken cancellationToken)
     {
         try
         {
-            return (await ReadAsync(store, cancellationToken)).Format >= 3;
+            return (await ReadAsync(store, cancellationToken)).Format;
         }
         catch (StoreException exception) when (exception.IsMissing)
         {
-            // The loss of the mark must not switch the check off.
-            return true;
+            // The loss of the mark must not switch the proof off.
+            return ProofFormat;
         }
     }
 

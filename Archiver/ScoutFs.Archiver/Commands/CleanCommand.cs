@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Hosting;
@@ -24,20 +25,25 @@ internal static class CleanCommand
         {
             Description = "Also count the time in which no archiver ran, or a clock jumped, toward clean.keepDays.",
         };
+        var full = new Option<bool>("--full")
+        {
+            Description = "Examine all inodes, not only those that have changed, and look for copies without a record.",
+        };
         var command = new Command(
             "clean",
             "Deletes the copies of data that was deleted or overwritten more than clean.keepDays ago. \"run\" does "
             + "this automatically every clean.everyHours.")
         {
-            config, dryRun, trust,
+            config, dryRun, trust, full,
         };
-        command.SetAction((parse, cancellationToken) =>
-            RunAsync(parse.GetValue(config), parse.GetValue(dryRun), parse.GetValue(trust), cancellationToken));
+        command.SetAction((parse, cancellationToken) => RunAsync(
+            parse.GetValue(config), parse.GetValue(dryRun), parse.GetValue(trust), parse.GetValue(full),
+            cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        string? config, bool isDry, bool trustsClock, CancellationToken cancellationToken)
+        string? config, bool isDry, bool trustsClock, bool isFull, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
@@ -49,16 +55,25 @@ internal static class CleanCommand
         var cleaner = new CatalogueCleaner(session.Volume, session.Store, session.Settings.Clean, TimeProvider.System)
         {
             TrustsClock = trustsClock,
+            IsFull = isFull,
         };
-        long examined = 0;
         var result = new CleanResult();
         await ProgressLine.RunAsync(
-            () => string.Create(CultureInfo.InvariantCulture, $"{examined} inodes checked"),
-            async _ => result = await cleaner.CleanAsync(
-                number, isDry, count => Volatile.Write(ref examined, count), cancellationToken));
+            () => string.Create(CultureInfo.InvariantCulture, $"{result.InodeCount} inodes checked. {result.Phase}"),
+            async _ =>
+            {
+                result = await cleaner.CleanAsync(number, isDry, begun => result = begun, cancellationToken);
+                var merger = new CatalogueMerger(session.Store, number, cleaner.Damaged, TimeProvider.System)
+                {
+                    Progress = text => result.Phase = text,
+                };
+                if (!isDry)
+                    await merger.ContinueAsync(cancellationToken);
+            });
+        string which = result.IsIncremental ? "examined" : "in the catalogue";
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{result.InodeCount} inodes in the catalogue, {result.DeletedCount} deleted since the last cleaning; ")
+            $"{result.InodeCount} inodes {which}, {result.DeletedCount} deleted since the last cleaning; ")
             + string.Create(
                 CultureInfo.InvariantCulture,
                 $"{result.ForgottenCount} old copies {(isDry ? "would be " : "")}deleted ")

@@ -9,6 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -74,7 +75,9 @@ internal static class StatusCommand
         if (status.Scrub is { Started: > 0 } scrub)
         {
             string state = scrub.NextIno > 0
-                ? string.Create(plain, $"at inode {scrub.NextIno}")
+                ? string.Create(plain, $"at inode {scrub.NextIno}, ")
+                    + SharedPass.TextOf(
+                        scrub.Done, scrub.SecondsLeft > 0 ? TimeSpan.FromSeconds(scrub.SecondsLeft) : null)
                 : string.Create(plain, $"finished {DateTimeOffset.FromUnixTimeSeconds(scrub.Finished):u}");
             yield return string.Create(plain, $"Scrub    {state}: {scrub.Copies} copies ({ByteText.Of(scrub.Bytes)}), ")
                 + string.Create(plain, $"{scrub.Repaired} faults repaired, {scrub.Unrepaired} not; ")

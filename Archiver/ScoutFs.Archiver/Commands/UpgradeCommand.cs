@@ -19,8 +19,9 @@ internal static class UpgradeCommand
         var config = ArchiverSession.ConfigOption();
         var command = new Command(
             "upgrade",
-            "Converts the archive to format 3, which has containers for small files and detects a lost catalogue part. "
-            + "Stop all archivers first. Older versions cannot use the archive afterwards.")
+            "Converts the archive to format 4, which has an indexed catalogue. From format 3, archivers of this "
+            + "release may keep running; otherwise stop them first. Repeat the command to resume. Older versions "
+            + "cannot use the archive afterwards.")
         {
             config,
         };
@@ -33,8 +34,15 @@ internal static class UpgradeCommand
         using var stores = await StoreSet.OpenAsync(
             ArchiverConfiguration.Read(config).Stores, TimeProvider.System, cancellationToken);
         var store = stores.First;
-        await Console.Error.WriteLineAsync("Checking that no archiver is running. This can take 40 seconds.");
+        await Console.Error.WriteLineAsync("Checking which archivers are running. This can take 40 seconds.");
         bool isUpgraded = await FormatUpgrade.RunAsync(store, TimeProvider.System, cancellationToken);
+        string phase = "Indexing the catalogue";
+        await ProgressLine.RunAsync(() => phase, async report =>
+        {
+            foreach (string notice in await FormatUpgrade.IndexAsync(
+                store, text => phase = text, TimeProvider.System, cancellationToken))
+                report(notice);
+        });
         Console.WriteLine(
             $"The archive {store.Name} has format {StoreMark.CurrentFormat} {(isUpgraded ? "now" : "already")}.");
         return ExitCodes.Success;

@@ -3,6 +3,8 @@ using System.CommandLine;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Repairing;
 using ScoutFs.Hosting;
@@ -18,63 +20,99 @@ internal static class VerifyCommand
     {
         var config = ArchiverSession.ConfigOption();
         var quick = new Option<bool>("--quick") { Description = "Check only the existence and length of each copy." };
+        var paths = new Argument<string[]>("PATH")
+        {
+            Description = "Files or directories to verify. [default: the whole archive]",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        PathOperands.Validate(paths);
+        var resume = new Option<bool>("--resume")
+        {
+            Description = "Continue the last verification if it was interrupted, or share its work if it is running.",
+        };
         var command = new Command(
             "verify",
             "Compares the volume with the catalogue, and online data and each file's newest copy in every store with "
             + "their checksum. Repairs copies from another store or the volume where it can. Exits with status 1 when "
             + "it found a fault.")
         {
-            config, quick,
+            paths, config, quick, resume,
         };
-        command.SetAction((parse, cancellationToken) =>
-            RunAsync(parse.GetValue(config), parse.GetValue(quick), cancellationToken));
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(resume) && result.GetResult(paths)?.Tokens.Count > 0)
+                result.AddError("--resume applies only to the whole archive. Give no PATH.");
+        });
+        command.SetAction((parse, cancellationToken) => RunAsync(
+            parse.GetValue(config), parse.GetValue(paths) ?? [], parse.GetValue(quick), parse.GetValue(resume),
+            cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(string? config, bool isQuick, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        string? config, string[] paths, bool isQuick, bool resumes, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
         var epoch = await session.BeginEpochAsync(cancellationToken);
-        ulong number = epoch.Number;
-        var (positions, _) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
-        ArchiveCheck? check = null;
-        CatalogueRepair? repair = null;
-        await ProgressLine.RunAsync(() => Describe(check, repair), async report =>
+        var (volume, store, number, time) = (session.Volume, session.Store, epoch.Number, TimeProvider.System);
+        var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
+        var progress = () => "Reading the catalogue";
+        var totals = new CheckTotals();
+        await ProgressLine.RunAsync(() => progress(), async report =>
         {
             using var replicator = session.MakeReplicator(number, Say);
-            repair = new CatalogueRepair(session.Volume, session.Store, number, replicator, Say, TimeProvider.System)
-            {
-                Claim = epoch.ClaimAsync,
-            };
-            _ = await repair.RunAsync(readsParts: true, cancellationToken);
-            check = new ArchiveCheck(
-                session.Volume, session.Store, number, session.Settings.Archive, Say, TimeProvider.System)
+            var check = new ArchiveCheck(volume, store, number, session.Settings.Archive, Say, time)
             {
                 IsQuick = isQuick,
                 Replicator = replicator,
             };
-            await check.RunAsync(positions, cancellationToken);
-            await check.NoteTimeAsync(cancellationToken);
+            var shared = new SharedCheck(store, number, check, time);
+            if (resumes)
+            {
+                report(await shared.TryResumeAsync(cancellationToken)
+                    ? $"Continuing the verification that began at {ClockLog.TextOf(shared.Pass!.Plan.Started / 1000)}."
+                    : "No verification of the last 7 days is unfinished, so a new one begins.");
+            }
+
+            var repair = new CatalogueRepair(volume, store, number, replicator, Say, time) { Claim = epoch.ClaimAsync };
+            _ = await repair.RunAsync(readsParts: paths.Length == 0 && shared.Pass is null, cancellationToken);
+            progress = () => $"{Describe(check.Totals)}. {shared.Pass?.Describe()}";
+            totals = paths.Length > 0 ? await WalkAsync() : await shared.RunAsync(positions, cancellationToken);
+            if (paths.Length == 0 && totals.Faults > check.FaultCount)
+                report("Other processes of this verification found faults, or left out a store. See their output.");
+            totals = totals.Add(new CheckTotals(Faults: repair.RepairedCount, Repaired: repair.RepairedCount));
             if (replicator.ObjectCount > 0)
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
 
             void Say(string message) => report(NameText.Escape(message));
-        });
 
-        if (check!.OnlineCount > 0)
-            await Console.Error.WriteLineAsync($"The data of {check.OnlineCount} online files was compared, too.");
-        Console.WriteLine(Describe(check, repair));
-        return check.FaultCount + repair!.RepairedCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
+            async Task<CheckTotals> WalkAsync()
+            {
+                long failed = 0;
+                await check.BeginAsync(checksParts: false, cancellationToken);
+                await using var catalogue = await CatalogueSnapshot.TakeAsync(
+                    store, number, KeyRanges.None, cancellationToken);
+                var walk = new TreeWalk(volume, new FileChecking(check, catalogue, positions), (file, _, result) =>
+                {
+                    if (result.Outcome != FileOutcome.Failed)
+                        return;
+                    failed++;
+                    Say($"{file.Path}: {result.Message}");
+                });
+                await walk.RunAsync(paths, cancellationToken);
+                await check.EndAsync(cancellationToken);
+                return check.Totals.Add(new CheckTotals(Faults: failed));
+            }
+        });
+        if (totals.Online > 0)
+            await Console.Error.WriteLineAsync($"The data of {totals.Online} online files was compared, too.");
+        Console.WriteLine(Describe(totals));
+        return totals.Faults == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    private static string Describe(ArchiveCheck? check, CatalogueRepair? repair) => check is null || repair is null
-        ? "Reading the catalogue"
-        : string.Create(
+    private static string Describe(CheckTotals totals) => string.Create(
             CultureInfo.InvariantCulture,
-            $"{check.CountCopies} copies compared ({ByteText.Of(check.Bytes)}), "
-            + $"{check.FaultCount + repair.RepairedCount} wrong")
-        + (check.RepairedCount + repair.RepairedCount is > 0 and var repaired
-            ? string.Create(CultureInfo.InvariantCulture, $", {repaired} repaired")
-            : "");
+            $"{totals.Copies} copies compared ({ByteText.Of(totals.Bytes)}), {totals.Faults} wrong")
+        + (totals.Repaired > 0 ? string.Create(CultureInfo.InvariantCulture, $", {totals.Repaired} repaired") : "");
 }

@@ -14,10 +14,13 @@ namespace ScoutFs.Archiver.Comparing;
 /// <param name="earlier">The same for the epoch before, or null. A repair may have begun a new one.</param>
 internal sealed class LatestRecords(IObjectStore store, ulong number, LatestRecords? earlier) : IAsyncDisposable
 {
+    private const ulong InodesOfRead = 1000;
+
     private CatalogueSnapshot? _snapshot;
     private IAsyncEnumerator<IReadOnlyList<InodeRecord>>? _inodes;
     private bool _hasMore;
     private ulong _position;
+    private ulong _end;
 
     /// <summary>The volume's number in the archive.</summary>
     public ulong Number => number;
@@ -30,11 +33,13 @@ internal sealed class LatestRecords(IObjectStore store, ulong number, LatestReco
     /// <exception cref="StoreException">The catalogue is damaged, so a later record may be missing.</exception>
     public async Task<InodeRecord?> FindAsync(ulong ino, CancellationToken cancellationToken)
     {
-        _snapshot ??= await CatalogueSnapshot.TakeAsync(store, number, cancellationToken);
-        if (_inodes is null || ino < _position)
+        _snapshot ??= await CatalogueSnapshot.TakeAsync(store, number, KeyRanges.None, cancellationToken);
+        if (_inodes is null || ino < _position || ino > _end)
         {
             if (_inodes is not null)
                 await _inodes.DisposeAsync();
+            _end = _snapshot.IsIndexed ? ino + InodesOfRead : KeyRanges.LastIno;
+            await _snapshot.SelectAsync(KeyRanges.Between(ino, _end), cancellationToken);
             _inodes = _snapshot.ReadInodesAsync(Refuse, cancellationToken).GetAsyncEnumerator(cancellationToken);
             _hasMore = await _inodes.MoveNextAsync();
         }

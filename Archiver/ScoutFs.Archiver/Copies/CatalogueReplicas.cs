@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Copies;
@@ -13,7 +13,7 @@ namespace ScoutFs.Archiver.Copies;
 /// <summary>Compares the catalogue of a volume between stores.</summary>
 internal static class CatalogueReplicas
 {
-    private const int MaxReplacedOfLevel = CatalogueCleaner.PartsOfLevel * 4;
+    private const int MaxReplacedOfLevel = MergePolicy.RunsOfLevel * 4;
 
     /// <summary>Of the replaced parts that a store still has, in ascending order, those worth reading.</summary>
     /// <remarks>A store that denies deleting has ever more of them. The latest cleaning's parts sort last.</remarks>
@@ -21,9 +21,17 @@ internal static class CatalogueReplicas
     [
         .. parts.GroupBy(part => PartName.Of(part).Level).SelectMany(level => level
             .GroupBy(part => PartName.Of(part).Run)
-            .TakeLast(level.Key == PartName.WholeLevel ? 1 : MaxReplacedOfLevel)
+            .TakeLast(level.Key >= PartName.PurgedLevel ? 1 : MaxReplacedOfLevel)
             .SelectMany(run => run)),
     ];
+
+    /// <summary>The parts of a store that merged parts may have been made of. A large merge keeps its sources until it
+    /// ends.</summary>
+    public static string[] SelectSources(IEnumerable<string> parts, Func<string, bool> isReplaced)
+    {
+        var replaced = parts.ToLookup(isReplaced);
+        return [.. SelectReplaced(replaced[true]), .. replaced[false].Where(part => PartName.Of(part).IsIndexed)];
+    }
 
     /// <summary>For each inode in a part: its records there, and those that another store has in the parts that this
     /// one may have been merged from.</summary>
@@ -37,9 +45,11 @@ internal static class CatalogueReplicas
     {
         // Both are in the order of inode numbers.
         var name = PartName.Of(part);
-        string[] sources = [.. replaced.Where(
-            old => name.Level > 0 && PartName.Of(old).Range.SharesInodes(name.Range))];
-        await using var known = CatalogueReader.ReadInodesAsync(target, sources, _ => { }, cancellationToken)
+        var inodes = KeyRanges.Between(name.Range.LowIno, Math.Min(name.Range.HighIno, KeyRanges.LastIno));
+        var sources = replaced.Where(old => name.Level > 0 && (!name.IsIndexed || source == target
+            || MayBeSource(PartName.Of(old))));
+        await using var known = CatalogueReader
+            .GroupAsync(CatalogueReader.ReadLinesAsync(target, sources, inodes, _ => { }, cancellationToken))
             .GetAsyncEnumerator(cancellationToken);
         bool hasKnown = await known.MoveNextAsync();
         await foreach (var records in CatalogueReader.ReadInodesAsync(source, [part], _ => { }, cancellationToken))
@@ -48,6 +58,9 @@ internal static class CatalogueReplicas
                 hasKnown = await known.MoveNextAsync();
             yield return (records, hasKnown && known.Current[0].Ino == records[0].Ino ? known.Current : []);
         }
+
+        bool MayBeSource(PartName old) => old.Range.Last <= name.Range.Last
+            && (old.Range.First >= name.Range.First || name.Level >= PartName.PurgedLevel);
     }
 
     /// <summary>The parts that a store has, with their lengths.</summary>

@@ -145,7 +145,8 @@ internal sealed class PartTransfer(
         async Task<List<(ulong Ino, CopyRecord Copy)>> CompareAsync(IReadOnlyList<string> parts)
         {
             var expired = new List<(ulong Ino, CopyRecord Copy)>();
-            var cleanings = parts.Where(one => one != part && PartName.Of(one).Level == PartName.WholeLevel);
+            var cleanings = parts.Where(one => one != part && PartName.Of(one) is var name
+                && name.Level >= PartName.PurgedLevel && name.Range.SharesInodes(PartName.Of(part).Range));
             foreach (string cleaning in cleanings)
             {
                 var inodes = CatalogueReplicas.CompareAsync(source, part, source, [cleaning], cancellationToken);
@@ -161,6 +162,18 @@ internal sealed class PartTransfer(
 
             return expired;
         }
+    }
+
+    // The records of some inodes; null if a damaged part may have more.
+    private static async Task<IReadOnlyList<IReadOnlyList<InodeRecord>>?> TryReadAsync(
+        ArchiveStore store, ulong fsid, HashSet<ulong> inos, CancellationToken cancellationToken)
+    {
+        bool isIntact = true;
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(
+            store, fsid, KeyRanges.Of(inos), cancellationToken);
+        var inodes = await catalogue.ReadInodesAsync(gap => isIntact &= gap.IsMissing, cancellationToken)
+            .ToListAsync(cancellationToken);
+        return isIntact ? inodes : null;
     }
 
     // Returns the copies that no store has intact.
@@ -186,7 +199,10 @@ internal sealed class PartTransfer(
         ulong fsid = ArchiveKeys.FsidOf(part) ?? ownFsid;
         bool isOwn = fsid == ownFsid;
         var inos = lost.Select(file => file.Ino).ToHashSet();
-        foreach (var records in await _histories.ListAsync(source, part, inos, cancellationToken))
+        var named = await StoreMark.HasIndexAsync(source, cancellationToken)
+            ? await TryReadAsync(source, fsid, inos, cancellationToken)
+            : null;
+        foreach (var records in named ?? await _histories.ListAsync(source, part, inos, cancellationToken))
         {
             var replaced = isOwn
                 ? await InodeRecords.ListReplacedAsync(volume, records, cancellationToken)
@@ -194,7 +210,12 @@ internal sealed class PartTransfer(
             lost.ExceptWith(replaced.Select(copy => (records[0].Ino, copy)));
         }
 
-        foreach (var file in await ListExpiredAsync(source, part, fsid, lost, cancellationToken))
+        // A line in another part may have canceled the record.
+        var expired = named is null ? [] : lost.Except(named.SelectMany(records => records)
+            .Where(record => record.Copy is not null).Select(record => (record.Ino, Copy: record.Copy!))).ToList();
+        if (expired.Count < lost.Count)
+            expired.AddRange(await ListExpiredAsync(source, part, fsid, lost, cancellationToken));
+        foreach (var file in expired)
         {
             // After a snapshot rollback, the catalogue has later states of a file than the volume does.
             var files = isOwn

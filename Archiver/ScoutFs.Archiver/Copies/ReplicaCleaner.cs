@@ -14,6 +14,8 @@ namespace ScoutFs.Archiver.Copies;
 /// or may have lost a repacked container since. Data stays if a record names it or the first store has it.</remarks>
 internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvider time)
 {
+    private const int MaxSmallParts = 100;
+
     // An incomplete write older than this is abandoned.
     private static readonly TimeSpan Unfinished = TimeSpan.FromDays(2);
 
@@ -48,7 +50,13 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
 
         var data = deleted.Where(ArchiveKeys.IsOfContents).ToList();
         if (data.Count > 0 && !await VolumeRecord.HasHeirsAsync(_first, fsid, cancellationToken))
-            await DeleteDataAsync(data, parts, cancellationToken);
+        {
+            // The search for incomplete writes lists the whole store. In a large one it follows only a full merge.
+            bool listsStore = parts.Count < MaxSmallParts
+                || done.Any(part => PartName.TryParse(part)?.Level >= PartName.PurgedLevel);
+            await DeleteDataAsync(data, listsStore, cancellationToken);
+        }
+
         return [.. done, .. data];
     }
 
@@ -56,11 +64,10 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
     private static string RecordedKeyOf(string key) => ContainerKey.TryParse(key)?.First
         ?? (key.EndsWith(".map", StringComparison.Ordinal) ? key[..key.LastIndexOf('.')] : key);
 
-    private async Task DeleteDataAsync(List<string> keys, IReadOnlyList<string> parts, CancellationToken cancellation)
+    private async Task DeleteDataAsync(List<string> keys, bool listsStore, CancellationToken cancellation)
     {
-        var unnamed = keys.Select(RecordedKeyOf).ToHashSet(StringComparer.Ordinal);
-        await foreach (var record in CatalogueReader.ReadAsync(replica, parts, _ => { }, cancellation))
-            _ = unnamed.Remove(record.Copy?.Key ?? "");
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(replica, fsid, KeyRanges.None, cancellation);
+        var unnamed = await catalogue.FindUnnamedAsync(keys.Select(RecordedKeyOf), cancellation);
         IObjectStore store = replica;
         foreach (string key in keys.Order(StringComparer.Ordinal))
         {
@@ -80,7 +87,8 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
 
         try
         {
-            await replica.DropUnfinishedAsync(time.GetUtcNow().UtcDateTime - Unfinished, cancellation);
+            if (listsStore)
+                await replica.DropUnfinishedAsync(time.GetUtcNow().UtcDateTime - Unfinished, cancellation);
         }
         catch (StoreException exception) when (exception.IsDenied)
         {

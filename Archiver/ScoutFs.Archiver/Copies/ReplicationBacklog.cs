@@ -31,7 +31,7 @@ internal sealed class ReplicationBacklog(ulong fsid)
                 foreach (var done in _parts.Keys.Where(key => key.Store == store)
                     .ExceptBy(ours.Except(theirs), key => key.Part))
                     _ = _parts.TryRemove(done, out _);
-                string[] replaced = CatalogueReplicas.SelectReplaced(theirs.Except(ours));
+                string[] replaced = CatalogueReplicas.SelectSources(theirs, theirs.Except(ours).ToHashSet().Contains);
                 var pending = new List<HashSet<ulong>>();
                 foreach (string part in ours.Except(theirs))
                     pending.Add(await GetAsync(store, part, replaced, cancellationToken));

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -84,6 +85,32 @@ internal sealed class Replicator : IDisposable
             fsid => ArchivedUntil.ReplicateAsync(
                 replica, fsid, () => SyncVolumeAsync(replica, fsid, cancellationToken), cancellationToken),
             cancellationToken);
+
+    /// <summary>Copies this archiver's share of the parts that a store lacks, with their data. It deletes nothing.
+    /// </summary>
+    /// <returns>Why that failed; null when it did not.</returns>
+    public Task<string?> HelpAsync(ArchiveStore replica, IReadOnlySet<int> shards, CancellationToken cancellationToken)
+    {
+        return TryAsync(replica, isOwnOnly: true, PushAsync, cancellationToken);
+
+        async Task<bool> PushAsync(ulong fsid)
+        {
+            var ours = await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken);
+            var theirs = await CatalogueReplicas.ListAsync(replica, fsid, cancellationToken);
+            foreach (string part in ours.Keys.Where(part => theirs.ContainsKey(part) || !IsOwn(part)).ToList())
+                _ = ours.Remove(part);
+            if (ours.Count == 0)
+                return true;
+            var deleted = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
+            await StoreNotes.CopyAsync(_stores.First, replica, fsid, cancellationToken);
+            return await TryUnlessChangedAsync(replica, fsid, ours, theirs, CopyAsync, cancellationToken);
+
+            Task<bool> CopyAsync() => CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
+        }
+
+        bool IsOwn(string part) => PartName.Of(part).Hash is { } hash
+            && shards.Contains(Convert.ToByte(hash[..2], 16) % ShardAssignment.Count);
+    }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -260,8 +287,7 @@ internal sealed class Replicator : IDisposable
         HashSet<string> deleted,
         CancellationToken cancellationToken)
     {
-        string[] replaced = CatalogueReplicas.SelectReplaced(
-            present.Keys.Where(part => !target.IsFirst && deleted.Contains(part)));
+        string[] replaced = target.IsFirst ? [] : CatalogueReplicas.SelectSources(present.Keys, deleted.Contains);
         var failures = new List<Exception>();
         bool isComplete = true;
         foreach (var (part, bytes) in wanted.Where(part => !deleted.Contains(part.Key)))

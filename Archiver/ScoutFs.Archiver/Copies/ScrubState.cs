@@ -52,6 +52,18 @@ internal sealed record ScrubState
     [JsonPropertyName("corrupt_files")]
     public long CorruptFiles { get; init; }
 
+    /// <summary>Unrepaired faults of this scrub that a later <c>verify</c> has not found again.</summary>
+    [JsonPropertyName("cleared")]
+    public long Cleared { get; init; }
+
+    /// <summary>The share of its slices that are finished, from 0 to 1.</summary>
+    [JsonPropertyName("done")]
+    public double Done { get; init; }
+
+    /// <summary>An estimate of the time until it finishes; 0: unknown.</summary>
+    [JsonPropertyName("seconds_left")]
+    public long SecondsLeft { get; init; }
+
     /// <summary>A recall or a check found offline files without a copy. The scrub may not see those, since the
     /// catalogue may lack them, so this is an object of its own.</summary>
     [JsonIgnore]
@@ -77,22 +89,29 @@ internal sealed record ScrubState
     public static async Task<ScrubState> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
     {
         bool hasLostFiles = await store.ReadTextAsync(LostKeyOf(fsid), cancellationToken) == Lost;
-        try
-        {
-            string text = await store.ReadTextAsync(KeyOf(fsid), cancellationToken) ?? "{}";
-            var state = JsonSerializer.Deserialize(text, ScrubJson.Default.ScrubState) ?? new();
-            return state with { HasLostFiles = hasLostFiles };
-        }
-        catch (JsonException)
-        {
-            return new() { HasLostFiles = hasLostFiles };
-        }
+        return Parse(await store.ReadTextAsync(KeyOf(fsid), cancellationToken)) with { HasLostFiles = hasLostFiles };
     }
+
+    /// <summary>Reads <see cref="ToText"/>; an empty state if the text is none.</summary>
+    public static ScrubState Parse(string? text) => StoreTexts.TryParse(text, ScrubJson.Default.ScrubState) ?? new();
+
+    /// <summary>Its stored form.</summary>
+    public string ToText() => JsonSerializer.Serialize(this, ScrubJson.Default.ScrubState);
+
+    /// <summary>Adds the counts of a slice.</summary>
+    public ScrubState Add(ScrubState other) => this with
+    {
+        Copies = Copies + other.Copies,
+        Bytes = Bytes + other.Bytes,
+        Repaired = Repaired + other.Repaired,
+        Unrepaired = Unrepaired + other.Unrepaired,
+        OnlineFiles = OnlineFiles + other.OnlineFiles,
+        CorruptFiles = CorruptFiles + other.CorruptFiles,
+    };
 
     /// <summary>Writes it.</summary>
     public Task WriteAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
-        store.WriteTextAsync(
-            KeyOf(fsid), JsonSerializer.Serialize(this, ScrubJson.Default.ScrubState), cancellationToken);
+        store.WriteTextAsync(KeyOf(fsid), ToText(), cancellationToken);
 
     private static string KeyOf(ulong fsid) => ArchiveKeys.OfVolume(fsid) + "scrub";
 

@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -15,7 +16,7 @@ namespace ScoutFs.Archiver.Copies;
 
 /// <summary>Reads every copy that the catalogue names, earlier versions included, in every store, and repairs what it
 /// can. It also compares online files with their checksums. Not thread-safe.</summary>
-/// <remarks>It goes by inode number and saves its position in the store, so any archiver can continue.</remarks>
+/// <remarks>A scrub is a <see cref="SharedPass"/>, so all archivers take part, and any can continue it.</remarks>
 internal sealed class Scrubber(
     IArchiveVolume volume,
     ulong fsid,
@@ -25,112 +26,169 @@ internal sealed class Scrubber(
     MoverReport report,
     TimeProvider time)
 {
+    private const string Kind = "scrub";
+
     // The catalogue is read again after this time, and stores that were unavailable are included again.
     private static readonly TimeSpan MaxStep = TimeSpan.FromHours(1);
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(10);
 
     private readonly IObjectStore _store = contents.Store;
     private readonly CopyRepair _repair = new(volume, fsid, contents);
+    private readonly HashSet<string> _gaps = [];
+    private SharedPass? _pass;
+    private PassSlice? _slice;
+
+    // The position and the findings of that slice.
     private ScrubState _state = new();
 
     // Set for each step.
     private OnlineScrub? _online;
+    private Func<bool> _isLeader = () => true;
+    private long _saved;
 
     // The inode whose fault was last attributed to an outdated list of parts.
     private ulong _doubted;
     private ulong _failed;
 
-    /// <summary>Receives the state after each inode.</summary>
+    /// <summary>Receives the state of the whole scrub, every few seconds.</summary>
     public Action<ScrubState>? Progress { get; init; }
 
     /// <summary>Begins a scrub if one is due, and continues it for a while.</summary>
-    /// <param name="mayContinue">Called before each inode.</param>
-    /// <param name="cancellationToken">Cancels the scrub; at most the last seconds are repeated.</param>
+    /// <param name="mayContinue">Asked before each inode.</param>
+    /// <param name="cancellationToken">Cancels the step.</param>
+    /// <param name="isLeader">Whether this archiver begins scrubs and sums up their state; null: it does.</param>
     /// <returns>Whether there is more to do now.</returns>
-    public async Task<bool> StepAsync(Func<bool> mayContinue, CancellationToken cancellationToken)
+    public async Task<bool> StepAsync(
+        Func<bool> mayContinue, CancellationToken cancellationToken, Func<bool>? isLeader = null)
     {
-        _state = await ScrubState.ReadAsync(_store, fsid, cancellationToken);
+        _isLeader = isLeader ?? (() => true);
+        var whole = await ScrubState.ReadAsync(_store, fsid, cancellationToken);
         long now = time.GetUtcNow().ToUnixTimeSeconds();
-        bool isNew = _state.NextIno == 0;
-        if (isNew && _state.Started > 0 && Math.Abs(now - _state.Started) < settings.Every.TotalSeconds)
+        bool isNew = whole.NextIno == 0;
+        if (isNew && whole.Started > 0 && Math.Abs(now - whole.Started) < settings.Every.TotalSeconds)
+            return false;
+        var passes = await SharedPass.ListAsync(_store, fsid, Kind, time, cancellationToken);
+        var found = passes.FirstOrDefault(one => !isNew && ScrubState.Parse(one.Plan.Subject).Started == whole.Started);
+        _pass = found?.Id == _pass?.Id ? _pass : found;
+        if (_pass is null && !_isLeader())
             return false;
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, time);
         var check = (await CopyCheck.BeginAsync(contents, limit, cancellationToken)).SparingCold();
-        if (isNew)
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(_store, fsid, KeyRanges.None, cancellationToken);
+        if (_pass is null)
         {
-            _state = new ScrubState
+            // A scrub that an earlier release has begun continues where it is.
+            _state = !isNew ? whole with { Cleared = 0 } : new ScrubState
             {
                 Started = now,
-                Finished = _state.Finished,
+                Finished = whole.Finished,
                 NextIno = 1,
-                EarlierUnrepaired = _state.Unrepaired,
-                HasLostFiles = _state.HasLostFiles,
+                EarlierUnrepaired = whole.Unrepaired,
             };
-            Count(await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken), "");
+            Count(isNew ? await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken) : [], "");
+            foreach (var old in passes)
+                await old.DeleteAsync(cancellationToken);
+            var work = (_state.ToText(), _state.NextIno, await catalogue.SliceAsync(_state.NextIno, cancellationToken));
+            _pass = await SharedPass.BeginAsync(_store, fsid, Kind, work, time, cancellationToken);
             await _state.WriteAsync(_store, fsid, cancellationToken);
+            _gaps.Clear();
         }
 
         _online = new OnlineScrub(volume, contents, limit, report);
-        bool isFinished = await WalkAsync(check, isNew, mayContinue, cancellationToken);
-        await CompareOnlineAsync(cancellationToken);
-        if (isFinished)
+        long start = _saved = time.GetTimestamp();
+        bool hasMore = false;
+        while (!hasMore)
         {
-            long finished = time.GetUtcNow().ToUnixTimeSeconds();
-            _state = _state with { NextIno = 0, EarlierUnrepaired = 0, Finished = finished };
-            if (_state.Copies > 0)
-            {
-                report.Inform(
-                    $"The scrub has finished: {_state.Copies} copies read, {_state.Repaired} faults repaired, "
-                    + $"{_state.Unrepaired} not repaired; {_state.OnlineFiles} online files compared, "
-                    + $"{_state.CorruptFiles} corrupt.");
-            }
+            await using var slice = _slice = await _pass.TryTakeAsync(cancellationToken);
+            if (slice is null)
+                break;
+            _state = ScrubState.Parse(slice.State);
+            hasMore = !await WalkAsync(
+                check, catalogue, () => mayContinue() && time.GetElapsedTime(start) <= MaxStep, cancellationToken);
+            await SaveAsync(cancellationToken);
+            if (!hasMore)
+                await slice.CompleteAsync(slice.State, cancellationToken);
         }
 
-        await _state.WriteAsync(_store, fsid, cancellationToken);
-        return !isFinished;
+        await SumUpAsync(cancellationToken);
+        return hasMore;
     }
 
+    // Returns whether the slice is finished.
     private async Task<bool> WalkAsync(
-        CopyCheck check, bool isNew, Func<bool> mayContinue, CancellationToken cancellationToken)
+        CopyCheck check, CatalogueSnapshot catalogue, Func<bool> mayContinue, CancellationToken cancellationToken)
     {
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(_store, fsid, cancellationToken);
-        await using var inodes = catalogue.ReadInodesAsync(Skip, cancellationToken)
-            .GetAsyncEnumerator(cancellationToken);
-        bool hasMore = await inodes.MoveNextAsync();
+        var rest = KeyRanges.Between(Math.Max(_slice!.Low, _state.NextIno), _slice.High);
+        await catalogue.RefreshAsync(rest, cancellationToken);
 
         // After this, a store that lacks data of these parts has lost it.
         foreach (var (store, fault) in await replicator.SyncAsync(cancellationToken))
             check.Omit(store, fault);
         foreach (var (store, fault) in check.Unavailable)
             report.Say($"The scrub leaves out the store \"{store.Label.Name}\": {fault}");
-        long start = time.GetTimestamp();
-        long saved = start;
-        for (; hasMore; hasMore = await inodes.MoveNextAsync())
+
+        // A step that has spent its time on the above must still get ahead.
+        bool isFirst = true;
+        await foreach (var records in catalogue.ReadInodesAsync(Skip, cancellationToken))
         {
-            ulong ino = inodes.Current[0].Ino;
-            if (ino < _state.NextIno)
-                continue;
-            if (!mayContinue() || !await TryScrubAsync(check, inodes.Current, catalogue, cancellationToken))
+            if ((!mayContinue() && !isFirst) || !await TryScrubAsync(check, records, catalogue, cancellationToken))
                 return false;
-            _state = _state with { NextIno = ino + 1 };
-            if (settings.ComparesOnline && inodes.Current[^1].Copy is not null)
-                _online!.Add(ino);
+            (_state, isFirst) = (_state with { NextIno = records[0].Ino + 1 }, false);
+            if (settings.ComparesOnline && records[^1].Copy is not null)
+                _online!.Add(records[0].Ino);
             if (_online!.IsFull)
-                await CompareOnlineAsync(cancellationToken);
-            Progress?.Invoke(_state);
-            if (time.GetElapsedTime(start) > MaxStep)
-                return false;
-            if (time.GetElapsedTime(saved) < SaveInterval)
+                await SaveAsync(cancellationToken);
+            if (time.GetElapsedTime(_saved) < SaveInterval)
                 continue;
-            await CompareOnlineAsync(cancellationToken);
-            await _state.WriteAsync(_store, fsid, cancellationToken);
-            saved = time.GetTimestamp();
+            await SaveAsync(cancellationToken);
+            await SumUpAsync(cancellationToken);
         }
 
         return true;
 
-        // Each step reads the catalogue again.
-        void Skip(CatalogueGap damage) => Count(isNew ? [(damage.Message, false)] : [], "");
+        void Skip(CatalogueGap damage) => Count(_gaps.Add(damage.Message) ? [(damage.Message, false)] : [], "");
+    }
+
+    private async Task SumUpAsync(CancellationToken cancellationToken)
+    {
+        var (pass, stored) = (_pass!, await ScrubState.ReadAsync(_store, fsid, cancellationToken));
+        var whole = ScrubState.Parse(pass.Plan.Subject);
+        _saved = time.GetTimestamp();
+        if (!_isLeader() || stored.Started != whole.Started || stored.NextIno == 0)
+        {
+            Progress?.Invoke(stored);
+            return;
+        }
+
+        await pass.RefreshAsync(cancellationToken);
+        ulong next = 0;
+        foreach (var (i, slice) in pass.Slices.Index().Reverse())
+        {
+            var state = ScrubState.Parse(slice?.State);
+            whole = whole.Add(state);
+            next = slice is { IsDone: true } ? next : Math.Max(pass.Plan.LowOf(i), state.NextIno);
+        }
+
+        whole = whole with
+        {
+            NextIno = next,
+            Finished = next == 0 ? time.GetUtcNow().ToUnixTimeSeconds() : stored.Finished,
+            Unrepaired = Math.Max(0, whole.Unrepaired - stored.Cleared),
+            EarlierUnrepaired = next == 0 ? 0 : stored.EarlierUnrepaired,
+            Cleared = stored.Cleared,
+            HasLostFiles = stored.HasLostFiles,
+            Done = (double)pass.DoneCount / Math.Max(1, pass.Slices.Count),
+            SecondsLeft = (long)(pass.TimeLeft?.TotalSeconds ?? 0),
+        };
+        await whole.WriteAsync(_store, fsid, cancellationToken);
+        Progress?.Invoke(whole);
+        if (next == 0 && whole.Copies > 0)
+        {
+            report.Inform(
+                $"The scrub has finished: {whole.Copies} copies read, {whole.Repaired} faults repaired, "
+                + $"{whole.Unrepaired} not repaired; {whole.OnlineFiles} online files compared, "
+                + $"{whole.CorruptFiles} corrupt.");
+        }
     }
 
     // The first failure is retried. A second one at the same inode must not stop the scrub permanently.
@@ -147,8 +205,7 @@ internal sealed class Scrubber(
             if (_failed != ino || await check.Stores.First.CheckAsync(end) is not null)
             {
                 _failed = ino;
-                await CompareOnlineAsync(end);
-                await _state.WriteAsync(_store, fsid, end);
+                await SaveAsync(end);
                 throw;
             }
 
@@ -193,8 +250,8 @@ internal sealed class Scrubber(
         return true;
     }
 
-    // Comes before each write of the state, whose position includes the queued files.
-    private async Task CompareOnlineAsync(CancellationToken cancellationToken)
+    // Sets the checkpoint of the slice. Its position includes the queued online files, so they are compared first.
+    private async Task SaveAsync(CancellationToken cancellationToken)
     {
         var (compared, corrupt, unreadable) = await _online!.FlushAsync(cancellationToken);
         _state = _state with
@@ -203,6 +260,7 @@ internal sealed class Scrubber(
             CorruptFiles = _state.CorruptFiles + corrupt,
             Unrepaired = _state.Unrepaired + unreadable,
         };
+        _slice!.State = _state.ToText();
     }
 
     private void Count(IEnumerable<(string Message, bool IsRepaired)> faults, string subject)

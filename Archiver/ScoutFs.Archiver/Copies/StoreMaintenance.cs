@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
@@ -14,7 +15,8 @@ namespace ScoutFs.Archiver.Copies;
 
 /// <summary>The background work of an archiver on its stores: health checks, replication, repairs and the scrub.
 /// </summary>
-/// <remarks>Every archiver checks the stores and repairs what its recalls find. One replicates and scrubs.</remarks>
+/// <remarks>Every archiver checks the stores and repairs what its recalls find. All share the replication and
+/// the scrub, which one leads.</remarks>
 internal sealed class StoreMaintenance(
     IArchiveVolume volume, ContentsArchive contents, ArchiverSettings settings, MoverReport report, TimeProvider time)
     : IDisposable
@@ -108,8 +110,9 @@ internal sealed class StoreMaintenance(
     }
 
     /// <summary>Replicates until it is canceled. A slow store does not hold up the others.</summary>
-    public Task ReplicateAsync(ArchiveStore replica, Func<bool> isLeader, CancellationToken cancellationToken) =>
-        ReplicateAsync(_joined!, replica, isLeader, cancellationToken);
+    public Task ReplicateAsync(
+        ArchiveStore replica, Func<bool> isLeader, Func<IReadOnlySet<int>> shards, CancellationToken cancellation) =>
+        ReplicateAsync(_joined!, replica, isLeader, shards, cancellation);
 
     /// <summary>Scrubs whenever that is due, until it is canceled.</summary>
     public async Task ScrubAsync(Func<bool> isLeader, CancellationToken cancellationToken)
@@ -121,7 +124,7 @@ internal sealed class StoreMaintenance(
         {
             _scrub = await ScrubState.ReadAsync(contents.Store, fsid, cancellationToken);
             await Task.Delay(hasMore ? PollInterval : CompareInterval, time, cancellationToken);
-            hasMore = isLeader() && await scrubber.StepAsync(isLeader, cancellationToken);
+            hasMore = await scrubber.StepAsync(() => true, cancellationToken, isLeader);
         }
     }
 
@@ -162,22 +165,31 @@ internal sealed class StoreMaintenance(
     }
 
     private async Task ReplicateAsync(
-        Joined joined, ArchiveStore replica, Func<bool> isLeader, CancellationToken cancellationToken)
+        Joined joined,
+        ArchiveStore replica,
+        Func<bool> isLeader,
+        Func<IReadOnlySet<int>> shards,
+        CancellationToken cancellationToken)
     {
         SortedDictionary<string, long>? copied = null;
         long compared = 0;
         long comparedAll = 0;
         for (var delay = PollInterval; ; await Task.Delay(delay, time, cancellationToken))
         {
-            if (!isLeader())
-                continue;
             var parts = await CatalogueReplicas.ListAsync(_stores.First, joined.Fsid, cancellationToken);
             if (copied?.SequenceEqual(parts) == true && time.GetElapsedTime(compared) < CompareInterval)
                 continue;
             bool isOwnOnly = copied is not null && time.GetElapsedTime(comparedAll) < AllVolumesInterval;
-            string? fault = await joined.Replicator.SyncAsync(replica, isOwnOnly, cancellationToken);
+
+            // The leader copies whatever is left after its own share, and only it deletes.
+            string? fault = shards().Count < ShardAssignment.Count
+                ? await joined.Replicator.HelpAsync(replica, shards(), cancellationToken)
+                : null;
+            bool leads = isLeader();
+            if (leads)
+                fault = await joined.Replicator.SyncAsync(replica, isOwnOnly, cancellationToken);
             compared = time.GetTimestamp();
-            comparedAll = isOwnOnly ? comparedAll : compared;
+            comparedAll = isOwnOnly || !leads ? comparedAll : compared;
             copied = fault is null ? parts : null;
 
             // An unavailable store is cheap to poll, and the health check reports it.

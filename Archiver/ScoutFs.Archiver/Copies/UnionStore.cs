@@ -39,6 +39,9 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : Forwardin
     public override async Task<Stream> OpenAsync(
         string key, long offset, long? length, CancellationToken cancellationToken)
     {
+        // The reader of some blocks verifies them, and reads the whole part if that fails.
+        if (length is not null && Tombstones.IsPart(key))
+            return await StoreFallback.ReadAsync(stores, one => one.OpenAsync(key, offset, length, cancellationToken));
         var holders = await stores.ToAsyncEnumerable()
             .Where(async (store, cancellation) => await store.FindLengthAsync(key, cancellation) is not null)
             .ToListAsync(cancellationToken);

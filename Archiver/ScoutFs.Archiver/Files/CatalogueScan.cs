@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
+using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Stores;
 
@@ -29,16 +30,22 @@ internal sealed class CatalogueScan(IObjectStore store, ulong number)
     /// <summary>A message for each missing or damaged part that was skipped.</summary>
     public IReadOnlyCollection<string> Damage => _damage;
 
-    /// <summary>The records of each inode, oldest first, by inode number. Their times are corrected.</summary>
-    public async IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>Lists the parts, for an <see cref="IndexSearch"/> and for <see cref="ReadAsync"/>.</summary>
+    public async Task<CatalogueSnapshot> OpenAsync(CancellationToken cancellationToken)
     {
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, number, cancellationToken);
         Clock = await ClockLog.ReadAsync(store, number, cancellationToken);
         _times ??= new TimeCorrection(Clock, Time.GetUtcNow().ToUnixTimeSeconds());
+        return await CatalogueSnapshot.TakeAsync(store, number, KeyRanges.None, cancellationToken);
+    }
+
+    /// <summary>The records of some inodes, oldest first, by inode number. Their times are corrected.</summary>
+    public async IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync(
+        CatalogueSnapshot catalogue, KeyRanges inodes, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await catalogue.SelectAsync(inodes.Union(KeyRanges.Of([0])), cancellationToken);
         _losses = await catalogue.ListLossesAsync(cancellationToken);
         await foreach (var inode in catalogue.ReadInodesAsync(damage => _damage.Add(damage.Message), cancellationToken))
-            yield return _times.Apply(inode);
+            yield return _times!.Apply(inode);
     }
 
     /// <summary>The reasons why a search of the history that was read may have a wrong result.</summary>

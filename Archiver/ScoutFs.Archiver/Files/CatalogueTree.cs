@@ -27,6 +27,9 @@ internal sealed class CatalogueTree
     // The result of the last pass, unless it was too long.
     private List<InodeRecord>? _kept;
 
+    // The inodes that may be in the tree.
+    private KeyRanges? _inodes;
+
     private CatalogueTree(CatalogueScan catalogue, ulong top, long time, long ignoredDeletions) =>
         (_catalogue, _top, _time, _ignoredDeletions) = (catalogue, top, time, ignoredDeletions);
 
@@ -65,7 +68,9 @@ internal sealed class CatalogueTree
     private async IAsyncEnumerable<InodeRecord> ScanAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ulong? cleanedSeq = null;
-        await foreach (var records in _catalogue.ReadAsync(cancellationToken))
+        await using var snapshot = await _catalogue.OpenAsync(cancellationToken);
+        _inodes ??= await snapshot.FindTreeAsync(_top, cancellationToken);
+        await foreach (var records in _catalogue.ReadAsync(snapshot, _inodes, cancellationToken))
         {
             cleanedSeq ??= _catalogue.Clock.FindLastCleaning(Math.Min(_time, _ignoredDeletions));
             if (records[0].Ino != _top && StateOf(records.Where(Counts), cleanedSeq.Value) is { } record)
@@ -83,7 +88,9 @@ internal sealed class CatalogueTree
     public async IAsyncEnumerable<(string Path, ArchivedVersion Version)> ListVersionsAsync(
         NameRules rules, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var records in _catalogue.ReadAsync(cancellationToken))
+        await using var snapshot = await _catalogue.OpenAsync(cancellationToken);
+        _inodes ??= await snapshot.FindTreeAsync(_top, cancellationToken);
+        await foreach (var records in _catalogue.ReadAsync(snapshot, _inodes, cancellationToken))
         {
             var inside = records.Where(record => !record.IsGone && record.Links.Any(IsInside));
             foreach (var same in inside.GroupBy(ArchivedVersion.IdOf))

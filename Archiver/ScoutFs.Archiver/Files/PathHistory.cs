@@ -9,7 +9,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Files;
 
 /// <summary>The recorded states of all inodes that ever had a path, including deleted and renamed ones.</summary>
-/// <remarks>The catalogue is ordered by inode number, so it is scanned until a pass finds no further directory on the
+/// <remarks>The inodes that the index names, or else all, are read until a pass finds no further directory on the
 /// way: usually twice. Only inodes that had the path or a prefix of it are held in memory.</remarks>
 internal sealed class PathHistory
 {
@@ -49,12 +49,14 @@ internal sealed class PathHistory
         var parents = names.Select(_ => new Dictionary<ulong, Period>()).ToList();
         if (names.Count > 0)
             parents[0][top] = Always;
+        await using var snapshot = await catalogue.OpenAsync(cancellationToken);
+        var inodes = await snapshot.FindPathAsync(top, names, cancellationToken);
         var states = new List<State>();
         for (bool isIncomplete = true; isIncomplete;)
         {
             isIncomplete = false;
             states.Clear();
-            await foreach (var records in catalogue.ReadAsync(cancellationToken))
+            await foreach (var records in catalogue.ReadAsync(snapshot, inodes, cancellationToken))
             {
                 if (names.Count > 0)
                     states.AddRange(ListStates(records, parents[^1], names[^1], rules));

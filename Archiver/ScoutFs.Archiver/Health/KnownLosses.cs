@@ -53,7 +53,8 @@ internal static class KnownLosses
 
         // What the scrub could not repair has been repaired since, or is of an earlier version.
         var scrub = await ScrubState.ReadAsync(store, fsid, cancellationToken);
-        if (scrub.Unrepaired + scrub.EarlierUnrepaired > 0)
-            await (scrub with { Unrepaired = 0, EarlierUnrepaired = 0 }).WriteAsync(store, fsid, cancellationToken);
+        var cleared = scrub with { Unrepaired = 0, EarlierUnrepaired = 0, Cleared = scrub.Cleared + scrub.Unrepaired };
+        if (cleared != scrub)
+            await cleared.WriteAsync(store, fsid, cancellationToken);
     }
 }

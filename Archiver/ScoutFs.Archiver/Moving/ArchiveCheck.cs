@@ -31,6 +31,7 @@ internal sealed class ArchiveCheck
     private readonly int _countParallel;
     private readonly Action<string> _report;
     private readonly TimeProvider _time;
+    private readonly HashSet<string> _gaps = [];
 
     // Bad copies of deleted files and earlier versions, by inode number. They are repaired last.
     private readonly ConcurrentDictionary<ulong, (CopyRecord Copy, IReadOnlyList<CopyFinding> Findings)> _earlier = [];
@@ -41,6 +42,10 @@ internal sealed class ArchiveCheck
     // Set when the run begins.
     private CopyCheck? _copies;
     private bool _hasKnownLosses;
+    private SortedSet<ulong>? _groups;
+
+    // The parts that the other stores were last brought up to.
+    private IReadOnlyList<string>? _replicated;
 
     // Interlocked.
     private long _copyCount;
@@ -97,51 +102,89 @@ internal sealed class ArchiveCheck
     /// <summary>Online files that were compared with their checksums.</summary>
     public long OnlineCount => Volatile.Read(ref _onlineCount);
 
-    private bool IsFull => !IsQuick && _copies!.Unavailable.Count == 0;
+    /// <summary>Everything that this process has found so far.</summary>
+    public CheckTotals Totals => new(CountCopies, Bytes, FaultCount, RepairedCount, OnlineCount)
+    {
+        HasLostFiles = _hasLostFiles,
+        IsIncomplete = _isIncomplete,
+        OmitsStore = _copies?.Unavailable.Count > 0,
+    };
 
     /// <summary>Checks everything, and records the outcome for <c>status</c>.</summary>
     /// <param name="positions">How far the movers were before this call.</param>
     /// <param name="cancellationToken">Cancels the check. Completed repairs are kept.</param>
     public async Task RunAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
+        await BeginAsync(checksParts: true, cancellationToken);
+        await using var snapshot = await CatalogueSnapshot.TakeAsync(_store, _fsid, KeyRanges.None, cancellationToken);
+        ulong low = 0;
+        foreach (ulong high in await snapshot.SliceAsync(0, cancellationToken))
+        {
+            await CheckRangeAsync(snapshot, low, high, positions, null, cancellationToken);
+            low = high + 1;
+        }
+
+        await EndAsync(cancellationToken);
+        await RecordOutcomeAsync(Totals, cancellationToken);
+    }
+
+    /// <summary>Prepares for <see cref="CheckRangeAsync"/> or <see cref="CheckFilesAsync"/>.</summary>
+    /// <param name="checksParts">Whether to read the whole catalogue in every store.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task BeginAsync(bool checksParts, CancellationToken cancellationToken)
+    {
         if (Replicator is not null)
             _ = await Replicator.FillFirstAsync(cancellationToken);
         _copies = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
-        foreach (var (message, isRepaired) in await CatalogueReplicas.RepairAsync(_copies, _fsid, cancellationToken))
+        var faults = checksParts ? await CatalogueReplicas.RepairAsync(_copies, _fsid, cancellationToken) : [];
+        foreach (var (message, isRepaired) in faults)
             Report(message, isRepaired);
         _hasKnownLosses = await KnownLosses.HasAnyAsync(_store, _fsid, cancellationToken);
-        _committedSeq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
-        await using var snapshot = await CatalogueSnapshot.TakeAsync(_store, _fsid, cancellationToken);
-        await using var catalogue = snapshot.ReadInodesAsync(damage => Report(damage.Message), cancellationToken)
+    }
+
+    /// <summary>Checks some inodes that exist.</summary>
+    public async Task CheckFilesAsync(
+        CatalogueSnapshot snapshot,
+        IReadOnlyCollection<ulong> inos,
+        ChangePositions positions,
+        CancellationToken cancellationToken)
+    {
+        await SelectAsync(snapshot, KeyRanges.Of(inos), cancellationToken);
+        var recorded = await snapshot.ReadInodesAsync(ReportOnce, cancellationToken)
+            .ToDictionaryAsync(records => records[0].Ino, records => records[^1], null, cancellationToken);
+
+        // A state that is older than the catalogue's would be recorded over it.
+        var files = await DescribeAsync(inos, cancellationToken);
+        await CheckBatchAsync(files.Values, recorded, positions, cancellationToken);
+        await RepairEarlierAsync(snapshot, cancellationToken);
+    }
+
+    /// <summary>Checks the inodes and the records in an inclusive range. The checkpoint receives the inode number
+    /// below which all is done.</summary>
+    public async Task CheckRangeAsync(
+        CatalogueSnapshot snapshot,
+        ulong low,
+        ulong high,
+        ChangePositions positions,
+        Action<ulong>? checkpoint,
+        CancellationToken cancellationToken)
+    {
+        await SelectAsync(snapshot, KeyRanges.Between(low, high), cancellationToken);
+        await using var catalogue = snapshot.ReadInodesAsync(ReportOnce, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         bool hasMore = await catalogue.MoveNextAsync();
-
-        // After this, a store that lacks data of these parts has lost it.
-        foreach (var (store, fault) in await SyncAsync(cancellationToken))
-            _copies.Omit(store, fault);
-        await foreach (ulong[] inos in _volume.ListAllInodesAsync(_committedSeq, cancellationToken))
+        _groups ??= await _volume.ListGroupsAsync(_committedSeq, cancellationToken);
+        await foreach (ulong[] inos in _volume.ListInodesOfAsync(_groups, low, high, cancellationToken))
         {
-            var files = (await _volume.DescribeEachAsync(inos, FailAsync, cancellationToken))
-                .ToDictionary(file => file.Inode.Ino);
+            var files = await DescribeAsync(inos, cancellationToken);
             var recorded = await ReadUpToAsync(inos[^1], files);
             await CheckBatchAsync(files.Values, recorded, positions, cancellationToken);
+            if (_earlier.IsEmpty && inos[^1] < high)
+                checkpoint?.Invoke(inos[^1] + 1);
         }
 
         _ = await ReadUpToAsync(ulong.MaxValue, []);
         await RepairEarlierAsync(snapshot, cancellationToken);
-        foreach (var (store, fault) in _copies.Unavailable.Where(_ => Replicator is not null))
-            Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
-
-        // Repairs may have added records.
-        if (RepairedCount > 0)
-            _ = await SyncAsync(cancellationToken);
-        await RecordOutcomeAsync(cancellationToken);
-
-        Task FailAsync(ulong ino, Exception exception)
-        {
-            _isIncomplete = true;
-            return ReportAsync(ino, exception.Message, cancellationToken);
-        }
 
         async Task<Dictionary<ulong, InodeRecord>> ReadUpToAsync(ulong ino, Dictionary<ulong, InodeDescription> files)
         {
@@ -159,20 +202,64 @@ internal sealed class ArchiveCheck
         }
     }
 
-    /// <summary>Records the time of a run that has examined every inode.</summary>
-    public Task NoteTimeAsync(CancellationToken cancellationToken) => _isIncomplete
-        ? Task.CompletedTask
-        : MaintenanceTimes.NoteCheckedAsync(_store, _fsid, IsFull, _time, cancellationToken);
-
-    // Losses were recorded when they were found. A quick check does not see damage, so it clears none.
-    private async Task RecordOutcomeAsync(CancellationToken cancellationToken)
+    /// <summary>Reports the stores that were left out, and replicates the repairs.</summary>
+    public async Task EndAsync(CancellationToken cancellationToken)
     {
-        if (_isIncomplete)
+        foreach (var (store, fault) in _copies!.Unavailable.Where(_ => Replicator is not null))
+            Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
+        if (RepairedCount > 0)
+            _ = await SyncAsync(cancellationToken);
+    }
+
+    /// <summary>Records the time of a run that has examined every inode.</summary>
+    public Task NoteTimeAsync(CancellationToken cancellationToken) => NoteTimeAsync(Totals, cancellationToken);
+
+    /// <summary>The same for the work of several processes.</summary>
+    public Task NoteTimeAsync(CheckTotals all, CancellationToken cancellationToken) => all.IsIncomplete
+        ? Task.CompletedTask
+        : MaintenanceTimes.NoteCheckedAsync(_store, _fsid, !IsQuick && !all.OmitsStore, _time, cancellationToken);
+
+    /// <summary>Clears the known losses that a check of every inode has not found again. A quick check does not see
+    /// damage, so it clears none.</summary>
+    public async Task RecordOutcomeAsync(CheckTotals all, CancellationToken cancellationToken)
+    {
+        if (all.IsIncomplete || IsQuick)
             return;
-        if (!IsQuick && !_hasLostFiles && (await ScrubState.ReadAsync(_store, _fsid, cancellationToken)).HasLostFiles)
+        if (!all.HasLostFiles && (await ScrubState.ReadAsync(_store, _fsid, cancellationToken)).HasLostFiles)
             await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: false, cancellationToken);
-        if (IsFull && FaultCount == RepairedCount)
+        if (!all.OmitsStore && all.Faults == all.Repaired)
             await KnownLosses.ClearBadCopiesAsync(_store, _fsid, cancellationToken);
+    }
+
+    private async Task SelectAsync(CatalogueSnapshot snapshot, KeyRanges inodes, CancellationToken cancellationToken)
+    {
+        _committedSeq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        await snapshot.RefreshAsync(inodes, cancellationToken);
+        if (_replicated?.SequenceEqual(snapshot.Parts) == true)
+            return;
+
+        // After this, a store that lacks data of these parts has lost it.
+        foreach (var (store, fault) in await SyncAsync(cancellationToken))
+            _copies!.Omit(store, fault);
+        _replicated = snapshot.Parts;
+    }
+
+    private async Task<Dictionary<ulong, InodeDescription>> DescribeAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
+    {
+        return (await _volume.DescribeEachAsync(inos, FailAsync, cancellationToken)).ToDictionary(one => one.Inode.Ino);
+
+        Task FailAsync(ulong ino, Exception exception)
+        {
+            _isIncomplete = true;
+            return ReportAsync(ino, exception.Message, cancellationToken);
+        }
+    }
+
+    private void ReportOnce(CatalogueGap gap)
+    {
+        if (_gaps.Add(gap.Message))
+            Report(gap.Message);
     }
 
     private async Task NoteLostFileAsync(CancellationToken cancellationToken)
@@ -347,6 +434,7 @@ internal sealed class ArchiveCheck
 
         foreach (ulong ino in named)
             _ = await RepairAsync(ino, _earlier[ino].Copy, _earlier[ino].Findings, cancellationToken);
+        _earlier.Clear();
     }
 
     private async Task<IReadOnlyList<CopyFinding>> InspectAsync(

@@ -14,6 +14,7 @@ namespace ScoutFs.Archiver.Moving;
 internal sealed class BorrowedCopies(IArchiveVolume volume, IObjectStore store, ulong fsid)
 {
     private readonly HashSet<(string Key, string Sha256)> _copies = [];
+    private readonly HashSet<string> _keys = [];
     private IReadOnlyList<RestoreLease> _leases = [];
 
     /// <summary>A restore may still borrow any copy, so none may be deleted.</summary>
@@ -55,6 +56,9 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, IObjectStore store, 
     /// <summary>Whether an offline file borrows an object, or a member of a container.</summary>
     public bool Contains(string key, string sha256) => _copies.Contains((key, sha256));
 
+    /// <summary>Whether an offline file borrows anything in an object.</summary>
+    public bool Contains(string key) => _keys.Contains(key);
+
     private async Task ScanAsync(ulong seq, CancellationToken cancellationToken)
     {
         ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
@@ -73,7 +77,7 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, IObjectStore store, 
 
     private void Note(FileTag? tag)
     {
-        if (tag is { IsBorrowed: true, Copy: { } copy })
-            _ = _copies.Add((copy.Key, copy.Sha256));
+        if (tag is { IsBorrowed: true, Copy: { } copy } && _copies.Add((copy.Key, copy.Sha256)))
+            _ = _keys.Add(copy.Key);
     }
 }

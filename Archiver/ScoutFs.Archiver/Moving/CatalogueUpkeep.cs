@@ -2,8 +2,10 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Health;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -45,10 +47,10 @@ internal sealed class CatalogueUpkeep(
     public async Task<bool> RepairAsync(CancellationToken cancellationToken)
     {
         bool isComplete = await stores.MakeCatalogueRepair(epoch.ClaimAsync)
-            .RunAsync(_cleaner.HasDamagedParts, cancellationToken);
+            .RunAsync(_cleaner.Damaged.Keys.Count > 0, cancellationToken);
         _repairFailed = isComplete ? null : time.GetTimestamp();
         if (isComplete)
-            _cleaner.ForgetDamagedParts();
+            _cleaner.Damaged.Clear();
         return isComplete;
     }
 
@@ -63,7 +65,7 @@ internal sealed class CatalogueUpkeep(
             await NoteClockAsync(cancellationToken);
             if (_repairFailed is not { } failed || time.GetElapsedTime(failed) > RetryRepair)
                 _ = await RepairAsync(cancellationToken);
-            _ = await _cleaner.MergeAsync(epoch.Number, cancellationToken);
+            _ = await MakeMerger().MergeAsync(cancellationToken);
             foreach (string damage in _cleaner.Damage)
                 report.Say(damage);
 
@@ -71,6 +73,53 @@ internal sealed class CatalogueUpkeep(
             if (await IsCleaningDueAsync(cancellationToken) && await stores.FillFirstAsync(cancellationToken))
                 await CleanAsync(cancellationToken);
         }
+    }
+
+    /// <summary>Does the small merges that are due, so that lookups stay fast without a service.</summary>
+    public async Task MergeOnceAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await StoreMark.HasIndexAsync(store, cancellationToken))
+                _ = await MakeMerger().MergeAsync(cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsDenied)
+        {
+            // A cleaning with other credentials merges them.
+        }
+    }
+
+    /// <summary>Takes part in large merges and in sweeps until it is canceled, beside <see cref="RunAsync"/>.</summary>
+    public async Task HelpAsync(Func<bool> isLeader, CancellationToken cancellationToken)
+    {
+        var helper = new CatalogueCleaner(volume, store, settings, time) { OnlyHelps = true };
+        while (true)
+        {
+            await Task.Delay(Interval, time, cancellationToken);
+            await MakeMerger().ContinueAsync(cancellationToken);
+            if (isLeader())
+                continue;
+            if (_cleaner.Damaged.Keys.Count > 0)
+                await ReportDamageAsync(cancellationToken);
+            if (settings.Every == TimeSpan.Zero
+                || await CleanState.ReadAsync(store, epoch.Number, cancellationToken) is not { Sweep: not null }
+                || !await stores.FillFirstAsync(cancellationToken))
+                continue;
+            await epoch.ClaimAsync(cancellationToken);
+            await DeferredObjects.DeliverAsync(volume, store, cancellationToken);
+            _ = await helper.CleanAsync(epoch.Number, isDry: false, progress: null, cancellationToken);
+        }
+    }
+
+    private CatalogueMerger MakeMerger() => new(store, epoch.Number, _cleaner.Damaged, time);
+
+    // The leading archiver repairs it.
+    private async Task ReportDamageAsync(CancellationToken cancellationToken)
+    {
+        string damage = string.Join(' ', _cleaner.Damaged.Messages);
+        report.Say(damage);
+        await StandingProblems.ReportAsync(store, epoch.Number, CatalogueRepair.Problem, damage, cancellationToken);
+        _cleaner.Damaged.Clear();
     }
 
     private async Task CleanAsync(CancellationToken cancellationToken)

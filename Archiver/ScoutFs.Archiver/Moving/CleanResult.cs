@@ -33,7 +33,13 @@ internal sealed record CleanResult
             + $"clocks were right, \"scoutfs-archiver clean --trust-clock\" deletes them now."),
     }.OfType<string>();
 
-    /// <summary>Inodes in the catalogue.</summary>
+    /// <summary>What the cleaning is doing, for a progress line; null: it examines inodes.</summary>
+    public string? Phase { get; set; }
+
+    /// <summary>This process may have examined only some inodes.</summary>
+    public bool IsIncremental { get; set; }
+
+    /// <summary>Inodes that were examined.</summary>
     public long InodeCount { get; set; }
 
     /// <summary>How many of these were deleted since the last cleaning.</summary>

@@ -20,25 +20,32 @@ namespace ScoutFs.Archiver.Moving;
 internal sealed class ContainerCleaner(
     IArchiveVolume volume, ulong fsid, RetentionLimit limit, BorrowedCopies borrowed, TimeProvider time)
 {
-    // A container that no record names may belong to a batch in progress.
-    private static readonly TimeSpan InProgress = TimeSpan.FromDays(2);
+    /// <summary>A copy that no record names may belong to a batch in progress for this long.</summary>
+    public static readonly TimeSpan InProgress = TimeSpan.FromDays(2);
 
     // Their members are in memory during one pass over the catalogue.
-    private const int MaxMembersOfPass = 500_000;
+    private const int MaxMembersOfPass = 100_000;
 
     // Space of the members that kept records name, by container. It only selects the containers to examine.
     private readonly Dictionary<string, long> _named = new(StringComparer.Ordinal);
-    private readonly List<string> _damage = [];
 
     /// <summary>Only counts.</summary>
     public bool IsDry { get; init; }
 
-    /// <summary>A message for each container that cannot be judged.</summary>
-    public IReadOnlyList<string> Damage => _damage;
+    /// <summary>Only the containers that it has been told about are examined, and the store is not listed.</summary>
+    public bool IsPartial { get; init; }
+
+    /// <summary>False: it sees single inodes, so only the containers that have lost members are examined.</summary>
+    public bool SeesAllMembers { get; init; }
+
+    /// <summary>Receives a message for each container that cannot be judged.</summary>
+    public required Action<string> ReportDamage { get; init; }
 
     /// <summary>Notes all records of an inode, and those that stay.</summary>
     public void See(IEnumerable<InodeRecord> records, IEnumerable<InodeRecord> kept)
     {
+        if (!SeesAllMembers)
+            return;
         Examine(MembersOf(records));
         foreach (var copy in MembersOf(kept).Distinct())
             _named[copy.Key] += ContainerImage.SpaceOf("", copy.Bytes);
@@ -56,11 +63,16 @@ internal sealed class ContainerCleaner(
     {
         if (borrowed.IsRestoring)
             return;
-        var inventory = new ContainerInventory(store, _damage.Add);
+        var inventory = new ContainerInventory(store, ReportDamage);
         var reclaimer = new ContainerReclaimer(store) { IsDry = IsDry };
         var candidates = new List<ContainerCandidate>();
         int memberCount = 0;
-        foreach (var found in await inventory.ListAsync(fsid, cancellationToken))
+        var stored = IsPartial
+            ? _named.Keys.Where(key => ArchiveKeys.FsidOf(key) == fsid).ToAsyncEnumerable()
+                .Select(async (string key, CancellationToken end) => await inventory.FindAsync(key, end))
+                .OfType<StoredContainer>()
+            : (await inventory.ListAsync(fsid, cancellationToken)).ToAsyncEnumerable();
+        await foreach (var found in stored.WithCancellation(cancellationToken))
         {
             if (!IsWorthExamining(found)
                 || await inventory.ExamineAsync(found, cancellationToken) is not { } candidate)
@@ -108,7 +120,10 @@ internal sealed class ContainerCleaner(
         var byVersion = all.ToLookup(one => (one.member.Ino, one.member.Version));
         var byData = all.ToLookup(one => (one.candidate.Stored.First, one.member.Sha256));
         bool isComplete = true;
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, KeyRanges.None, cancellationToken);
+        var users = await catalogue.FindUsersAsync(
+            [.. byData.Select(same => same.Key.First).Distinct()], cancellationToken);
+        await catalogue.SelectAsync(users.Union(KeyRanges.Of(all.Select(one => one.member.Ino))), cancellationToken);
         await foreach (var records in catalogue.ReadInodesAsync(_ => isComplete = false, cancellationToken))
         {
             foreach (var record in InodeHistory.Of(records, borrowed.Holds(records) ? RetentionLimit.None : limit).Kept)

@@ -27,7 +27,7 @@ internal sealed class ExpiredCopies(IObjectStore store, ulong fsid)
     public IEnumerable<(ulong Ino, CopyRecord Copy)> Objects => _copies.Values.Where(file => !file.Copy.IsMember);
 
     /// <summary>One member of each container that has lost members.</summary>
-    public IEnumerable<CopyRecord> Members => _copies.Values.Select(file => file.Copy).Where(copy => copy.IsMember);
+    public IEnumerable<(ulong Ino, CopyRecord Copy)> Members => _copies.Values.Where(file => file.Copy.IsMember);
 
     /// <summary>Reads the lists of earlier cleanings.</summary>
     public async Task ReadAsync(CancellationToken cancellationToken)

@@ -124,6 +124,8 @@ internal sealed class Mover : IDisposable
         _ = await archiver.ArchiveBusyAsync(_life!.Number, _positions, pending, MarkAsync, cancellationToken);
         await DrainLargeAsync(cancellationToken);
 
+        await _catalogue.MergeOnceAsync(cancellationToken);
+
         // Before the replication, which passes the progress and the failures on.
         _group!.ArchivedUntil = began.ToUnixTimeSeconds();
         await _group.BeatAsync(_positions, cancellationToken);
@@ -263,11 +265,12 @@ internal sealed class Mover : IDisposable
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
             KeepAsync(ReleaseAsync, mount),
             KeepAsync(token => _catalogue!.RunAsync(IsLeader, token), mount),
+            KeepAsync(token => _catalogue!.HelpAsync(IsLeader, token), mount),
             KeepAsync(AwaitEpochCheckAsync, mount, endsWhenDone: true),
             KeepAsync(Copies.RepairAsync, mount, endsWhenDone: true),
             KeepAsync(token => Copies.ScrubAsync(LeadsReplication, token), mount, endsWhenDone: true),
-            Task.WhenAll(StoreSet.Of(_store).All.Skip(1).Select(
-                replica => KeepAsync(token => Copies.ReplicateAsync(replica, LeadsReplication, token), mount))));
+            Task.WhenAll(StoreSet.Of(_store).All.Skip(1).Select(replica => KeepAsync(
+                token => Copies.ReplicateAsync(replica, LeadsReplication, () => _shares, token), mount))));
     }
 
     // Ends all work when "init" has changed the stores or given the volume to another archive, or a clone has taken its

@@ -125,7 +125,11 @@ internal sealed class MoverGroup
 
     /// <summary>Lists the running movers of the given volumes. It may wait for the full heartbeat timeout.</summary>
     public static async Task<IReadOnlyList<string>> FindRunningAsync(
-        IObjectStore store, IReadOnlyCollection<ulong> fsids, TimeProvider time, CancellationToken cancellationToken)
+        IObjectStore store,
+        IReadOnlyCollection<ulong> fsids,
+        TimeProvider time,
+        CancellationToken cancellationToken,
+        int belowFormat = int.MaxValue)
     {
         var first = await ReadBeatsAsync();
         var last = first;
@@ -145,8 +149,8 @@ internal sealed class MoverGroup
             foreach (string folder in fsids.Select(ArchiveKeys.Movers))
             {
                 var records = await ListAsync(store, folder, cancellationToken);
-                beats.AddRange(
-                    records.Where(mover => !mover.Value.HasEnded).Select(mover => (mover.Key, mover.Value.Beat)));
+                beats.AddRange(records.Where(mover => !mover.Value.HasEnded && mover.Value.Format < belowFormat)
+                    .Select(mover => (mover.Key, mover.Value.Beat)));
             }
 
             return beats;
@@ -204,6 +208,7 @@ internal sealed class MoverGroup
             Positions = positions.ToDurable(),
             HasEnded = hasEnded,
             Replicates = true,
+            Format = StoreMark.CurrentFormat,
             Time = _time.GetUtcNow().ToUnixTimeSeconds(),
             Host = Environment.MachineName,
             MountId = MountId,

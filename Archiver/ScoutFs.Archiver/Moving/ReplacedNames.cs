@@ -13,8 +13,7 @@ namespace ScoutFs.Archiver.Moving;
 /// thread-safe.</summary>
 /// <remarks>If such a deletion were recorded first, a rebuild would have neither the old file nor the new
 /// one. Names that differ only in case count as one, because a Windows node may have replaced the file.</remarks>
-internal sealed class ReplacedNames(
-    IArchiveVolume volume, IObjectStore store, ulong fsid, CatalogueSnapshot catalogue)
+internal sealed class ReplacedNames(IArchiveVolume volume, IObjectStore store, ulong fsid)
 {
     private readonly Dictionary<(ulong Directory, string Name), HashSet<ulong>> _pending = [];
     private readonly HashSet<ulong> _replaced = [];
@@ -41,6 +40,9 @@ internal sealed class ReplacedNames(
         _ = _replaced.Add(deleted.Ino);
         return true;
     }
+
+    /// <summary>Notes that the inodes are read from the volume again.</summary>
+    public void OnNewCensus() => _group = ulong.MaxValue;
 
     private static (ulong, string) KeyOf(LinkRecord link) =>
         (link.Directory, NameRules.Fold(RecordText.Decode(link.Name)));
@@ -80,6 +82,8 @@ internal sealed class ReplacedNames(
     private async Task RemoveRecordedAsync(CancellationToken cancellationToken)
     {
         _hasReadCatalogue = true;
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(
+            store, fsid, KeyRanges.Of(_pending.Values.SelectMany(inos => inos)), cancellationToken);
         await foreach (var records in catalogue.ReadInodesAsync(_ => { }, cancellationToken))
         {
             var last = records[^1];

@@ -52,21 +52,34 @@ internal sealed class UntaggedCopies(IArchiveVolume volume, IObjectStore store)
 
         async Task<bool> SearchAllAsync(IReadOnlyList<string> parts, bool isCurrent)
         {
+            // An expiry may be in another part than its record.
+            if (parts.Any(part => PartName.Of(part).IsIndexed))
+            {
+                var lines = CatalogueReader.ReadLinesAsync(
+                    store, parts, KeyRanges.Of(wanted.Keys), _ => { }, cancellationToken);
+                _ = await SearchAsync(lines, isCurrent);
+                return true;
+            }
+
             foreach (string part in parts)
             {
-                if (!_ranges.TryGetValue(part, out var range)
-                    || wanted.Keys.Any(ino => ino >= range.First && ino <= range.Last))
-                    await SearchAsync(part, isCurrent);
+                if (_ranges.TryGetValue(part, out var range)
+                    && !wanted.Keys.Any(ino => ino >= range.First && ino <= range.Last))
+                    continue;
+                bool isIntact = true;
+                range = await SearchAsync(
+                    CatalogueReader.ReadAsync(store, [part], _ => isIntact = false, cancellationToken), isCurrent);
+                if (isIntact)
+                    _ranges[part] = range;
             }
 
             return true;
         }
 
-        async Task SearchAsync(string part, bool isCurrent)
+        async Task<(ulong First, ulong Last)> SearchAsync(IAsyncEnumerable<InodeRecord> lines, bool isCurrent)
         {
-            var (first, last, isIntact) = (ulong.MaxValue, 0UL, true);
-            await foreach (var record in CatalogueReader.ReadAsync(
-                store, [part], _ => isIntact = false, cancellationToken))
+            var (first, last) = (ulong.MaxValue, 0UL);
+            await foreach (var record in lines.Where(line => line.IsLiveInode))
             {
                 if (record.Copy is not { } copy)
                     continue;
@@ -88,8 +101,7 @@ internal sealed class UntaggedCopies(IArchiveVolume volume, IObjectStore store)
                     (found[record.Ino], times[record.Ino]) = (copy, record.Time);
             }
 
-            if (isIntact)
-                _ranges[part] = (first, last);
+            return (first, last);
         }
     }
 }

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Health;
@@ -30,7 +31,8 @@ internal sealed class CatalogueRepair(
     Action<string> report,
     TimeProvider time)
 {
-    private const string Problem = "catalogue";
+    /// <summary>The name of the standing problem that makes the next check read all parts.</summary>
+    public const string Problem = "catalogue";
 
     /// <summary>Called before the volume's state is recorded. It fails on a clone that has diverged.</summary>
     public required Func<CancellationToken, Task> Claim { get; init; }
@@ -70,8 +72,24 @@ internal sealed class CatalogueRepair(
 
     private async Task<IReadOnlyList<CatalogueGap>> ReadGapsAsync(CancellationToken cancellationToken)
     {
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
-        return await catalogue.FindGapsAsync(cancellationToken);
+        // One part at a time, and none again after a merge has replaced another.
+        var checks = new Dictionary<string, CatalogueGap?>(StringComparer.Ordinal);
+        return await CatalogueReader.UsePartsAsync(store, fsid, CheckAsync, cancellationToken);
+
+        async Task<List<CatalogueGap>> CheckAsync(IReadOnlyList<string> parts, IReadOnlyList<CatalogueGap> missing)
+        {
+            foreach (string key in parts.Where(key => !checks.ContainsKey(key)))
+            {
+                CatalogueGap? damage = null;
+                await using var part = new FetchedPart(store, key);
+                await part.FetchAsync(KeyRanges.All, cancellationToken);
+                var lines = part.ReadAsync(KeyRanges.All, gap => damage ??= gap, cancellationToken);
+                _ = part.IsVerified ? 0 : await lines.LongCountAsync(cancellationToken);
+                checks[key] = damage;
+            }
+
+            return [.. missing, .. parts.Select(key => checks[key]).OfType<CatalogueGap>()];
+        }
     }
 
     // Returns why it is impossible.
@@ -108,10 +126,16 @@ internal sealed class CatalogueRepair(
             return "Its repair deletes the part. Run \"scoutfs-archiver verify\" with credentials that may delete.";
 
         await Claim(cancellationToken);
-        await RefillAsync(gaps, cancellationToken);
-        report(
-            "The catalogue was repaired from the volume and the containers' indexes. Earlier versions and deleted "
-            + "files that only the lost part had may be missing.");
+        foreach (string part in gaps.Where(gap => !gap.IsMissing).Select(gap => gap.Part!))
+            await SetAsideAsync(part, cancellationToken);
+        CatalogueGap[] ofRecords = [.. gaps.Where(gap => gap.Range.LowIno <= KeyRanges.LastIno)];
+        if (ofRecords.Length > 0)
+            await RefillAsync(ofRecords, cancellationToken);
+        await CloseAsync(gaps, cancellationToken);
+        report(ofRecords.Length == 0
+            ? "The catalogue's index was repaired from its records."
+            : "The catalogue was repaired from the volume and the containers' indexes. Earlier versions and deleted "
+                + "files that only the lost part had may be missing.");
         return null;
     }
 
@@ -128,10 +152,8 @@ internal sealed class CatalogueRepair(
         }
     }
 
-    private async Task RefillAsync(IReadOnlyList<CatalogueGap> gaps, CancellationToken cancellationToken)
+    private async Task RefillAsync(CatalogueGap[] gaps, CancellationToken cancellationToken)
     {
-        foreach (string part in gaps.Where(gap => !gap.IsMissing).Select(gap => gap.Part!))
-            await SetAsideAsync(part, cancellationToken);
         await new VolumeRefill(volume, store, fsid, time).RunAsync(gaps, cancellationToken);
 
         await volume.SyncAsync(cancellationToken);
@@ -155,6 +177,18 @@ internal sealed class CatalogueRepair(
 
         records.Add(new InodeRecord { Ino = 0, Seq = seq, Time = now, Loss = gaps[0].Message });
         await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
+    }
+
+    private async Task CloseAsync(IReadOnlyList<CatalogueGap> gaps, CancellationToken cancellationToken)
+    {
+        bool hasIndex = await StoreMark.HasIndexAsync(store, cancellationToken);
+        if (hasIndex)
+        {
+            await IndexAsync(new KeyRanges(gaps.Select(gap => (gap.Range.LowIno, gap.Range.HighIno))));
+
+            // Lost expiries have brought back records, and nothing lists those as due.
+            await CleanState.ForgetAsync(store, fsid, cancellationToken);
+        }
 
         // Replication would try forever to copy a part back that is damaged in the other stores too.
         foreach (string part in gaps.Select(gap => gap.Part).OfType<string>())
@@ -167,16 +201,32 @@ internal sealed class CatalogueRepair(
         // An empty part takes the place of each lost one.
         foreach (var gap in gaps)
         {
-            await using var filler = new CatalogueWriter(store, fsid, PartName.WholeLevel, gap.Range, time.GetUtcNow());
+            string run = PartName.NewRun(time.GetUtcNow(), hasIndex);
+            using var filler = new CatalogueWriter(store, fsid, PartName.WholeLevel, gap.Range, run);
             await filler.CompleteAsync(cancellationToken);
-            await filler.MoveReceiptsAsync(gap.Part is null ? [] : [gap.Part], cancellationToken);
+            await CatalogueProof.MoveReceiptsAsync(
+                store, filler.Parts, gap.Part is null ? [] : [gap.Part], cancellationToken);
+        }
+
+        // A lost part may have had the index entries of records in any other.
+        async Task IndexAsync(KeyRanges lost)
+        {
+            if (!lost.Overlaps(KeyRanges.LastIno + 1, ulong.MaxValue))
+                return;
+            await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
+            var entries = catalogue.ReadAsync(_ => { }, cancellationToken).Chunk(VolumeRefill.BatchRecords)
+                .SelectMany(records => IndexEntries.Of(fsid, records))
+                .Where(entry => lost.Contains(entry.Ino));
+            await foreach (var some in entries.Chunk(10 * VolumeRefill.BatchRecords))
+                await CatalogueWriter.AppendAsync(store, fsid, some, time.GetUtcNow(), cancellationToken);
         }
     }
 
     // Turns a damaged part into a missing one. Its readable records stay in the catalogue, and its bytes in the store.
     private async Task SetAsideAsync(string part, CancellationToken cancellationToken)
     {
-        await foreach (var records in CatalogueReader.ReadAsync(store, [part], _ => { }, cancellationToken)
+        await foreach (var records in CatalogueReader
+            .ReadLinesAsync(store, [part], KeyRanges.Inodes, _ => { }, cancellationToken)
             .Chunk(VolumeRefill.BatchRecords))
             await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
 

@@ -68,7 +68,13 @@ internal static class ArchiverConfiguration
                 reader.Texts("recall:last")),
             Clean = new CleanSettings(
                 TimeSpan.FromHours(reader.Number("clean:everyHours", 0, 8760)),
-                TimeSpan.FromDays(reader.Number("clean:keepDays", 0, 36_500))),
+                TimeSpan.FromDays(reader.Number("clean:keepDays", 0, 36_500)))
+            {
+                RewriteBelow = NumberParser.TryParseSize(reader.Text("clean:rewriteBelow"), out ulong small) is null
+                    && small <= 32 << 20
+                    ? small
+                    : throw reader.Refusal("clean:rewriteBelow", "it must be a size from 0 to 32M, such as 4M"),
+            },
             Scrub = new ScrubSettings(
                 TimeSpan.FromHours(reader.Number("scrub:everyHours", 0, 87_600)), reader.Bandwidth("scrub:bandwidth"))
             {

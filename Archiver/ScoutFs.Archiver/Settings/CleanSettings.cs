@@ -5,4 +5,8 @@ namespace ScoutFs.Archiver.Settings;
 /// <summary>When obsolete copies are deleted from the archive.</summary>
 /// <param name="Every">The interval between cleanings; zero: only on request.</param>
 /// <param name="Keep">How long deleted or overwritten data stays in the archive.</param>
-internal sealed record CleanSettings(TimeSpan Every, TimeSpan Keep);
+internal sealed record CleanSettings(TimeSpan Every, TimeSpan Keep)
+{
+    /// <summary>A catalogue with fewer bytes is rewritten whole by each cleaning.</summary>
+    public ulong RewriteBelow { get; init; } = 4 << 20;
+}

@@ -1,5 +1,7 @@
 using System.IO;
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -18,6 +20,25 @@ internal static class StoreTexts
             return await reader.ReadToEndAsync(cancellationToken);
         }
         catch (StoreException exception) when (exception.IsMissing)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Reads one as JSON; null when it does not exist or is malformed.</summary>
+    public static async Task<T?> TryReadJsonAsync<T>(
+        this IObjectStore store, string key, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+        where T : class => TryParse(await store.ReadTextAsync(key, cancellationToken), type);
+
+    /// <summary>Parses JSON; null when there is none or it is malformed.</summary>
+    public static T? TryParse<T>(string? text, JsonTypeInfo<T> type)
+        where T : class
+    {
+        try
+        {
+            return string.IsNullOrEmpty(text) ? null : JsonSerializer.Deserialize(text, type);
+        }
+        catch (JsonException)
         {
             return null;
         }

@@ -3,12 +3,13 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>Finds out which inodes exist, a group at a time, for a caller that asks in ascending order. Not
-/// thread-safe.</summary>
-internal sealed class InodeCensus(IArchiveVolume volume)
+/// <summary>Finds out which of some inodes exist, a group at a time, for a caller that asks in ascending order.
+/// Not thread-safe.</summary>
+internal sealed class InodeCensus(IArchiveVolume volume, KeyRanges wanted)
 {
     /// <summary>Inode numbers that are read together.</summary>
     public const ulong InodesOfGroup = 1024;
@@ -22,6 +23,7 @@ internal sealed class InodeCensus(IArchiveVolume volume)
         if (_group != ino / InodesOfGroup)
         {
             var allocated = await volume.ListInodesAsync(ino / InodesOfGroup * InodesOfGroup, cancellationToken);
+            allocated = [.. allocated.Where(wanted.Contains)];
             (_group, _inodes) = (ino / InodesOfGroup, allocated.ToDictionary(one => one, _ => InodePresence.Unlinked));
             foreach (var file in await volume.PeekEachAsync(allocated, KeepAsync, cancellationToken))
             {

@@ -31,15 +31,36 @@ internal static class VolumeQueries
     public static async IAsyncEnumerable<ulong[]> ListAllInodesAsync(
         this IArchiveVolume volume, ulong committedSeq, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        const int BatchInodes = 200;
+        var groups = await volume.ListGroupsAsync(committedSeq, cancellationToken);
+        await foreach (ulong[] inos in volume.ListInodesOfAsync(groups, 0, ulong.MaxValue, cancellationToken))
+            yield return inos;
+    }
+
+    /// <summary>The inode groups that are in use. This reads the whole change feed.</summary>
+    public static async Task<SortedSet<ulong>> ListGroupsAsync(
+        this IArchiveVolume volume, ulong committedSeq, CancellationToken cancellationToken)
+    {
         var groups = new SortedSet<ulong>();
         await foreach (var change in volume.ListChangesAsync(0, ulong.MaxValue, cancellationToken)
             .Concat(volume.ListUncommittedAsync(committedSeq, cancellationToken)))
             _ = groups.Add(change.Ino / InodeCensus.InodesOfGroup);
-        foreach (ulong group in groups)
+        return groups;
+    }
+
+    /// <summary>The numbers of those groups' inodes in an inclusive range, ascending, in batches.</summary>
+    public static async IAsyncEnumerable<ulong[]> ListInodesOfAsync(
+        this IArchiveVolume volume,
+        SortedSet<ulong> groups,
+        ulong low,
+        ulong high,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        const int BatchInodes = 200;
+        var inRange = groups.GetViewBetween(low / InodeCensus.InodesOfGroup, high / InodeCensus.InodesOfGroup);
+        foreach (ulong group in inRange)
         {
             var all = await volume.ListInodesAsync(group * InodeCensus.InodesOfGroup, cancellationToken);
-            foreach (ulong[] inos in all.Order().Chunk(BatchInodes))
+            foreach (ulong[] inos in all.Where(ino => ino >= low && ino <= high).Order().Chunk(BatchInodes))
                 yield return inos;
         }
     }

@@ -81,6 +81,8 @@ internal sealed partial class ReferencePageTests
         ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
         ("clean.everyHours", "Interval at which `run` deletes expired copies. 0: never.", null),
         ("clean.keepDays", "How long copies of deleted or overwritten data stay in the archive.", null),
+        ("clean.rewriteBelow", "A smaller catalogue is rewritten whole by each cleaning, not cleaned incrementally.",
+            "size, 0..32M"),
     ];
 
     [Test]

@@ -4,9 +4,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -110,11 +112,11 @@ internal sealed class ConcurrentProcessTests
             var disk = _site.Disks['a'];
             var parts = await CatalogueReader.ListAsync(disk, Fsid, None);
             var range = PartRange.Around(parts.Select(part => PartName.Of(part).Range));
-            await using var writer = new CatalogueWriter(disk, Fsid, 1, range, _site.Time.GetUtcNow());
-            foreach (var record in await ReadAsync())
+            using var writer = new CatalogueWriter(disk, Fsid, 1, range, PartName.NewRun(_site.Time.GetUtcNow(), true));
+            await foreach (var record in CatalogueReader.ReadLinesAsync(disk, parts, KeyRanges.All, null, None))
                 await writer.AddAsync(record, None);
             await writer.CompleteAsync(None);
-            await writer.ReplaceAsync(parts, None);
+            await CatalogueProof.ReplaceAsync(disk, writer.Parts, parts, None);
         }
     }
 
@@ -122,7 +124,7 @@ internal sealed class ConcurrentProcessTests
     public async Task Merge_WhileAnotherProcessCleans_LosesNoRecord()
     {
         await BeginAsync("a");
-        for (ulong ino = 100; ino < 100 + CatalogueCleaner.PartsOfLevel; ino++)
+        for (ulong ino = 100; ino < 100 + MergePolicy.RunsOfLevel; ino++)
         {
             await CatalogueWriter.AppendAsync(
                 _site.Disks['a'],
@@ -135,8 +137,7 @@ internal sealed class ConcurrentProcessTests
         var inos = (await ReadAsync()).Select(record => record.Ino).Distinct().ToList();
         await AtEachCallAsync(() => CleanAsync(Month), async () =>
         {
-            _ = await new CatalogueCleaner(_site.Volume, _site.Contents.Store, new(default, Month), _site.Time)
-                .MergeAsync(Fsid, None);
+            _ = await new CatalogueMerger(_site.Contents.Store, Fsid, new(), _site.Time).MergeAsync(None);
             Assert.That((await ReadAsync()).Select(record => record.Ino).Distinct(), Is.EqualTo(inos));
         });
     }

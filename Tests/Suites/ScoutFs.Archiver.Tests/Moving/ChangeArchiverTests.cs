@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
@@ -304,16 +305,16 @@ internal sealed class ChangeArchiverTests
     public async Task Merging_OfManyParts_KeepsEveryRecord()
     {
         var archive = new SimulatedArchive();
-        for (ulong i = 0; i < CatalogueCleaner.PartsOfLevel; i++)
+        for (ulong i = 0; i < MergePolicy.RunsOfLevel; i++)
         {
             archive.Volume.Write(10 + i, $"file{i}", Bytes((int)i, 10));
             await archive.ArchiveAsync();
         }
 
         string before = await ReadAsync();
-        var cleaner = new CatalogueCleaner(archive.Volume, archive.Store, Keep, archive.Time);
-        int merged = await cleaner.MergeAsync(SimulatedVolume.Fsid, CancellationToken.None);
-        Assert.That(merged, Is.EqualTo(CatalogueCleaner.PartsOfLevel));
+        var merger = new CatalogueMerger(archive.Store, SimulatedVolume.Fsid, new(), archive.Time);
+        int merged = await merger.MergeAsync(CancellationToken.None);
+        Assert.That(merged, Is.EqualTo(MergePolicy.RunsOfLevel));
         var parts = await CatalogueReader.ListAsync(archive.Store, SimulatedVolume.Fsid, CancellationToken.None);
         Assert.That(parts, Has.Count.EqualTo(1));
         Assert.That(await ReadAsync(), Is.EqualTo(before));

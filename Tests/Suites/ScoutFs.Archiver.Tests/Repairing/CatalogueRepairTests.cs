@@ -49,7 +49,10 @@ internal sealed class CatalogueRepairTests
             restore();
             await HarmAsync(part, harm);
             var (result, files) = await RebuildAsync(Disk);
-            Assert.That(result.FaultCount, Is.Positive, part);
+            if (HasRecords(part))
+                Assert.That(result.FaultCount, Is.Positive, part);
+            else
+                Assert.That(files.Keys, Is.EquivalentTo(Names), "A rebuild does not need the index.");
             Assert.That(files.Values, Is.EquivalentTo(Enumerable.Range(10, Names.Length).Select(DataOf)), part);
             Assert.That(files.Keys, Is.SupersetOf(Names.SkipLast(1)), "A container's index has the names.");
         }
@@ -71,7 +74,12 @@ internal sealed class CatalogueRepairTests
             var (result, files) = await RebuildAsync(Disk);
             Assert.That(result.FaultCount, Is.Zero, part);
             Assert.That(files.Keys, Is.EquivalentTo(Names), part);
-            Assert.That(await ListDoubtsAsync(), Has.One.Contain("may be missing"));
+            Assert.That(await ListDoubtsAsync(), HasRecords(part) ? Has.One.Contain("may be missing") : Is.Empty);
+            foreach (string name in Names)
+            {
+                var history = await PathHistory.FindAsync(new CatalogueScan(Disk, Fsid), [name], NameRules.Exact, None);
+                Assert.That(history.At(long.MaxValue), Is.Not.Null, $"{name} without {part}");
+            }
         }
     }
 
@@ -98,7 +106,7 @@ internal sealed class CatalogueRepairTests
         var survivor = _site.Disks['b'];
         Assert.That((await RebuildAsync(survivor)).Result.FaultCount, Is.Zero);
         _site.Disks['a'] = survivor;
-        await HarmAsync((await ListAsync())[^1], harm);
+        await HarmAsync((await ListAsync()).Last(HasRecords), harm);
         Assert.That((await RebuildAsync(survivor)).Result.FaultCount, Is.Positive);
     }
 
@@ -207,9 +215,14 @@ internal sealed class CatalogueRepairTests
         await BeginAsync("a", isCleaned: false);
         string part = await FindPartAsync(13);
         _site.Volume.Write(13, "file13", []);
+
+        // This keeps the run from merging the part away.
+        Disk.DeniesDeleting = true;
         _ = await _site.RunOnceAsync();
+        Disk.DeniesDeleting = false;
         await HarmAsync(part, Harm.Deleted);
         Assert.That(await RepairAsync(readsParts: false));
+        Assert.That(await ListDoubtsAsync(), Is.Not.Empty);
         Assert.That((await RebuildAsync(Disk)).Files["file13"], Is.Empty);
     }
 
@@ -358,6 +371,8 @@ internal sealed class CatalogueRepairTests
 
     private static byte[] DataOf(int ino) => SimulatedSite.DataOf((ulong)ino);
 
+    private static bool HasRecords(string part) => PartName.Of(part).Range.LowIno <= KeyRanges.LastIno;
+
     // Files 10 to 14 are in two containers, and 15 has an object of its own.
     private async Task BeginAsync(string stores, bool isCleaned, int format = StoreMark.CurrentFormat)
     {
@@ -420,7 +435,8 @@ internal sealed class CatalogueRepairTests
     private async Task<List<string>> ListDoubtsAsync()
     {
         var scan = new CatalogueScan(Disk, Fsid) { Time = _site.Time };
-        _ = await scan.ReadAsync(None).CountAsync();
+        await using var catalogue = await scan.OpenAsync(None);
+        _ = await scan.ReadAsync(catalogue, KeyRanges.Inodes, None).CountAsync();
         return [.. scan.ListDoubts(at: null)];
     }
 

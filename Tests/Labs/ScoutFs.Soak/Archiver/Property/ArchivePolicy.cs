@@ -30,6 +30,8 @@ internal sealed record ArchivePolicy
 
     private string? SmallFileSize { get; init; }
 
+    private string RewriteBelow { get; init; } = "0";
+
     private int Parallel { get; init; } = 4;
 
     private bool ReadsBack { get; init; } = true;
@@ -50,6 +52,7 @@ internal sealed record ArchivePolicy
         KeepDays = prng.Pick([0, 0, 30]),
         ReadsBack = !prng.OneIn(4),
         Order = prng.Pick(["oldest", "largest"]),
+        RewriteBelow = prng.Pick(["0", "0", "4M"]),
     };
 
     /// <summary>Whether a pattern matches a path, which is relative to the root.</summary>
@@ -88,7 +91,7 @@ internal sealed record ArchivePolicy
                 ["minSize"] = $"{MinSize}",
                 ["order"] = Order,
             },
-            ["clean"] = new JsonObject { ["keepDays"] = KeepDays },
+            ["clean"] = new JsonObject { ["keepDays"] = KeepDays, ["rewriteBelow"] = RewriteBelow },
         };
         if (SmallFileSize is not null)
             json["archive"]!["smallFileSize"] = SmallFileSize;

@@ -1,0 +1,206 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Cleaning;
+
+/// <summary>Decides for one cleaning which records stay, and deletes the copies of the others. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// <para>It works in steps: <see cref="BeginStepAsync"/>, <see cref="SelectAsync"/> for each inode,
+/// <see cref="PrepareAsync"/>, the caller's change of the catalogue, and <see cref="DeleteAsync"/>. So file data is
+/// deleted last, when no record names it.</para>
+/// <para>Only the volume that made a copy deletes it, and not even that one once another volume has been rebuilt from
+/// its copies. A copy that backs offline blocks is kept, whatever the catalogue says. So are the
+/// <see cref="BorrowedCopies"/>, with their records.</para>
+/// </remarks>
+internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fsid, TimeProvider time)
+{
+    private readonly BorrowedCopies _borrowed = new(volume, store, fsid);
+    private readonly InheritedCopies _inherited = new(store, fsid);
+    private readonly ReplacedNames _replaced = new(volume, store, fsid);
+    private InodeCensus _census = new(volume, KeyRanges.Inodes);
+    private ExpiredCopies _expired = new(store, fsid);
+    private ContainerCleaner? _containers;
+
+    /// <summary>Only counts.</summary>
+    public required bool IsDry { get; init; }
+
+    /// <summary>The time and seq that deletions get.</summary>
+    public required ClockLog.Entry Now { get; init; }
+
+    /// <summary>Where the retention period begins.</summary>
+    public required RetentionLimit Limit { get; init; }
+
+    /// <summary>A step sees only some inodes.</summary>
+    public required bool IsPartial { get; init; }
+
+    /// <summary>Receives a message for each container that cannot be judged.</summary>
+    public required Action<string> ReportDamage { get; init; }
+
+    /// <summary>The counts so far.</summary>
+    public required CleanResult Result { get; init; }
+
+    /// <summary>Begins a step. The first also takes over what earlier cleanings have failed to delete.</summary>
+    /// <param name="isDense">The step has all inodes of a range, so it can tell which containers are sparse.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task BeginStepAsync(bool isDense, CancellationToken cancellationToken)
+    {
+        _expired = new ExpiredCopies(store, fsid);
+        if (_containers is null)
+        {
+            await _expired.ReadAsync(cancellationToken);
+            await _borrowed.FindAsync(Now.Time, IsDry, cancellationToken);
+            Result.IsPostponed = _borrowed.IsRestoring;
+        }
+
+        // The records of other steps have not expired yet.
+        var limit = IsPartial && !IsDry ? RetentionLimit.None : Limit;
+        _containers = new ContainerCleaner(volume, fsid, limit, _borrowed, time)
+        {
+            IsDry = IsDry,
+            IsPartial = IsPartial,
+            SeesAllMembers = isDense,
+            ReportDamage = ReportDamage,
+        };
+    }
+
+    /// <summary>Names the inodes that <see cref="SelectAsync"/> gets next, in ascending order.</summary>
+    public void Expect(KeyRanges inodes)
+    {
+        _census = new InodeCensus(volume, inodes);
+        _replaced.OnNewCensus();
+    }
+
+    /// <summary>Returns the records of an inode that stay, with that of its deletion if it has one now.</summary>
+    public async ValueTask<(IReadOnlyList<InodeRecord> Kept, InodePresence Presence)> SelectAsync(
+        IReadOnlyList<InodeRecord> all, CancellationToken cancellationToken)
+    {
+        Result.InodeCount++;
+        await _inherited.ProtectAsync(IsDry ? null : all[^1].Copy, cancellationToken);
+        var last = all[^1];
+        var presence = await _census.FindAsync(last.Ino, cancellationToken);
+
+        // Look the inode up again before recording an unlisted one as deleted.
+        if (!last.IsGone && (presence == InodePresence.Unlinked || (presence == InodePresence.Absent
+            && await volume.FindInodeAsync(last.Ino, cancellationToken) is null))
+            && !await _replaced.ContainsAsync(last, cancellationToken))
+        {
+            Result.DeletedCount++;
+            ulong seq = Math.Max(last.Seq + 1, Now.Seq);
+            all = [.. all, new InodeRecord { Ino = last.Ino, Seq = seq, Time = Now.Time, IsGone = true }];
+        }
+        else if (last.IsGone && presence == InodePresence.Linked)
+        {
+            // A crash or a snapshot rollback has undone its deletion.
+            all = [.. all.Where(record => !record.IsGone)];
+        }
+        else if (last.IsGone && presence == InodePresence.Unlinked)
+        {
+            // A process may have it open and offline. Containers are cleaned by the times of the records.
+            all = [.. all.Where(record => !record.IsGone), last with { Time = Math.Max(last.Time, Limit.Time) }];
+        }
+
+        // The tag of an unlinked file cannot be read, and may name any of its copies.
+        bool keepsAll = presence == InodePresence.Unlinked || _borrowed.Holds(all);
+        var history = InodeHistory.Of(all, keepsAll ? RetentionLimit.None : Limit);
+        if (ForgetsCopy(all, history) && await IsUntaggedAsync(last.Ino, cancellationToken))
+            history = InodeHistory.Of(all, RetentionLimit.None);
+        else if (!keepsAll && all.Count > 1
+            && ForgetsCopy(history.Kept, InodeHistory.Of(history.Kept, Limit with { Seq = ulong.MaxValue })))
+            Result.UnprovedCount++;
+
+        _containers!.See(all, history.Kept);
+        foreach (var copy in CopiesOf(history.Kept))
+            _expired.Keep(copy);
+        foreach (var copy in history.Dropped)
+            _expired.Add(last.Ino, copy);
+        return (history.Kept, presence);
+    }
+
+    /// <summary>Adds an object or a container that no record names.</summary>
+    public void AddUnnamed(ulong ino, CopyRecord copy) => _expired.Add(ino, copy);
+
+    /// <summary>Saves the list of copies, before the catalogue forgets them.</summary>
+    /// <returns>False: a restore has begun, which needs the records, too.</returns>
+    public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
+    {
+        if (await _borrowed.IsOutdatedAsync(cancellationToken))
+            return false;
+        await _expired.SaveAsync(cancellationToken);
+        return true;
+    }
+
+    /// <summary>Deletes the copies of the step, after the catalogue has forgotten them. It refreshes the
+    /// snapshot, and changes its selection.</summary>
+    public async Task DeleteAsync(CatalogueSnapshot catalogue, CancellationToken cancellationToken)
+    {
+        var objects = _expired.Objects.ToList();
+        if (objects.Count > 0 && !IsDry && await StoreMark.HasIndexAsync(store, cancellationToken))
+        {
+            // The copies of earlier lists, and those without a record, may have one that this step has not seen.
+            await catalogue.RefreshAsync(KeyRanges.None, cancellationToken);
+            var unnamed = await catalogue.FindUnnamedAsync(objects.Select(file => file.Copy.Key), cancellationToken);
+            _ = objects.RemoveAll(file => !unnamed.Contains(file.Copy.Key));
+        }
+
+        // A rebuild or restore that registers after these checks reads the catalogue without the dropped records.
+        Result.IsPostponed |= !IsDry && await _borrowed.IsOutdatedAsync(cancellationToken);
+        bool isShared = await VolumeRecord.HasHeirsAsync(store, fsid, cancellationToken);
+        List<(ulong Ino, CopyRecord Copy)> remaining = [.. _expired.Members.Where(_ => isShared && IsPartial)];
+        foreach (var (ino, copy) in objects)
+        {
+            if (Result.IsPostponed || isShared || _borrowed.Contains(copy.Key)
+                || await IsNeededAsync(ino, copy, cancellationToken))
+            {
+                remaining.Add((ino, copy));
+                continue;
+            }
+
+            Result.ForgottenCount++;
+            Result.BytesForgotten += (long)copy.Bytes;
+            foreach (string key in copy.Keys.Where(_ => !IsDry))
+                await store.DeleteAsync(key, cancellationToken);
+        }
+
+        _containers!.Examine(_expired.Members.Select(file => file.Copy));
+        await _containers.CleanAsync(store, Result, cancellationToken);
+        if (!IsDry && !Result.IsPostponed)
+            await _expired.FinishAsync(remaining, cancellationToken);
+    }
+
+    private static IEnumerable<CopyRecord> CopiesOf(IEnumerable<InodeRecord> records) =>
+        records.Select(record => record.Copy).OfType<CopyRecord>();
+
+    private static bool ForgetsCopy(IReadOnlyList<InodeRecord> all, InodeHistory history) =>
+        history.Kept.Count < all.Count && CopiesOf(all).Except(CopiesOf(history.Kept)).Any();
+
+    // After a snapshot rollback, the catalogue has later states of a file than the volume does.
+    private async Task<bool> IsNeededAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        if (await volume.FindInodeAsync(ino, cancellationToken) is not { } inode)
+            return false;
+        if ((await volume.FindTagAsync(ino, cancellationToken))?.Copy?.Key == copy.Key)
+            return inode.OfflineBlocks > 0 || inode.DataVersion == copy.Version;
+        return inode.OfflineBlocks > 0
+            && ((await volume.FindReleasedAsync(ino, inode.DataVersion, cancellationToken))?.Key == copy.Key
+                || await IsUntaggedAsync(ino, cancellationToken));
+    }
+
+    // Any copy of such a file may have its offline blocks, and only the records lead to it.
+    private async Task<bool> IsUntaggedAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        if (await volume.FindInodeAsync(ino, cancellationToken) is not { OfflineBlocks: > 0 })
+            return false;
+
+        // A file that cannot be described counts as untagged.
+        return await volume.DescribeEachAsync([ino], (_, _) => Task.CompletedTask, cancellationToken) is not [var file]
+            || UntaggedCopies.IsUntagged(file);
+    }
+}

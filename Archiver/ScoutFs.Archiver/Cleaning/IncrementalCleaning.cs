@@ -1,0 +1,280 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Cleaning;
+
+/// <summary>Cleans an indexed catalogue at a cost that follows the changes. For one run.</summary>
+/// <remarks>
+/// <para>It examines the inodes that have changed or were deleted, and those that an earlier cleaning has listed as
+/// due. Their expired records are canceled by appended lines, and leave the catalogue with a later merge.</para>
+/// <para>An inode that it misses only keeps its copies longer. A <i>sweep</i> of all inodes finds it, when the
+/// cleanings since the last one have earned that. Its methods return false if a restore has begun.</para>
+/// </remarks>
+internal sealed class IncrementalCleaning(
+    IArchiveVolume volume,
+    IObjectStore store,
+    ulong fsid,
+    CatalogueSnapshot catalogue,
+    Expiry expiry,
+    TimeProvider time)
+{
+    /// <summary>Each cleaning earns the sweep of this many inodes, and of as many as it has examined.</summary>
+    public const long CreditOfCleaning = 30_000;
+
+    private const string Kind = "clean";
+    private const int BytesOfInode = 120;
+    private const int InodesOfStep = 40_000;
+    private const int ChangesOfRound = 1_000_000;
+    private const long DaySeconds = 24 * 3600;
+    private const long Immediately = long.MinValue / 2;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+
+    private readonly DatedLists _due = new(store, ArchiveKeys.OfVolume(fsid) + "due/");
+
+    /// <summary>Merges the batches that it appends.</summary>
+    public required CatalogueMerger Merger { get; init; }
+
+    /// <summary>Receives the part whose damage ends the cleaning.</summary>
+    public required DamagedParts Damaged { get; init; }
+
+    /// <summary>Examines the changes, and then sweeps if that is wanted, due or unfinished.</summary>
+    public async Task<bool> TryRunAsync(bool isFull, CancellationToken cancellationToken)
+    {
+        var (positions, _) = await MoverGroup.ReadAllAsync(store, fsid, cancellationToken);
+        ulong archived = Math.Min(expiry.Now.Seq, positions.ToDurable().Min());
+        var state = await CleanState.ReadAsync(store, fsid, cancellationToken);
+        isFull |= state is null || state.CommittedSeq > expiry.Now.Seq || !catalogue.IsIndexed
+            || state.Credit * BytesOfInode >= catalogue.Bytes;
+        if (expiry.IsDry && (isFull || state!.Sweep is not null))
+            return await TrySweepAsync(0, KeyRanges.LastIno, null, cancellationToken);
+        if (state is not null && !await TryChangesAsync(state, archived, cancellationToken))
+            return false;
+        if (expiry.IsDry)
+            return true;
+
+        // A change that is not archived yet is examined once more. A file that keeps failing must not add up.
+        state = new CleanState(
+            Math.Max(archived, Math.Min(state?.CommittedSeq ?? 0, expiry.Now.Seq)),
+            expiry.Now.Seq,
+            (state?.Credit ?? 0) + CreditOfCleaning + expiry.Result.InodeCount,
+            state?.Sweep);
+        if (isFull || state.Sweep is not null)
+        {
+            if (!await TryCompleteSweepAsync(state, cancellationToken))
+                return false;
+            state = state with { Credit = 0, Sweep = null };
+        }
+
+        await state.WriteAsync(store, fsid, cancellationToken);
+        return true;
+    }
+
+    /// <summary>Takes slices of an unfinished sweep until none is free.</summary>
+    public async Task<bool> TryHelpAsync(CancellationToken cancellationToken)
+    {
+        string? id = (await CleanState.ReadAsync(store, fsid, cancellationToken))?.Sweep;
+        var passes = await SharedPass.ListAsync(store, fsid, Kind, time, cancellationToken);
+        return passes.FirstOrDefault(one => one.Id == id) is not { } pass
+            || await TryTakeSlicesAsync(pass, cancellationToken);
+    }
+
+    private async Task<bool> TryChangesAsync(CleanState state, ulong archived, CancellationToken cancellationToken)
+    {
+        // Before any step adds lists.
+        var lists = await _due.ListAsync(expiry.Limit, cancellationToken);
+        var inodes = new InodeSet();
+        await foreach (var change in volume.ListChangesAsync(state.Seq + 1, ulong.MaxValue, cancellationToken)
+            .Concat(volume.ListUncommittedAsync(expiry.Now.Seq, cancellationToken)))
+        {
+            if (inodes.Count >= ChangesOfRound)
+            {
+                await DeletedInodes.AddAsync(inodes, volume, catalogue, Refuse, cancellationToken);
+                if (!await TryExamineAsync(inodes, cancellationToken))
+                    return false;
+                if (!expiry.IsDry && change.Seq <= archived)
+                    await (state with { Seq = change.Seq - 1 }).WriteAsync(store, fsid, cancellationToken);
+                inodes = new InodeSet();
+            }
+
+            _ = inodes.Add(change.Ino);
+        }
+
+        await DeletedInodes.AddAsync(inodes, volume, catalogue, Refuse, cancellationToken);
+        foreach (string list in lists)
+        {
+            foreach (string line in await _due.ReadAsync(list, cancellationToken))
+                _ = ulong.TryParse(line, CultureInfo.InvariantCulture, out ulong ino) && inodes.Add(ino);
+        }
+
+        // The records of losses.
+        _ = inodes.Add(0);
+        if (!await TryExamineAsync(inodes, cancellationToken))
+            return false;
+        foreach (string list in lists.Where(_ => !expiry.IsDry))
+            await store.DeleteAsync(list, cancellationToken);
+        return true;
+    }
+
+    private async Task<bool> TryExamineAsync(InodeSet inodes, CancellationToken cancellationToken)
+    {
+        var (start, done) = (time.GetTimestamp(), 0L);
+        foreach (ulong[] some in inodes.List().Chunk(InodesOfStep))
+        {
+            if (!await TryStepAsync(KeyRanges.Of(some), isDense: false, cancellationToken))
+                return false;
+            done += some.Length;
+            expiry.Result.Phase = "Examining changes: " + SharedPass.TextOf(
+                (double)done / inodes.Count, time.GetElapsedTime(start) / done * (inodes.Count - done));
+        }
+
+        return true;
+    }
+
+    private async Task<bool> TryCompleteSweepAsync(CleanState state, CancellationToken cancellationToken)
+    {
+        var passes = await SharedPass.ListAsync(store, fsid, Kind, time, cancellationToken);
+        if (passes.FirstOrDefault(one => one.Id == state.Sweep) is not { } pass)
+        {
+            // A finished pass stays until here, because other processes may be waiting for its last slice.
+            foreach (var old in passes)
+                await old.DeleteAsync(cancellationToken);
+            var work = ("", 0UL, await catalogue.SliceAsync(0, cancellationToken));
+            pass = await SharedPass.BeginAsync(store, fsid, Kind, work, time, cancellationToken);
+        }
+
+        await (state with { Sweep = pass.Id }).WriteAsync(store, fsid, cancellationToken);
+        for (int polls = 0; !pass.IsDone; polls++)
+        {
+            await Task.Delay(polls == 0 ? TimeSpan.Zero : PollInterval, time, cancellationToken);
+            if (!await TryTakeSlicesAsync(pass, cancellationToken))
+                return false;
+            expiry.Result.Phase = $"Waiting for other archivers to sweep: {pass.Describe()}";
+        }
+
+        expiry.Result.Phase = "Listing the store";
+        await expiry.BeginStepAsync(isDense: false, cancellationToken);
+        await new UnnamedCopies(volume, store, fsid, expiry).ProposeContainersAsync(catalogue, cancellationToken);
+        await expiry.DeleteAsync(catalogue, cancellationToken);
+        await store.DropUnfinishedAsync(time.GetUtcNow().UtcDateTime - ContainerCleaner.InProgress, cancellationToken);
+        return true;
+    }
+
+    private async Task<bool> TryTakeSlicesAsync(SharedPass pass, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await using var slice = await pass.TryTakeAsync(cancellationToken);
+            if (slice is null)
+                return true;
+            expiry.Result.Phase = $"Sweeping all inodes: {pass.Describe()}";
+            ulong low = ulong.TryParse(slice.State, CultureInfo.InvariantCulture, out ulong next) ? next : slice.Low;
+            if (!await TrySweepAsync(low, slice.High, slice, cancellationToken))
+                return false;
+            await slice.CompleteAsync("", cancellationToken);
+        }
+    }
+
+    private async Task<bool> TrySweepAsync(ulong low, ulong high, PassSlice? slice, CancellationToken cancellationToken)
+    {
+        while (low <= high)
+        {
+            ulong end = await catalogue.FindEndAsync(low, InodesOfStep * BytesOfInode, cancellationToken);
+            if (!await TryStepAsync(KeyRanges.Between(low, Math.Min(end, high)), isDense: true, cancellationToken))
+                return false;
+            low = end + 1;
+            slice?.State = low.ToString(CultureInfo.InvariantCulture);
+        }
+
+        return true;
+    }
+
+    private async Task<bool> TryStepAsync(KeyRanges inodes, bool isDense, CancellationToken cancellationToken)
+    {
+        await expiry.BeginStepAsync(isDense, cancellationToken);
+        await catalogue.RefreshAsync(inodes, cancellationToken);
+        var unnamed = new UnnamedCopies(volume, store, fsid, expiry);
+        var losses = await catalogue.ListLossesAsync(cancellationToken);
+        List<InodeRecord> lines = [.. losses.Where(expiry.Limit.IsAfter).Select(loss => loss.ToExpiry())];
+        var due = new List<(long Time, ulong Ino)>();
+        var added = new HashSet<ulong>();
+
+        // A file comes back with its deleted directory only if its own deletion was not recorded earlier.
+        for (var next = inodes; await ExamineAsync(next) is { Count: > 0 } directories;)
+            await catalogue.SelectAsync(next = KeyRanges.Of(directories), cancellationToken);
+        if (!expiry.IsDry)
+        {
+            if (inodes.Contains(0))
+                await unnamed.ProposeAsync(cancellationToken);
+            if (isDense)
+                await unnamed.FindAsync(inodes, cancellationToken);
+            if (!await expiry.PrepareAsync(cancellationToken))
+                return false;
+            foreach (var day in due.GroupBy(inode => inode.Time / DaySeconds))
+            {
+                var numbers = day.Select(inode => inode.Ino.ToString(CultureInfo.InvariantCulture));
+                await _due.AddAsync(day.Min(inode => inode.Time), 0, numbers, cancellationToken);
+            }
+
+            await CatalogueWriter.AppendAsync(store, fsid, lines, time.GetUtcNow(), cancellationToken);
+        }
+
+        await expiry.DeleteAsync(catalogue, cancellationToken);
+        if (!expiry.IsDry)
+            _ = await Merger.MergeAsync(cancellationToken);
+        return true;
+
+        // Returns the deleted directories of the inodes that it has found deleted, unless the step has them.
+        async Task<List<ulong>> ExamineAsync(KeyRanges selected)
+        {
+            var directories = new List<ulong>();
+            expiry.Expect(selected);
+            await foreach (var records in catalogue.ReadInodesAsync(Refuse, cancellationToken))
+            {
+                unnamed.See(records);
+                var (kept, presence) = await expiry.SelectAsync(records, cancellationToken);
+                AddDifference(records, kept, lines);
+                bool isGone = kept is [] or [.., { IsGone: true }];
+                bool isSettled = presence == (isGone ? InodePresence.Absent : InodePresence.Linked);
+                if ((isSettled ? InodeHistory.FindNextExpiry(kept) : Immediately) is { } dueTime)
+                    due.Add((dueTime, records[0].Ino));
+                foreach (ulong parent in records[^1].Links.Where(_ => isGone).Select(link => link.Directory))
+                {
+                    if (!expiry.IsDry && !inodes.Contains(parent) && added.Add(parent)
+                        && await volume.FindInodeAsync(parent, cancellationToken) is null)
+                        directories.Add(parent);
+                }
+            }
+
+            return directories;
+        }
+    }
+
+    private static void AddDifference(
+        IReadOnlyList<InodeRecord> before, IReadOnlyList<InodeRecord> after, List<InodeRecord> lines)
+    {
+        if (before.SequenceEqual(after))
+            return;
+        var dropped = before.Except(after).ToList();
+        var names = dropped.SelectMany(IndexEntries.NamesOf)
+            .ExceptBy(after.SelectMany(IndexEntries.NamesOf).Select(entry => entry.Place), entry => entry.Place);
+        lines.AddRange(dropped.Concat(names).Select(line => line.ToExpiry()).Concat(after.Except(before)));
+    }
+
+    // An inode's history may be incomplete, and nothing would examine it again.
+    private void Refuse(CatalogueGap gap)
+    {
+        if (!gap.IsMissing)
+            Damaged.Add(gap);
+        throw CatalogueCleaner.Refusal(gap);
+    }
+}

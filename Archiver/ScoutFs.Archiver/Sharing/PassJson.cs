@@ -1,0 +1,8 @@
+using System.Text.Json.Serialization;
+
+namespace ScoutFs.Archiver.Sharing;
+
+/// <summary>Serializers for the objects of a <see cref="SharedPass"/>.</summary>
+[JsonSerializable(typeof(PassPlan))]
+[JsonSerializable(typeof(SliceRecord))]
+internal sealed partial class PassJson : JsonSerializerContext;

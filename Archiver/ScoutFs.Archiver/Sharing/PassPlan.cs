@@ -1,0 +1,19 @@
+using System.Collections.Generic;
+using System.Text.Json.Serialization;
+
+namespace ScoutFs.Archiver.Sharing;
+
+/// <summary>What a <see cref="SharedPass"/> has to do.</summary>
+/// <param name="Started">When it began, in milliseconds since 1970.</param>
+/// <param name="Subject">What its workers need to know, in their own terms.</param>
+/// <param name="First">The first key.</param>
+/// <param name="Ends">The last key of each slice.</param>
+internal sealed record PassPlan(
+    [property: JsonPropertyName("started"), JsonRequired] long Started,
+    [property: JsonPropertyName("subject"), JsonRequired] string Subject,
+    [property: JsonPropertyName("first"), JsonRequired] ulong First,
+    [property: JsonPropertyName("ends"), JsonRequired] IReadOnlyList<ulong> Ends)
+{
+    /// <summary>The first key of a slice.</summary>
+    public ulong LowOf(int slice) => slice == 0 ? First : Ends[slice - 1] + 1;
+}

@@ -1,0 +1,14 @@
+using System.Text.Json.Serialization;
+
+namespace ScoutFs.Archiver.Sharing;
+
+/// <summary>The stored state of one slice of a <see cref="SharedPass"/>.</summary>
+/// <param name="Owner">Identifies the worker that has taken it; empty: that has stopped.</param>
+/// <param name="Time">When the record was written, in seconds since 1970.</param>
+/// <param name="State">The worker's checkpoint or result; empty: there is none.</param>
+/// <param name="IsDone">The slice is finished.</param>
+internal sealed record SliceRecord(
+    [property: JsonPropertyName("owner"), JsonRequired] string Owner,
+    [property: JsonPropertyName("time"), JsonRequired] long Time,
+    [property: JsonPropertyName("state"), JsonRequired] string State,
+    [property: JsonPropertyName("done")] bool IsDone = false);

@@ -1,0 +1,201 @@
+using System;
+using System.Linq;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Cleaning;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Sizes;
+
+namespace ScoutFs.Archiver.Tests.Cleaning;
+
+internal sealed class IncrementalCleaningTests
+{
+    private const ulong Fsid = SimulatedVolume.Fsid;
+
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
+    [Test]
+    public async Task Clean_WithoutSweeps_LeavesWhatARewriteWould([Range(1, 2)] int seed, [Values] bool hasContainers)
+    {
+        var (site, random) = (await BeginAsync("a", hasContainers), new Random(seed));
+        var (disk, next, forgotten) = (site.Disks['a'], 20UL, 0L);
+        var withNames = KeyRanges.Between(0, IndexEntries.RangeOf(1).High);
+        for (int day = 0; day < TestSize.Of(20, 200); day++)
+        {
+            for (int i = 0; i < 4; i++)
+            {
+                ulong[] files = [.. site.Volume.Inodes.Where(ino => ino > 1).Order()];
+                ulong ino = files[random.Next(files.Length)];
+                Action change = random.Next(files.Length > 2 ? 5 : 3) switch
+                {
+                    0 => () => site.Write(next++),
+                    1 => () => site.Write(ino),
+                    2 => () => site.Volume.Rename(ino, $"name{next++}"),
+                    3 => () => site.Volume.Write(next++, $"file{ino}", [1]),
+                    _ => () => Delete(site, ino),
+                };
+                change();
+            }
+
+            if (random.Next(4) > 0)
+                await site.ArchiveAsync();
+            site.Time.Advance(Day);
+            var restore = disk.TakeBackup();
+            _ = await CleanAsync(site, 2 * Day, rewriteBelow: 1 << 20);
+            var (lines, objects) = (await SampleRecords.ListAsync(disk, withNames), ObjectsOf(site, 'a'));
+            restore();
+            forgotten += (await CleanAsync(site, 2 * Day)).ForgottenCount;
+            Assert.That(await SampleRecords.ListAsync(disk, withNames), Is.EqualTo(lines), $"day {day}");
+            Assert.That(ObjectsOf(site, 'a'), hasContainers ? Is.Not.Empty : Is.EqualTo(objects), $"day {day}");
+            Assert.That((await site.ScrubAsync()).Unrepaired, Is.Zero, $"day {day}");
+        }
+
+        Assert.That(forgotten, Is.GreaterThan(5));
+    }
+
+    [Test]
+    public async Task Clean_KilledAtAnyCall_KeepsNamedCopiesAndIsCompletedByTheNext([Values] bool hasContainers)
+    {
+        var site = await BeginAsync("a", hasContainers);
+        var disk = site.Disks['a'];
+        string[] old = ObjectsOf(site, 'a');
+        for (ulong ino = 10; ino < 13; ino++)
+            site.Write(ino);
+        await site.ArchiveAsync();
+        string[] current = [.. ObjectsOf(site, 'a').Except(old)];
+        var restore = disk.TakeBackup();
+        for (int calls = 0; ; calls++)
+        {
+            restore();
+            site.Time.Advance(Day);
+            disk.CallsLeft = calls;
+            var cleaning = CleanAsync(site, default);
+            await ((Task)cleaning).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            disk.CallsLeft = int.MaxValue;
+            Assert.That((await site.ScrubAsync()).Unrepaired, Is.Zero, $"call {calls}");
+            _ = await CleanAsync(site, default);
+            Assert.That(ObjectsOf(site, 'a'), Is.EqualTo(current), $"call {calls}");
+            if (cleaning.Exception?.InnerException is not StoreException)
+            {
+                Assert.That((await cleaning).ForgottenCount, Is.EqualTo(3));
+                break;
+            }
+        }
+    }
+
+    [Test]
+    public async Task Clean_WithoutChanges_ExaminesNoFile()
+    {
+        var site = await BeginAsync("a", hasContainers: false);
+        _ = await CleanAsync(site, Day);
+
+        Assert.That((await CleanAsync(site, Day)).InodeCount, Is.AtMost(1));
+        Assert.That((await CleanAsync(site, Day, isFull: true)).InodeCount, Is.AtLeast(4));
+    }
+
+    [Test]
+    public async Task Clean_AfterATreeWasDeleted_RecordsAllOfIt([Values] bool isOnlyTheFileDue)
+    {
+        var site = await BeginAsync("a", hasContainers: false);
+        InodeRecord[] tree =
+        [
+            SampleRecords.Directory(9000, isOnlyTheFileDue ? 12UL : 1, "d"), SampleRecords.Directory(5000, 9000, "e"),
+            SampleRecords.File(3000, 5000),
+        ];
+        await CatalogueWriter.AppendAsync(site.Disks['a'], Fsid, tree, default, default);
+        var due = new DatedLists(site.Disks['a'], ArchiveKeys.OfVolume(Fsid) + "due/");
+        if (isOnlyTheFileDue)
+            await due.AddAsync(0, 0, ["3000"], default);
+        site.Volume.TouchRoot();
+
+        Assert.That((await CleanAsync(site, Day)).DeletedCount, Is.EqualTo(3));
+    }
+
+    [Test]
+    public async Task Expiry_InALaterPart_IsFollowedByOldAndNewStores([Values] bool hasContainers)
+    {
+        var site = await BeginAsync("ab", hasContainers);
+        string[] old = ObjectsOf(site, 'a');
+        for (ulong ino = 10; ino < 13; ino++)
+            site.Write(ino);
+        _ = await site.RunOnceAsync();
+        site.Time.Advance(Day);
+        _ = await CleanAsync(site, default);
+        (site.Names, site.Disks['c']) = ("abc", new SimulatedStore());
+        _ = await site.InitAsync();
+
+        Assert.That(await site.RunOnceAsync(), string.Join('\n', site.Said));
+        Assert.That(ObjectsOf(site, 'b').Intersect(old), Is.Empty);
+        Assert.That(ObjectsOf(site, 'c'), Is.EqualTo(ObjectsOf(site, 'a')));
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((0, 0)));
+    }
+
+    [Test]
+    public async Task Copy_ThatAnotherInodeNames_IsKept([Values] bool hasContainers)
+    {
+        var site = await BeginAsync("a", hasContainers);
+        var copy = await site.CopyOfAsync(10);
+        site.Volume.Write(70_000, "restored", []);
+        var record = SampleRecords.File(70_000, 1) with { Copy = copy };
+        await CatalogueWriter.AppendAsync(site.Disks['a'], Fsid, [record], default, default);
+        for (ulong ino = 10; ino < 15; ino++)
+        {
+            Delete(site, ino);
+            site.Time.Advance(Day);
+            _ = await CleanAsync(site, default);
+        }
+
+        Assert.That(await SampleRecords.FindAsync(site.Disks['a'], "file10"), Is.Empty);
+        Assert.That(await site.Contents.FindFaultAsync(copy, default), Is.Null);
+    }
+
+    [Test]
+    public async Task Object_WithoutARecord_IsDeletedOnlyIfObsoleteAndOld([Values(0UL, 1UL << 20)] ulong rewriteBelow)
+    {
+        var site = await BeginAsync("a", hasContainers: false);
+        site.Write(20);
+        ulong version = (await site.Volume.FindInodeAsync(20, default))!.DataVersion;
+        string[] obsolete = [ArchiveKeys.OfContents(Fsid, 10, 0), ArchiveKeys.OfContents(Fsid, 30, 1)];
+        foreach (string key in (string[])[.. obsolete, ArchiveKeys.OfContents(Fsid, 20, version), obsolete[1] + ".bak"])
+            await site.Disks['a'].WriteTextAsync(key, "data", default);
+        string[] all = ObjectsOf(site, 'a');
+        for (int day = 0; day < 6; day++)
+        {
+            _ = await CleanAsync(site, 3 * Day, rewriteBelow, isFull: true);
+            Assert.That(ObjectsOf(site, 'a'), Is.EqualTo(day <= 3 ? all : all.Except(obsolete)), $"day {day}");
+            site.Time.Advance(Day);
+        }
+    }
+
+    private static void Delete(SimulatedSite site, ulong ino)
+    {
+        site.Volume.Delete(ino);
+        site.Volume.TouchRoot();
+    }
+
+    private static string[] ObjectsOf(SimulatedSite site, char store) =>
+        [.. site.KeysOf(store).Where(key => PartName.TryParse(key) is null)];
+
+    private static async Task<SimulatedSite> BeginAsync(string stores, bool hasContainers)
+    {
+        var site = await SimulatedSite.BeginAsync(stores, hasContainers);
+        _ = await CleanAsync(site, Day);
+        return site;
+    }
+
+    // Takes away the credit first, with which a catalogue this small would be swept.
+    private static async Task<CleanResult> CleanAsync(
+        SimulatedSite site, TimeSpan keep, ulong rewriteBelow = 0, bool isFull = false)
+    {
+        var store = site.Contents.Store;
+        if (await CleanState.ReadAsync(store, Fsid, default) is { } state)
+            await (state with { Credit = 0 }).WriteAsync(store, Fsid, default);
+        var settings = new CleanSettings(default, keep) { RewriteBelow = rewriteBelow };
+        return await new CatalogueCleaner(site.Volume, store, settings, site.Time) { IsFull = isFull }
+            .CleanAsync(Fsid, isDry: false, null, default);
+    }
+}
