@@ -28,24 +28,34 @@ internal static class RebuildCommand
         };
         var at = TimeOption.Create(
             "Rebuild the state at a time within clean.keepDays, such as 2026-05-01T12:00Z. [default: the latest]");
+        var join = new Option<bool>("--join")
+        {
+            Description = "Take a share of a rebuild that is running on another node of the volume.",
+        };
         var command = new Command(
             "rebuild",
             "Restores all files of a lost volume into a new one, with their names and attributes. File data stays "
             + "offline until it is read. Repeat the command to resume an interrupted rebuild.")
         {
-            into, config, lost, at,
+            into, config, lost, at, join,
         };
         command.SetAction((parse, cancellationToken) => RunAsync(
             parse.GetValue(config),
             parse.GetRequiredValue(into),
             parse.GetValue(lost),
             parse.GetValue(at),
+            parse.GetValue(join),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        string? config, string into, string? lost, DateTimeOffset? at, CancellationToken cancellationToken)
+        string? config,
+        string into,
+        string? lost,
+        DateTimeOffset? at,
+        bool isJoining,
+        CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken, volume: into);
         await session.CombineStoresAsync(cancellationToken);
@@ -70,13 +80,23 @@ internal static class RebuildCommand
         }
 
         VolumeRebuild? rebuild = null;
-        await ProgressLine.RunAsync(() => Describe(rebuild?.Result), async report =>
-        {
-            rebuild = new VolumeRebuild(session.Volume, store, message => report(NameText.Escape(message)));
-            long time = at?.ToUnixTimeSeconds() ?? long.MaxValue;
-            await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.ParallelCount, cancellationToken);
-        });
+        var progress = new RebuildProgress(TimeProvider.System);
+        await ProgressLine.RunAsync(
+            () => $"{Describe(rebuild?.Result ?? new())}; {progress.Describe()}",
+            async report =>
+            {
+                rebuild = new VolumeRebuild(session.Volume, store, message => report(NameText.Escape(message)))
+                {
+                    IsJoining = isJoining,
+                    Progress = progress,
+                };
+                long time = at?.ToUnixTimeSeconds() ?? long.MaxValue;
+                await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.ParallelCount, cancellationToken);
+            },
+            () => progress.Activity);
         Console.WriteLine(Describe(rebuild!.Result));
+        if (isJoining)
+            return rebuild.Result.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
         await AdviseAsync(session, store, cancellationToken);
         bool isWhole = await HasHadFullPassAsync(store, fsid, cancellationToken);
         return isWhole && rebuild.Result is { FaultCount: 0, OutdatedCount: 0 } ? ExitCodes.Success : ExitCodes.Failed;
@@ -117,9 +137,8 @@ internal static class RebuildCommand
         }
     }
 
-    private static string Describe(RebuildResult? result) => result is null
-        ? "Reading the catalogue"
-        : string.Create(
+    private static string Describe(RebuildResult result) =>
+        string.Create(
             CultureInfo.InvariantCulture,
             $"{result.MadeCount} files and directories created ({ByteText.Of(result.Bytes)} in the archive), ")
         + string.Create(

@@ -11,6 +11,8 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// <summary>Checks the existence and length of copies, with one request for each container. Thread-safe.</summary>
 internal sealed class CopyPresence(ContentsArchive contents)
 {
+    private const int MaxContainers = 10_000;
+
     private readonly ConcurrentDictionary<string, StoredObject> _containers = new(StringComparer.Ordinal);
 
     /// <summary>As <see cref="ContentsArchive.IsThereAsync"/>.</summary>
@@ -22,6 +24,8 @@ internal sealed class CopyPresence(ContentsArchive contents)
         {
             found = await new ContainerStore(contents.Store).FindCurrentAsync(copy.Key, cancellationToken)
                 ?? new StoredObject(copy.Key, 0);
+            if (_containers.Count >= MaxContainers)
+                _containers.Clear();
             _containers[copy.Key] = found;
         }
 

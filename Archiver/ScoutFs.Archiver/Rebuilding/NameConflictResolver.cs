@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Generic;
+using System.Threading;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Volumes;
 
@@ -19,7 +20,7 @@ internal sealed class NameConflictResolver
     // A 128 MiB bitmap. A hash collision only causes a name to be checked in the second pass.
     private const int BitCount = 1 << 30;
 
-    private readonly BitArray _seen = new(BitCount);
+    private BitArray? _seen;
     private readonly Dictionary<ulong, (ulong Seq, ulong Ino)> _contested = [];
 
     // By the hash of a folded name that was seen more than once: the hash of its first spelling, or 0 before that.
@@ -36,6 +37,7 @@ internal sealed class NameConflictResolver
     /// <summary>First pass: registers all names of an inode.</summary>
     public void See(InodeRecord record)
     {
+        _seen ??= new BitArray(BitCount);
         foreach (var link in record.Links)
         {
             ulong hash = FoldedHashOf(link);
@@ -43,6 +45,19 @@ internal sealed class NameConflictResolver
             if (_seen[bit])
                 _spellings[hash] = 0;
             _seen[bit] = true;
+        }
+    }
+
+    /// <summary>The first pass for any number of names: takes <see cref="FoldedHashOf"/> of all, ascending.</summary>
+    public void SeeSorted(IEnumerable<ulong> hashes, CancellationToken cancellationToken)
+    {
+        ulong? last = null;
+        foreach (ulong hash in hashes)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (hash == last)
+                _spellings[hash] = 0;
+            last = hash;
         }
     }
 
@@ -76,7 +91,8 @@ internal sealed class NameConflictResolver
 
     private static ulong HashOf(LinkRecord link) => HashOf(link.Directory, link.Name);
 
-    private static ulong FoldedHashOf(LinkRecord link) =>
+    /// <summary>A hash of the directory and the name of a link, whatever its case.</summary>
+    public static ulong FoldedHashOf(LinkRecord link) =>
         HashOf(link.Directory, NameRules.Fold(RecordText.Decode(link.Name)));
 
     // FNV-1a. Mix the directory's inode number first, because such numbers differ as little as characters do.

@@ -29,8 +29,8 @@ internal sealed class RebuildResult
     /// <summary>Files that are missing or outdated because their last change could not be archived.</summary>
     public int OutdatedCount { get; set; }
 
-    /// <summary>Counts a file without a copy.</summary>
-    public void CountEmpty() => Interlocked.Increment(ref _emptyCount);
+    /// <summary>Counts files without a copy.</summary>
+    public void CountEmpty(long count = 1) => Interlocked.Add(ref _emptyCount, count);
 
     /// <summary>Counts an inode.</summary>
     public void Make(ulong bytes)
@@ -39,8 +39,8 @@ internal sealed class RebuildResult
         _ = Interlocked.Add(ref _bytes, (long)bytes);
     }
 
-    /// <summary>Counts an inode that already existed.</summary>
-    public void Find() => Interlocked.Increment(ref _existingCount);
+    /// <summary>Counts inodes that already existed.</summary>
+    public void Find(long count = 1) => Interlocked.Add(ref _existingCount, count);
 
     /// <summary>Counts a path that could not be created.</summary>
     public void Fail() => Interlocked.Increment(ref _faultCount);

@@ -6,7 +6,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Stores;
@@ -16,36 +15,15 @@ namespace ScoutFs.Archiver.Rebuilding;
 
 /// <summary>Re-creates the files of a lost volume from the catalogue. Names and attributes are restored immediately;
 /// file data stays offline until it is read.</summary>
-/// <remarks>
-/// <para>Directories are created first, and are all kept in memory. The other inodes follow in catalogue order, and the
-/// timestamps of directories are set last. The next run resumes an interrupted one: see
-/// <see cref="InodeRestorer.ResumeAsync"/>.</para>
-/// <para>An inode whose parent is not in the catalogue, or whose name another inode has taken, is placed in
-/// "lost+found" under its inode number.</para>
-/// </remarks>
+/// <remarks>Inodes are created in catalogue order, and the attributes of directories are set last. The next run resumes
+/// an interrupted one: see <see cref="RebuildCheckpoints"/> and <see cref="InodeRestorer.ResumeAsync"/>.</remarks>
 internal sealed class VolumeRebuild
 {
-    private const string Lost = "lost+found";
-    private const ulong RootIno = InodeState.RootIno;
-    private const uint DirectoryMode = 0x41c0;
+    private const string Lost = RebuildTree.Lost;
 
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
-    private readonly InodeRestorer _restorer;
-    private readonly CopyPresence _presence;
     private readonly Action<string> _report;
-
-    // Keyed by inode number on the lost volume: the directory's record, and its new inode number.
-    private readonly Dictionary<ulong, InodeRecord> _directories = [];
-    private readonly Dictionary<ulong, ulong> _made = new() { [RootIno] = RootIno };
-    private readonly NameConflictResolver _names = new();
-    private readonly CaseTwins _twins;
-
-    // Something failed that another run may complete.
-    private volatile bool _isRepeatable;
-
-    // Interlocked.
-    private bool _hasLostFiles;
 
     /// <summary>Creates a rebuild into the given volume.</summary>
     /// <param name="volume">The new volume.</param>
@@ -55,14 +33,20 @@ internal sealed class VolumeRebuild
     {
         _volume = volume;
         _store = store;
-        var contents = new ContentsArchive(volume, store, readsBack: false);
-        (_restorer, _presence) = (new InodeRestorer(volume, contents), new CopyPresence(contents));
-        _twins = new CaseTwins(volume);
         _report = report;
     }
 
     /// <summary>The clock of this host.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>It only creates files for a rebuild that another node runs and finishes.</summary>
+    public bool IsJoining { get; init; }
+
+    /// <summary>The least number of inodes between two checkpoints.</summary>
+    public int SliceInodes { get; init; } = 10_000;
+
+    /// <summary>How far it is.</summary>
+    public RebuildProgress Progress { get; init; } = new(TimeProvider.System);
 
     /// <summary>What has been done so far.</summary>
     public RebuildResult Result { get; } = new();
@@ -82,7 +66,8 @@ internal sealed class VolumeRebuild
         var times = new TimeCorrection(clock, Time.GetUtcNow().ToUnixTimeSeconds());
         await SalvageAsync(fsid, catalogue, Skip, cancellationToken);
         await RequireRecordsAsync();
-        await VolumeRecord.AddHeirAsync(_store, fsid, number, cancellationToken);
+        if (!IsJoining)
+            await VolumeRecord.AddHeirAsync(_store, fsid, number, cancellationToken);
 
         // A cleaning that began before that may be deleting copies, but only ones that the catalogue no longer names.
         if (await catalogue.IsOutdatedAsync(cancellationToken))
@@ -91,47 +76,14 @@ internal sealed class VolumeRebuild
             await RequireRecordsAsync();
         }
 
-        var states = ReadAsync().Select(records => InodeHistory.At(records, time)).OfType<InodeRecord>();
-        await foreach (var record in states)
-        {
-            _names.See(record);
-            if (IsDirectory(record))
-                _directories[record.Ino] = record;
-        }
-
-        if (_names.AnyContested)
-        {
-            await foreach (var record in states)
-                _names.Claim(record);
-        }
-
-        byte[]? lostCase = _directories.GetValueOrDefault(RootIno)?.Xattrs?.GetValueOrDefault(VolumeNames.CaseXattr);
-        var rules = (await _volume.GetNamesAsync(cancellationToken)).Shared;
-        await _twins.FindAsync(_names, states, VolumeNames.IgnoresCase(lostCase) ?? rules.IgnoresCase);
-        await RebuildMark.ClearAsync(_store, number, cancellationToken);
-        await PlaceTwinsAsync(RootIno, cancellationToken);
-        foreach (var directory in _directories.Values.OrderBy(directory => directory.Ino))
-            await MakeDirectoryAsync(directory, cancellationToken);
-        var options = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = parallelCount,
-            CancellationToken = cancellationToken,
-        };
-        await Parallel.ForEachAsync(
-            ReadAsync(), options, async (records, cancellation) =>
-            {
-                // A file without names was open when it was deleted.
-                if (InodeHistory.At(records, time) is { Links.Count: > 0 } record && !IsDirectory(record))
-                    await TryMakeAsync(record, cancellation);
-            });
-        foreach (var directory in _directories.Values)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            await DescribeDirectoryAsync(directory, cancellationToken);
-        }
-
+        // A file without names was open when it was deleted.
+        var states = ReadAsync().Select(records => InodeHistory.At(records, time)).OfType<InodeRecord>()
+            .Where(record => record.Links.Count > 0 || RebuildTree.IsDirectory(record));
+        bool isRepeatable = await CreateAsync(fsid, number, states, parallelCount, cancellationToken);
+        if (IsJoining)
+            return;
         await RestoreQuotaAsync(fsid, cancellationToken);
-        await (_isRepeatable
+        await (isRepeatable
             ? RebuildMark.SetIncompleteAsync(_volume, _store, number, cancellationToken)
             : RebuildMark.SetAsync(_volume, _store, number, cancellationToken));
         var losses = times.Apply(await catalogue.ListLossesAsync(cancellationToken));
@@ -151,7 +103,11 @@ internal sealed class VolumeRebuild
             Result.OutdatedCount = unarchived.Listed.Count + unarchived.UnlistedCount;
 
         IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() =>
-            catalogue.ReadInodesAsync(Skip, cancellationToken).Select(times.Apply);
+            catalogue.ReadInodesAsync(Skip, cancellationToken).Select(records =>
+            {
+                Progress.Read();
+                return times.Apply(records);
+            });
 
         async Task RequireRecordsAsync()
         {
@@ -171,6 +127,35 @@ internal sealed class VolumeRebuild
             Result.Fail();
             _report(found.Message);
         }
+    }
+
+    // Returns whether something failed that another run may complete.
+    private async Task<bool> CreateAsync(
+        ulong fsid, ulong number, IAsyncEnumerable<InodeRecord> states, int parallelCount, CancellationToken end)
+    {
+        using var plan = new RebuildPlan(fsid, SliceInodes);
+        using var tree = new RebuildTree(_volume, Result, _report);
+        await tree.ReadAsync(states, plan.Add, end);
+        var contents = new ContentsArchive(_volume, _store, readsBack: false);
+        var inodes = new InodeRebuild(_volume, contents, tree, Result, _report);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = parallelCount, CancellationToken = end };
+        await using var slices = new SliceRebuild(
+            states, plan, new RebuildCheckpoints(_volume, plan), tree, inodes, Result, Progress, options);
+        await slices.BeginAsync(end);
+        var sharing = new RebuildSharing(_store, number, plan, Time, _report);
+        if (IsJoining)
+        {
+            await sharing.JoinAsync(slice => slices.CreateAsync(slice, end), end);
+        }
+        else
+        {
+            await RebuildMark.ClearAsync(_store, number, end);
+            await tree.PlaceTwinsAsync(end);
+            await sharing.LeadAsync(slice => slices.CreateAsync(slice, end), end);
+            await slices.FinishAsync(end);
+        }
+
+        return inodes.IsRepeatable;
     }
 
     // Adds what the copies themselves say of the files in lost parts.
@@ -219,153 +204,6 @@ internal sealed class VolumeRebuild
                 Result.Fail();
                 _report($"The quota rule \"{rule}\" cannot be restored: {exception.Message}");
             }
-        }
-    }
-
-    // On the lost volume. The limit ends a cycle of records from different times.
-    private string PathOf(LinkRecord link)
-    {
-        var names = new Stack<string>();
-        for (LinkRecord? next = link; next is not null && names.Count <= _directories.Count;)
-        {
-            names.Push(RecordText.Decode(next.Name));
-            next = _directories.GetValueOrDefault(next.Directory)?.Links is [var above, ..] ? above : null;
-        }
-
-        return string.Join('/', names);
-    }
-
-    private static bool IsDirectory(InodeRecord record) =>
-        new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
-
-    // Creates missing ancestors first, without recursion, so that any depth works.
-    private async Task MakeDirectoryAsync(InodeRecord directory, CancellationToken cancellationToken)
-    {
-        var chain = new Stack<InodeRecord>();
-        for (InodeRecord? next = directory; next is not null && !_made.ContainsKey(next.Ino) && !chain.Contains(next);)
-        {
-            chain.Push(next);
-            next = next.Links is [var name, ..] ? _directories.GetValueOrDefault(name.Directory) : null;
-        }
-
-        while (chain.TryPop(out var next))
-        {
-            var link = next.Links is [var first, ..] ? first : null;
-            var (parent, name) = await FindPlaceAsync(next, link, cancellationToken);
-            var (ino, isNew) = await CreateDirectoryAsync(parent, name, next, cancellationToken);
-            _made[next.Ino] = ino;
-            await PlaceTwinsAsync(next.Ino, cancellationToken);
-            if (isNew)
-                Result.Make(0);
-            else
-                Result.Find();
-        }
-    }
-
-    private Task PlaceTwinsAsync(ulong directory, CancellationToken cancellationToken) => _twins.PlaceAsync(
-        directory,
-        _made[directory],
-        record => !_made.ContainsKey(record.Ino),
-        (link, notice) => _report($"{PathOf(link)}: {notice}"),
-        cancellationToken);
-
-    private async Task<(ulong Ino, bool IsNew)> CreateDirectoryAsync(
-        ulong parent, string name, InodeRecord record, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await _twins.CreateAsync(parent, name, record, cancellationToken);
-        }
-        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
-        {
-            throw new VolumeCallException(
-                exception.Fault, $"Cannot create the directory {name}: {exception.Message}", exception);
-        }
-    }
-
-    private async Task<(ulong Directory, string Name)> FindPlaceAsync(
-        InodeRecord record, LinkRecord? link, CancellationToken cancellationToken)
-    {
-        if (link is not null && _names.Holds(record, link) && _made.TryGetValue(link.Directory, out ulong directory))
-            return (directory, RecordText.Decode(link.Name));
-        var lost = new InodeRecord { Ino = 0, Time = 0, Mode = DirectoryMode };
-        (directory, _) = await CreateDirectoryAsync(RootIno, Lost, lost, cancellationToken);
-        return (directory, record.Ino.ToString(CultureInfo.InvariantCulture));
-    }
-
-    private async Task TryMakeAsync(InodeRecord record, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await MakeAsync(record, cancellationToken);
-        }
-        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
-        {
-            Result.Fail();
-            if (exception.Fault != VolumeFault.Changed)
-                _isRepeatable = true;
-            _report($"Inode {record.Ino} of the lost volume, {PathOf(record.Links[0])}: {exception.Message}");
-        }
-    }
-
-    private async Task MakeAsync(InodeRecord record, CancellationToken cancellationToken)
-    {
-        // Skip the names that other inodes have taken, and keep the rest.
-        var held = record.Links.Where(link => _names.Holds(record, link)).ToList();
-        var (directory, name) = await FindPlaceAsync(record, held.FirstOrDefault(), cancellationToken);
-        var (ino, isNew) = await _twins.CreateAsync(directory, name, record, cancellationToken);
-        var progress = isNew ? RestoreProgress.Created : await _restorer.ResumeAsync(ino, record, cancellationToken);
-        if (progress == RestoreProgress.Foreign)
-            throw new VolumeCallException(VolumeFault.Changed, "Another file has this name, and stays as it is.");
-        string path = PathOf(held.FirstOrDefault() ?? record.Links[0]);
-        if (record.Copy is null && record.Size > 0 && new InodeState { Ino = ino, Mode = record.Mode }.IsFile)
-        {
-            Result.CountEmpty();
-            _report($"{path} has no copy, so it is restored empty.");
-        }
-
-        if (record.Copy is { } copy && !await _presence.IsThereAsync(copy, cancellationToken))
-        {
-            Result.Fail();
-            _report($"{path} cannot be read: {copy.Key} is missing or truncated. Restore that object from a backup.");
-            if (!Interlocked.Exchange(ref _hasLostFiles, true))
-                await KnownLosses.TryNoteLostFileAsync(_volume, _store, cancellationToken);
-        }
-
-        if (progress == RestoreProgress.Done)
-        {
-            Result.Find();
-            return;
-        }
-
-        foreach (var link in held.Skip(1))
-        {
-            var (otherDirectory, otherName) = await FindPlaceAsync(record, link, cancellationToken);
-            await _volume.LinkAsync(ino, otherDirectory, otherName, cancellationToken);
-        }
-
-        bool hasSize = progress == RestoreProgress.Sized;
-        if (await _restorer.CompleteAsync(ino, record, hasSize, cancellationToken) is { } damage)
-        {
-            Result.Fail();
-            _report($"{path} cannot be read until its map is restored from a backup: {damage}");
-        }
-
-        Result.Make(record.Copy?.Size ?? 0);
-    }
-
-    private async Task DescribeDirectoryAsync(InodeRecord directory, CancellationToken cancellationToken)
-    {
-        try
-        {
-            _ = await _restorer.CompleteAsync(_made[directory.Ino], directory, hasSize: false, cancellationToken);
-        }
-        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
-        {
-            Result.Fail();
-            _isRepeatable = true;
-            string path = directory.Links is [var link, ..] ? PathOf(link) : "/";
-            _report($"Directory {directory.Ino} of the lost volume, {path}: {exception.Message}");
         }
     }
 }

@@ -533,10 +533,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     {
         lock (_mutex)
         {
-            string name = RecordText.Encode(Get(ino).Name);
-            if (ino == RootIno)
-                return Task.FromResult<IReadOnlyList<LinkRecord>>([]);
-            return Task.FromResult<IReadOnlyList<LinkRecord>>([new LinkRecord { Directory = RootIno, Name = name }]);
+            var link = new LinkRecord { Directory = RootIno, Name = RecordText.Encode(Get(ino).Name) };
+            return Task.FromResult<IReadOnlyList<LinkRecord>>(ino == RootIno ? [] : [link]);
         }
     }
 
@@ -652,16 +650,19 @@ internal sealed class SimulatedVolume : IArchiveVolume
     }
 
     // Names are unique on the whole volume, which has no hierarchy.
-    public Task<(ulong Ino, bool IsNew)> CreateAsync(
+    public Func<ulong, string, Task> Creating { get; set; } = (_, _) => Task.CompletedTask;
+
+    public async Task<(ulong Ino, bool IsNew)> CreateAsync(
         ulong directory, string name, InodeRecord record, CancellationToken cancellationToken)
     {
+        await Creating(directory, name);
         lock (_mutex)
         {
             if (_inodes.Values.FirstOrDefault(inode => inode.Name == name) is { } old)
-                return Task.FromResult((old.Ino, false));
+                return (old.Ino, false);
             ulong ino = Math.Max(_inodes.Keys.LastOrDefault(), 99) + 1;
             _inodes[ino] = Touch(new Inode { Ino = ino, Name = name, Mode = record.Mode & 0xf1c0 });
-            return Task.FromResult((ino, true));
+            return (ino, true);
         }
     }
 

@@ -1,0 +1,113 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Health;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Rebuilding;
+
+/// <summary>Re-creates single inodes of a lost volume, and reports their faults. Thread-safe.</summary>
+internal sealed class InodeRebuild(
+    IArchiveVolume volume, ContentsArchive contents, RebuildTree tree, RebuildResult result, Action<string> report)
+{
+    private readonly InodeRestorer _restorer = new(volume, contents);
+    private readonly CopyPresence _presence = new(contents);
+    private volatile bool _isRepeatable;
+
+    // Interlocked.
+    private bool _hasLostFiles;
+
+    /// <summary>Something failed that another run may complete.</summary>
+    public bool IsRepeatable => _isRepeatable;
+
+    /// <summary>Creates or completes an inode. Only the failure of a directory or of the mount is thrown.</summary>
+    public async Task TryMakeAsync(InodeRecord record, CancellationToken cancellationToken)
+    {
+        if (RebuildTree.IsDirectory(record))
+        {
+            _ = await tree.MakeDirectoryAsync(record.Ino, cancellationToken);
+            return;
+        }
+
+        foreach (var link in record.Links)
+            _ = await tree.MakeDirectoryAsync(link.Directory, cancellationToken);
+        try
+        {
+            await MakeAsync(record, cancellationToken);
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            result.Fail();
+            if (exception.Fault != VolumeFault.Changed)
+                _isRepeatable = true;
+            report($"Inode {record.Ino} of the lost volume, {tree.PathOf(record.Links[0])}: {exception.Message}");
+        }
+    }
+
+    private async Task MakeAsync(InodeRecord record, CancellationToken cancellationToken)
+    {
+        // Skip the names that other inodes have taken, and keep the rest.
+        var held = record.Links.Where(link => tree.Names.Holds(record, link)).ToList();
+        var (directory, name) = await tree.FindPlaceAsync(record, held.FirstOrDefault(), cancellationToken);
+        var (ino, isNew) = await tree.Twins.CreateAsync(directory, name, record, cancellationToken);
+        var progress = isNew ? RestoreProgress.Created : await _restorer.ResumeAsync(ino, record, cancellationToken);
+        if (progress == RestoreProgress.Foreign)
+            throw new VolumeCallException(VolumeFault.Changed, "Another file has this name, and stays as it is.");
+        if (record.Copy is null && record.Size > 0 && new InodeState { Ino = ino, Mode = record.Mode }.IsFile)
+        {
+            result.CountEmpty();
+            report($"{Path()} has no copy, so it is restored empty.");
+        }
+
+        if (record.Copy is { } copy && !await _presence.IsThereAsync(copy, cancellationToken))
+        {
+            result.Fail();
+            report($"{Path()} cannot be read: {copy.Key} is missing or truncated. Restore that object from a backup.");
+            if (!Interlocked.Exchange(ref _hasLostFiles, true))
+                await KnownLosses.TryNoteLostFileAsync(volume, contents.Store, cancellationToken);
+        }
+
+        if (progress == RestoreProgress.Done)
+        {
+            result.Find();
+            return;
+        }
+
+        foreach (var link in held.Skip(1))
+        {
+            var (otherDirectory, otherName) = await tree.FindPlaceAsync(record, link, cancellationToken);
+            await volume.LinkAsync(ino, otherDirectory, otherName, cancellationToken);
+        }
+
+        bool hasSize = progress == RestoreProgress.Sized;
+        if (await _restorer.CompleteAsync(ino, record, hasSize, cancellationToken) is { } damage)
+        {
+            result.Fail();
+            report($"{Path()} cannot be read until its map is restored from a backup: {damage}");
+        }
+
+        result.Make(record.Copy?.Size ?? 0);
+
+        string Path() => tree.PathOf(held.FirstOrDefault() ?? record.Links[0]);
+    }
+
+    /// <summary>Gives a directory its attributes, after all its entries were created.</summary>
+    public async Task DescribeDirectoryAsync(InodeRecord directory, CancellationToken cancellationToken)
+    {
+        ulong? made = await tree.MakeDirectoryAsync(directory.Ino, cancellationToken);
+        try
+        {
+            _ = await _restorer.CompleteAsync(made!.Value, directory, hasSize: false, cancellationToken);
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            result.Fail();
+            _isRepeatable = true;
+            string path = directory.Links is [var link, ..] ? tree.PathOf(link) : "/";
+            report($"Directory {directory.Ino} of the lost volume, {path}: {exception.Message}");
+        }
+    }
+}

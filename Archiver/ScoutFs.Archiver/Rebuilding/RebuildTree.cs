@@ -1,0 +1,205 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Scratch;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Rebuilding;
+
+/// <summary>Decides where the inodes of a rebuild go, and creates each directory when it is first needed. Thread-safe
+/// after <see cref="PlaceTwinsAsync"/>.</summary>
+/// <remarks>A place depends only on the catalogue, so every run and every node chooses the same. An inode whose parent
+/// is not in the catalogue, or whose name another inode has taken, is placed in "lost+found" under its inode number.
+/// </remarks>
+internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, Action<string> report) : IDisposable
+{
+    /// <summary>The directory of inodes without a place.</summary>
+    public const string Lost = "lost+found";
+
+    private const ulong RootIno = InodeState.RootIno;
+    private const uint DirectoryMode = 0x41c0;
+    private const int MaxRecent = 100_000;
+
+    // New inode numbers of recently used directories, by their old ones.
+    private readonly ConcurrentDictionary<ulong, ulong> _recent = new();
+
+    // Guards the creation of directories, the new numbers in the table, and _missCount.
+    private readonly SemaphoreSlim _mutex = new(1);
+    private long _missCount;
+    private bool _hasPlacedTwins;
+
+    /// <summary>All directories.</summary>
+    public DirectoryTable Directories { get; } = new();
+
+    /// <summary>Which inode has each name.</summary>
+    public NameConflictResolver Names { get; } = new();
+
+    /// <summary>Creates the inodes.</summary>
+    public CaseTwins Twins { get; } = new(volume);
+
+    /// <summary>Whether a record is that of a directory.</summary>
+    public static bool IsDirectory(InodeRecord record) =>
+        new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
+
+    /// <summary>Reads the state of all inodes, in up to three passes.</summary>
+    /// <param name="states">One record of each inode, ascending.</param>
+    /// <param name="see">Receives each of them once.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task ReadAsync(
+        IAsyncEnumerable<InodeRecord> states, Action<InodeRecord> see, CancellationToken cancellationToken)
+    {
+        using var hashes = new ScratchSort<ulong>(
+            Comparer<ulong>.Default, (writer, hash) => writer.Write(hash), reader => reader.ReadUInt64());
+        await foreach (var record in states.WithCancellation(cancellationToken))
+        {
+            see(record);
+            foreach (var link in record.Links)
+                hashes.Add(NameConflictResolver.FoldedHashOf(link), sizeof(ulong));
+            if (IsDirectory(record))
+                Directories.Add(record);
+        }
+
+        Directories.Seal();
+        Names.SeeSorted(hashes.Read(), cancellationToken);
+        if (Names.AnyContested)
+        {
+            await foreach (var record in states.WithCancellation(cancellationToken))
+                Names.Claim(record);
+        }
+
+        byte[]? lostCase = Directories.Find(RootIno)?.Xattrs?.GetValueOrDefault(VolumeNames.CaseXattr);
+        var rules = (await volume.GetNamesAsync(cancellationToken)).Shared;
+        await Twins.FindAsync(Names, states, VolumeNames.IgnoresCase(lostCase) ?? rules.IgnoresCase);
+    }
+
+    /// <summary>Creates the names that differ only in case, once, before any other: their order matters.</summary>
+    public async Task PlaceTwinsAsync(CancellationToken cancellationToken)
+    {
+        if (_hasPlacedTwins)
+            return;
+        await PlaceTwinsInAsync(RootIno, RootIno, cancellationToken);
+        foreach (ulong directory in Names.TwinDirectories.Order())
+            _ = await MakeDirectoryAsync(directory, cancellationToken);
+        _hasPlacedTwins = true;
+    }
+
+    /// <summary>Finds or creates a directory and its ancestors.</summary>
+    /// <returns>Its new inode number; null if the catalogue does not have it.</returns>
+    public async ValueTask<ulong?> MakeDirectoryAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        if (_recent.TryGetValue(ino, out ulong known))
+            return known;
+        await _mutex.WaitAsync(cancellationToken);
+        try
+        {
+            foreach (var next in ListMissing(ino))
+            {
+                var (parent, name) = next.Links is [var link, ..] && Names.Holds(next, link)
+                    && FindMade(link.Directory) is { } above
+                        ? (above, RecordText.Decode(link.Name))
+                        : await FindLostPlaceAsync(next, cancellationToken);
+                var (made, isNew) = await CreateDirectoryAsync(parent, name, next, cancellationToken);
+                Directories.SetMade(next.Ino, made);
+                await PlaceTwinsInAsync(next.Ino, made, cancellationToken);
+                if (isNew)
+                    result.Make(0);
+                else
+                    result.Find();
+            }
+
+            if (++_missCount % MaxRecent == 0)
+                _recent.Clear();
+            return FindMade(ino) is { } found ? _recent[ino] = found : null;
+        }
+        finally
+        {
+            _ = _mutex.Release();
+        }
+    }
+
+    /// <summary>The new directory and the name for a link that an inode holds.</summary>
+    public async Task<(ulong Directory, string Name)> FindPlaceAsync(
+        InodeRecord record, LinkRecord? link, CancellationToken cancellationToken) =>
+        link is not null && await MakeDirectoryAsync(link.Directory, cancellationToken) is { } directory
+            ? (directory, RecordText.Decode(link.Name))
+            : await FindLostPlaceAsync(record, cancellationToken);
+
+    /// <summary>The path of a link on the lost volume.</summary>
+    public string PathOf(LinkRecord link)
+    {
+        var names = new Stack<string>();
+        var seen = new HashSet<ulong>();
+        for (LinkRecord? next = link; next is not null && seen.Add(next.Directory);)
+        {
+            names.Push(RecordText.Decode(next.Name));
+            next = Directories.Find(next.Directory)?.Links is [var above, ..] ? above : null;
+        }
+
+        return string.Join('/', names);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Directories.Dispose();
+        _mutex.Dispose();
+    }
+
+    private ulong? FindMade(ulong ino) => ino == RootIno ? RootIno : Directories.FindMade(ino);
+
+    // Ancestors first. There is no recursion, so any depth works.
+    private Stack<InodeRecord> ListMissing(ulong ino)
+    {
+        var chain = new Stack<InodeRecord>();
+        var seen = new HashSet<ulong>();
+        while (FindMade(ino) is null && Directories.Find(ino) is { } next)
+        {
+            if (!seen.Add(ino))
+            {
+                // Records from different times form a cycle. Its lowest inode goes to lost+found.
+                ulong lowest = chain.Select(one => one.Ino).TakeWhile(other => other != next.Ino).Append(ino).Min();
+                while (chain.Peek().Ino != lowest)
+                    _ = chain.Pop();
+                break;
+            }
+
+            chain.Push(next);
+            ino = next.Links is [var link, ..] ? link.Directory : RootIno;
+        }
+
+        return chain;
+    }
+
+    private Task PlaceTwinsInAsync(ulong directory, ulong made, CancellationToken cancellation) => Twins.PlaceAsync(
+        directory,
+        made,
+        record => FindMade(record.Ino) is null,
+        (link, notice) => report($"{PathOf(link)}: {notice}"),
+        cancellation);
+
+    private async Task<(ulong Ino, bool IsNew)> CreateDirectoryAsync(
+        ulong parent, string name, InodeRecord record, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Twins.CreateAsync(parent, name, record, cancellationToken);
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            throw new VolumeCallException(
+                exception.Fault, $"Cannot create the directory {name}: {exception.Message}", exception);
+        }
+    }
+
+    private async Task<(ulong, string)> FindLostPlaceAsync(InodeRecord record, CancellationToken cancellationToken)
+    {
+        var lost = new InodeRecord { Ino = 0, Time = 0, Mode = DirectoryMode };
+        var (directory, _) = await CreateDirectoryAsync(RootIno, Lost, lost, cancellationToken);
+        return (directory, record.Ino.ToString(CultureInfo.InvariantCulture));
+    }
+}
