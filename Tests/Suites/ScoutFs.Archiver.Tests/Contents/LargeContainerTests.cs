@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
@@ -18,6 +19,30 @@ internal sealed class LargeContainerTests
     {
         var site = await MakeAsync("a", format: 3);
         Assert.That(LargestOf(site, 'a'), Has.Length.InRange(15 << 20, 16 << 20));
+    }
+
+    [Test]
+    public async Task Container_Above16MiB_IsReplicatedRepairedRepackedAndRecalled()
+    {
+        var site = await MakeAsync("ab", format: 4);
+        Assert.That(LargestOf(site, 'b'), Has.Length.GreaterThan(32 << 20));
+        _ = await site.ReleaseAsync();
+        _ = await site.RunOnceAsync();
+        LargestOf(site, 'a')[33 << 20] ^= 1;
+        LargestOf(site, 'b')[16 << 20] ^= 1;
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((2L, 2L)));
+        Assert.That(LargestOf(site, 'a').AsSpan().SequenceEqual(LargestOf(site, 'b')));
+
+        Array.ForEach(All[..19], site.Volume.Delete);
+        await site.CleanAsync();
+        Assert.That(await site.ReplicateAsync());
+        Assert.That(LargestOf(site, 'b'), Has.Length.InRange((16 << 20) + 1, 17 << 20));
+        site.Disks['a'].CallsLeft = 0;
+        foreach (ulong ino in All[19..])
+        {
+            Assert.That(site.Volume.Read(ino), Is.Null);
+            Assert.That((await site.RecallAsync(ino)).AsSpan().SequenceEqual(DataOf(ino)));
+        }
     }
 
     [Test]
