@@ -1,5 +1,8 @@
 using System;
+using System.Collections.Generic;
+using System.IO;
 using System.Linq;
+using System.Text.Json.Nodes;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Testing.Syscalls;
 using ScoutFs.Volume.Primitives;
@@ -27,6 +30,15 @@ internal sealed class Administrator(
     {
         site.ReplaceVolume();
         Initialize();
+        if (!prng.OneIn(2))
+            return;
+
+        // An empty archive of format 3 differs only in its mark.
+        site.Log.Note("begin with archive format 3");
+        string path = site.Stores[0].PathOf("scoutfs-archive.json");
+        var mark = JsonNode.Parse(File.ReadAllText(path))!;
+        mark["format"] = Math.Min(3, (int)mark["format"]!);
+        File.WriteAllText(path, mark.ToJsonString());
     }
 
     public void ChangePolicy()
@@ -86,6 +98,23 @@ internal sealed class Administrator(
         site.Configure(Policy with { Releases = true });
         site.Probe.Sync();
         Interrupt(site.Archiver("run", "--once"), prng.Milliseconds(2500));
+    }
+
+    /// <summary>Kills the conversion of the catalogue, and then a cleaning, soon after each has written a part.
+    /// </summary>
+    public void InterruptCompaction()
+    {
+        site.Probe.Sync();
+        foreach (string command in new[] { "upgrade", "clean" })
+        {
+            var before = ListParts().ToList();
+            var process = site.Archiver(command);
+            process.WaitUntil(() => ListParts().Except(before).Any());
+            Interrupt(process, prng.Milliseconds(60));
+        }
+
+        IEnumerable<string> ListParts() =>
+            site.Stores[0].ListKeys().Where(key => key.Contains("/catalogue/", StringComparison.Ordinal));
     }
 
     /// <summary>Damages one copy each of two files that have their data elsewhere: online, or in another store.

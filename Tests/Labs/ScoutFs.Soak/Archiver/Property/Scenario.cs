@@ -52,6 +52,7 @@ internal sealed class Scenario
             "chores",
             (Features.None, _administrator.ReleaseByHand),
             (Features.Kills, _administrator.InterruptArchiving),
+            (Features.Kills, _administrator.InterruptCompaction),
             (Features.Damage, _administrator.DamageCopies),
             (Features.Stores, _administrator.ChangeStores));
         var drill = new Drill(site, _model, _oracle, editor, _administrator, _prng.Fork("drills"));
