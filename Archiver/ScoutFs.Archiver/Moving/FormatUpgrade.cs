@@ -31,7 +31,8 @@ internal static class FormatUpgrade
         {
             throw new StoreException(
                 $"The archive {store.Name} was not upgraded, because {(isOnline ? "older " : "")}archivers are using "
-                + $"it: {string.Join(", ", running)}. {(isOnline ? "Upgrade or stop" : "Stop")} them, and repeat the command.");
+                + $"it: {string.Join(", ", running)}. {(isOnline ? "Upgrade or stop" : "Stop")} them, and repeat "
+                + "the command.");
         }
 
         // The first store decides what archivers write, so it comes last.

@@ -259,9 +259,7 @@ public sealed partial class Transaction
         OverrunBlocks = Math.Max(OverrunBlocks, used - budget.Needed);
         while ((error = await WriteAndSendAsync(data, isCheckpoint)) != FsError.None)
         {
-            if (IsIsolated || (isCheckpoint && error == FsError.Unsupported))
-                break;
-            if (!await DelayRetryAsync(error))
+            if (IsIsolated || (isCheckpoint && error == FsError.Unsupported) || !await DelayRetryAsync(error))
                 break;
             if (await data.Task != FsError.None)
                 data = StartDataFlush();
