@@ -37,6 +37,9 @@ internal static class BlockTable
         using var writer = new BinaryWriter(new MemoryStream(member));
         int fieldBytes = (blocks.Count * EntryBytes) + sizeof(uint);
         writer.Write(GzipWithExtra);
+
+        // The gzip time is random, so that a repeated merge never reuses a key, which may have a tombstone.
+        RandomNumberGenerator.Fill(member.AsSpan(4, sizeof(uint)));
         writer.Write((ushort)(fieldBytes + 4));
         writer.Write("SI"u8);
         writer.Write((ushort)fieldBytes);

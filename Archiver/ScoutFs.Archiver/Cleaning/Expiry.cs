@@ -47,6 +47,9 @@ internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fs
     /// <summary>The counts so far.</summary>
     public required CleanResult Result { get; init; }
 
+    /// <summary>False: deleted inodes keep their records as they are.</summary>
+    public bool RecordsDeletions { get; set; } = true;
+
     /// <summary>Begins a step. The first also takes over what earlier cleanings have failed to delete.</summary>
     /// <param name="isDense">The step has all inodes of a range, so it can tell which containers are sparse.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -88,7 +91,7 @@ internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fs
         var presence = await _census.FindAsync(last.Ino, cancellationToken);
 
         // Look the inode up again before recording an unlisted one as deleted.
-        if (!last.IsGone && (presence == InodePresence.Unlinked || (presence == InodePresence.Absent
+        if (RecordsDeletions && !last.IsGone && (presence == InodePresence.Unlinked || (presence == InodePresence.Absent
             && await volume.FindInodeAsync(last.Ino, cancellationToken) is null))
             && !await _replaced.ContainsAsync(last, cancellationToken))
         {

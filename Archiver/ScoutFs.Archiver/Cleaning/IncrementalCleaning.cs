@@ -38,8 +38,10 @@ internal sealed class IncrementalCleaning(
     private const long Immediately = long.MinValue / 2;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxDeletionDelay = TimeSpan.FromMinutes(1);
 
     private readonly DatedLists _due = new(store, ArchiveKeys.OfVolume(fsid) + "due/");
+    private readonly long _started = time.GetTimestamp();
 
     /// <summary>Merges the batches that it appends.</summary>
     public required CatalogueMerger Merger { get; init; }
@@ -82,6 +84,7 @@ internal sealed class IncrementalCleaning(
     /// <summary>Takes slices of an unfinished sweep until none is free.</summary>
     public async Task<bool> TryHelpAsync(CancellationToken cancellationToken)
     {
+        expiry.RecordsDeletions = false;
         string? id = (await CleanState.ReadAsync(store, fsid, cancellationToken))?.Sweep;
         var passes = await SharedPass.ListAsync(store, fsid, Kind, time, cancellationToken);
         return passes.FirstOrDefault(one => one.Id == id) is not { } pass
@@ -188,6 +191,9 @@ internal sealed class IncrementalCleaning(
     {
         while (low <= high)
         {
+            // A restore needs one deletion time for a tree, and none before the tree existed. So the deletions that
+            // helpers and later steps find are listed as due, for the next cleaning.
+            expiry.RecordsDeletions &= expiry.IsDry || time.GetElapsedTime(_started) < MaxDeletionDelay;
             ulong end = await catalogue.FindEndAsync(low, InodesOfStep * BytesOfInode, cancellationToken);
             if (!await TryStepAsync(KeyRanges.Between(low, Math.Min(end, high)), isDense: true, cancellationToken))
                 return false;

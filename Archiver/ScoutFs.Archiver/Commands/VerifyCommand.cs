@@ -76,12 +76,17 @@ internal static class VerifyCommand
             }
 
             var repair = new CatalogueRepair(volume, store, number, replicator, Say, time) { Claim = epoch.ClaimAsync };
-            _ = await repair.RunAsync(readsParts: paths.Length == 0 && shared.Pass is null, cancellationToken);
+            bool isIntact = await repair.RunAsync(
+                readsParts: paths.Length == 0 && shared.Pass is null, cancellationToken);
             progress = () => $"{Describe(check.Totals)}. {shared.Pass?.Describe()}";
             totals = paths.Length > 0 ? await WalkAsync() : await shared.RunAsync(positions, cancellationToken);
             if (paths.Length == 0 && totals.Faults > check.FaultCount)
                 report("Other processes of this verification found faults, or left out a store. See their output.");
             totals = totals.Add(new CheckTotals(Faults: repair.RepairedCount, Repaired: repair.RepairedCount));
+
+            // The check reads only the records that it needs, and no index.
+            if (!isIntact && totals.Faults == totals.Repaired)
+                totals = totals.Add(new CheckTotals(Faults: 1));
             if (replicator.ObjectCount > 0)
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
 

@@ -6,7 +6,9 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
@@ -34,7 +36,7 @@ internal sealed class Scrubber(
 
     private readonly IObjectStore _store = contents.Store;
     private readonly CopyRepair _repair = new(volume, fsid, contents);
-    private readonly HashSet<string> _gaps = [];
+    private HashSet<string> _gaps = [];
     private SharedPass? _pass;
     private PassSlice? _slice;
 
@@ -69,7 +71,8 @@ internal sealed class Scrubber(
             return false;
         var passes = await SharedPass.ListAsync(_store, fsid, Kind, time, cancellationToken);
         var found = passes.FirstOrDefault(one => !isNew && ScrubState.Parse(one.Plan.Subject).Started == whole.Started);
-        _pass = found?.Id == _pass?.Id ? _pass : found;
+        if (found?.Id != _pass?.Id)
+            (_pass, _gaps) = (found, []);
         if (_pass is null && !_isLeader())
             return false;
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, time);
@@ -86,12 +89,12 @@ internal sealed class Scrubber(
                 EarlierUnrepaired = whole.Unrepaired,
             };
             Count(isNew ? await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken) : [], "");
+            await CheckIndexAsync(catalogue.Parts, cancellationToken);
             foreach (var old in passes)
                 await old.DeleteAsync(cancellationToken);
             var work = (_state.ToText(), _state.NextIno, await catalogue.SliceAsync(_state.NextIno, cancellationToken));
             _pass = await SharedPass.BeginAsync(_store, fsid, Kind, work, time, cancellationToken);
             await _state.WriteAsync(_store, fsid, cancellationToken);
-            _gaps.Clear();
         }
 
         _online = new OnlineScrub(volume, contents, limit, report);
@@ -112,6 +115,22 @@ internal sealed class Scrubber(
 
         await SumUpAsync(cancellationToken);
         return hasMore;
+    }
+
+    // The slices read only records. The standing problem starts a repair.
+    private async Task CheckIndexAsync(IEnumerable<string> parts, CancellationToken cancellationToken)
+    {
+        var first = StoreSet.Of(_store).First;
+        foreach (string part in parts)
+        {
+            // A merge may have replaced it since it was listed.
+            if (PartName.Of(part) is not { IsIndexed: true, Range.HighIno: > KeyRanges.LastIno }
+                || await GzipObjects.IsIntactAsync(first, part, cancellationToken)
+                || await first.FindLengthAsync(part, cancellationToken) is null)
+                continue;
+            string damage = $"{part} in {first.Name} is damaged. Run \"scoutfs-archiver verify\".";
+            await StandingProblems.ReportAsync(_store, fsid, CatalogueRepair.Problem, damage, cancellationToken);
+        }
     }
 
     // Returns whether the slice is finished.

@@ -36,12 +36,14 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, IObjectStore store, 
         var oldest = _leases.Where(lease => (lease.Volume ?? fsid) == fsid).MinBy(lease => lease.Seq);
         if (oldest is not null)
             await ScanAsync(oldest.Seq, cancellationToken);
-        if (isDry || _leases.Count == 0)
+
+        // Another cleaner learns of a newly borrowed copy only from its own lease.
+        if (isDry || _leases.Count == 0 || _copies.Count > 0)
             return;
 
         // A crash must not bring back a borrowed tag that the scan saw replaced.
         await volume.SyncAsync(cancellationToken);
-        foreach (var lease in _leases.Where(lease => _copies.Count == 0 || lease.Seq != oldest!.Seq))
+        foreach (var lease in _leases)
             await store.DeleteAsync(lease.Key, cancellationToken);
     }
 

@@ -45,6 +45,7 @@ internal sealed class SharedCheck(IObjectStore store, ulong fsid, ArchiveCheck c
     public async Task<CheckTotals> RunAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
         await using var snapshot = await CatalogueSnapshot.TakeAsync(store, fsid, KeyRanges.None, cancellationToken);
+        bool isResumed = Pass is not null;
         if ((Pass ??= await TryBeginAsync(snapshot, cancellationToken)) is not { } pass)
         {
             await check.RunAsync(positions, cancellationToken);
@@ -88,7 +89,9 @@ internal sealed class SharedCheck(IObjectStore store, ulong fsid, ArchiveCheck c
             .Aggregate(check.Totals.Add(recorded, -1), (sum, one) => sum.Add(one));
         if (all.OmitsStore && !check.Totals.OmitsStore)
             all = all with { Faults = all.Faults + 1 };
-        if (pass.Plan.Subject == HadLosses || all.Copies == check.CountCopies)
+
+        // While a pass was interrupted, losses may have been found in slices that were done.
+        if ((pass.Plan.Subject == HadLosses && !isResumed) || all.Copies == check.CountCopies)
             await check.RecordOutcomeAsync(all, cancellationToken);
         await check.NoteTimeAsync(all, cancellationToken);
         return all;

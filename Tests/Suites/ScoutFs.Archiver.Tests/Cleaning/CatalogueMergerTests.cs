@@ -93,6 +93,35 @@ internal sealed class CatalogueMergerTests
         Assert.That(await SampleRecords.FindAsync(_site.Disks['b'], "file11"), Is.EqualTo([11UL]));
     }
 
+    // Replication deletes a part whose key has a tombstone.
+    [Test]
+    public async Task Conversion_Repeated_ReusesNoKey()
+    {
+        await BeginAsync("a");
+        var restore = Disk.TakeBackup();
+        _ = await MakeMerger().MergeAsync(default);
+        var first = await CatalogueReader.ListAsync(Disk, Fsid, default);
+        restore();
+
+        _ = await MakeMerger().MergeAsync(default);
+
+        Assert.That(first.Intersect(Disk.Objects.Keys), Is.Empty);
+    }
+
+    [Test]
+    public async Task IndexPart_Corrupt_IsFoundByTheScrubAndRepaired()
+    {
+        await BeginAsync("a");
+        await MergeAsync();
+        var parts = await CatalogueReader.ListAsync(Disk, Fsid, default);
+        Disk.Damage(parts.Last(part => PartName.Of(part).Range.LowIno > KeyRanges.LastIno));
+
+        _ = await _site.ScrubAsync();
+        _ = await _site.RunOnceAsync();
+
+        Assert.That(_site.Said, Has.Some.Contains("index was repaired"));
+    }
+
     [Test]
     public async Task IndexPart_Lost_IsRebuiltWithoutALoss()
     {

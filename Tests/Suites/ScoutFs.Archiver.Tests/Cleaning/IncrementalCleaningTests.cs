@@ -116,6 +116,18 @@ internal sealed class IncrementalCleaningTests
     }
 
     [Test]
+    public async Task Deletion_FoundLateInASweep_IsRecordedByTheNextCleaning()
+    {
+        var site = await BeginAsync("a", hasContainers: false);
+        var disk = site.Disks['a'];
+        await CatalogueWriter.AppendAsync(disk, Fsid, [SampleRecords.File(3000, 12)], default, default);
+        disk.Opening = _ => site.Time.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.That((await CleanAsync(site, Day, isFull: true)).DeletedCount, Is.Zero);
+        Assert.That((await CleanAsync(site, Day)).DeletedCount, Is.EqualTo(1));
+    }
+
+    [Test]
     public async Task Expiry_InALaterPart_IsFollowedByOldAndNewStores([Values] bool hasContainers)
     {
         var site = await BeginAsync("ab", hasContainers);

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Tests.Simulated;
@@ -46,20 +47,23 @@ internal sealed class SharedPassTests
     }
 
     [Test]
-    public async Task Verify_Resumed_SkipsFinishedWorkAndKeepsItsFaults()
+    public async Task Verify_Resumed_SkipsFinishedWorkAndKeepsItsFaults([Values(1, 0)] int faults)
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
         var (store, last) = (site.Contents.Store, await site.CopyOfAsync(12));
         _ = await site.ReleaseAsync();
-        await site.DamageAsync('a', 10);
+        if (faults > 0)
+            await site.DamageAsync('a', 10);
         _ = await SharedPass.BeginAsync(store, Fsid, "verify", ("losses", 0, Ends), site.Time, default);
         site.Disks['a'].Opening = key => _ = key == last.Key ? throw new OperationCanceledException() : 0;
         await Assert.ThatAsync(ResumeAsync, Throws.InstanceOf<OperationCanceledException>());
         site.Disks['a'].Opening = _ => { };
+        if (faults == 0)
+            await KnownLosses.TryNoteLostFileAsync(site.Volume, store, default);
 
         var (all, own) = await ResumeAsync();
 
-        Assert.That((all.Copies, all.Faults, own.Copies, own.Faults), Is.EqualTo((3, 1, 1, 0)));
+        Assert.That((all.Copies, all.Faults, own.Copies, own.Faults), Is.EqualTo((3, faults, 1, 0)));
         Assert.That((await ScrubState.ReadAsync(store, Fsid, default)).HasLostFiles);
         Assert.That((await ResumeAsync()).Own.Copies, Is.EqualTo(3), "a finished pass is not resumed");
 
