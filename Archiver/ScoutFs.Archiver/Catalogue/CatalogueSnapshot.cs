@@ -189,6 +189,32 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
         return ends;
     }
 
+    /// <summary>The same for work on file data. A catalogue that is too small for many ranges is read, and divided by
+    /// the bytes of its copies too. This changes the selection.</summary>
+    public async Task<IReadOnlyList<ulong>> SliceCopiesAsync(ulong first, CancellationToken cancellationToken)
+    {
+        // A slice must pay for its claim, and keep the concurrent reads of one process busy.
+        const int WantedSlices = 48, MinCopies = 16;
+        const long MinBytes = 64 << 20;
+        var ends = new SortedSet<ulong>(await SliceAsync(first, cancellationToken));
+        if (ends.Count >= WantedSlices || !IsIndexed)
+            return [.. ends];
+        await SelectAsync(KeyRanges.Between(first, KeyRanges.LastIno), cancellationToken);
+        var copies = await ReadAsync(_ => { }, cancellationToken).Where(record => record.Copy is { IsMember: false })
+            .Select(record => (record.Ino, Bytes: (double)record.Copy!.Bytes)).Distinct()
+            .ToListAsync(cancellationToken);
+        double wanted = Math.Max(MinBytes, copies.Sum(copy => copy.Bytes) / WantedSlices);
+        var (count, bytes) = (0, 0.0);
+        foreach (var copy in copies.SkipLast(1))
+        {
+            (count, bytes) = (count + 1, bytes + copy.Bytes);
+            if (count >= MinCopies && bytes >= wanted && ends.Add(copy.Ino))
+                (count, bytes) = (0, 0);
+        }
+
+        return [.. ends];
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

@@ -92,7 +92,8 @@ internal sealed class Scrubber(
             await CheckIndexAsync(catalogue.Parts, cancellationToken);
             foreach (var old in passes)
                 await old.DeleteAsync(cancellationToken);
-            var work = (_state.ToText(), _state.NextIno, await catalogue.SliceAsync(_state.NextIno, cancellationToken));
+            var ends = await catalogue.SliceCopiesAsync(_state.NextIno, cancellationToken);
+            var work = (_state.ToText(), _state.NextIno, ends);
             _pass = await SharedPass.BeginAsync(_store, fsid, Kind, work, time, cancellationToken);
             await _state.WriteAsync(_store, fsid, cancellationToken);
         }

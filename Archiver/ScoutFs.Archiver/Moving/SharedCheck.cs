@@ -103,7 +103,7 @@ internal sealed class SharedCheck(IObjectStore store, ulong fsid, ArchiveCheck c
     private async Task<SharedPass?> TryBeginAsync(CatalogueSnapshot snapshot, CancellationToken cancellationToken)
     {
         string subject = await KnownLosses.HasAnyAsync(store, fsid, cancellationToken) ? HadLosses : "";
-        var work = (subject, 0UL, await snapshot.SliceAsync(0, cancellationToken));
+        var work = (subject, 0UL, await snapshot.SliceCopiesAsync(0, cancellationToken));
         try
         {
             foreach (var old in await SharedPass.ListAsync(store, fsid, Kind, time, cancellationToken))

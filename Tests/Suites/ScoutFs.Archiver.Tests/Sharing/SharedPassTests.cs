@@ -77,6 +77,19 @@ internal sealed class SharedPassTests
     }
 
     [Test]
+    public async Task Slices_OfAFewLargeFiles_FollowTheirData()
+    {
+        using var store = new SimulatedStore();
+        _ = await StoreMark.MakeAsync(store, default);
+        var files = Enumerable.Range(101, 48).Select(ino => SampleRecords.File((ulong)ino, 1))
+            .Select(file => file with { Copy = file.Copy! with { Bytes = 1 << 30 } });
+        await CatalogueWriter.AppendAsync(store, Fsid, [.. files], default, default);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, Fsid, KeyRanges.None, default);
+
+        Assert.That(await catalogue.SliceCopiesAsync(0, default), Is.EqualTo([116UL, 132UL, KeyRanges.LastIno]));
+    }
+
+    [Test]
     public async Task Verify_OfSomeFiles_ReadsOnlyTheirCopies()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
