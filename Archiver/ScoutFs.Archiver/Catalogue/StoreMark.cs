@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Threading;
@@ -87,6 +88,16 @@ internal sealed record StoreMark
             // The loss of the mark must not switch the proof off.
             return ProofFormat;
         }
+    }
+
+    /// <summary>Whether a stored mark is that of the same archive, in a later format that this program knows.</summary>
+    public static bool IsUpgrade(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
+    {
+        return Parse(before) is { } old && Parse(after) is { Format: <= CurrentFormat } now
+            && now.Id == old.Id && now.Format > old.Format;
+
+        static StoreMark? Parse(ReadOnlySpan<byte> json) =>
+            StoreTexts.TryParse(Encoding.UTF8.GetString(json), CatalogueJson.Default.StoreMark);
     }
 
     /// <summary>Writes a new mark unless the store has one.</summary>

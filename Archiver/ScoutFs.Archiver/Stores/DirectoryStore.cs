@@ -290,19 +290,18 @@ internal sealed class DirectoryStore : IObjectStore
 
     private void RequireMark()
     {
+        byte[]? known = _mark;
         byte[]? found = ReadMark();
-        if (_mark is null)
-        {
-            _mark = found;
+        if (known.AsSpan().SequenceEqual(found))
             return;
-        }
-
-        if (!_mark.AsSpan().SequenceEqual(found))
+        if (known is not null && !StoreMark.IsUpgrade(known, found))
         {
             throw new StoreException(
                 $"The archive is not in {_root} any more: {(found is null ? "no" : "a different")} archive was found "
                 + "there. Mount its disk.");
         }
+
+        _mark = found;
     }
 
     // Flush the parent even if the directory exists: the process that created it may not have done so.

@@ -24,6 +24,31 @@ internal sealed class StoreAccessTests
         Assert.That(Directory.Exists(path), Is.False);
     }
 
+    [TestCase("same", 4, true)]
+    [TestCase("other", 4, false)]
+    [TestCase("same", 2, false)]
+    [TestCase("same", StoreMark.CurrentFormat + 1, false)]
+    public async Task Directory_WhoseMarkIsReplaced_StaysUsableOnlyAfterAnUpgrade(string id, int format, bool isUsable)
+    {
+        string root = Directory.CreateTempSubdirectory("scoutfs-store-").FullName;
+        try
+        {
+            using var other = new DirectoryStore(root);
+            await new StoreMark { Format = 3, Id = "same" }.WriteAsync(other, default);
+            using var store = new DirectoryStore(root);
+
+            await new StoreMark { Format = format, Id = id }.WriteAsync(other, default);
+
+            await Assert.ThatAsync(
+                () => store.WriteTextAsync("a", "", default),
+                isUsable ? Throws.Nothing : Throws.TypeOf<StoreException>());
+        }
+        finally
+        {
+            Directory.Delete(root, recursive: true);
+        }
+    }
+
     [TestCase("")]
     [TestCase("store")]
     [TestCase("store/volumes")]
