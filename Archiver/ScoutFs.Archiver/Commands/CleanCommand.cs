@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -62,13 +63,21 @@ internal static class CleanCommand
             () => string.Create(CultureInfo.InvariantCulture, $"{result.InodeCount} inodes checked. {result.Phase}"),
             async _ =>
             {
-                result = await cleaner.CleanAsync(number, isDry, begun => result = begun, cancellationToken);
                 var merger = new CatalogueMerger(session.Store, number, cleaner.Damaged, TimeProvider.System)
                 {
                     Progress = text => result.Phase = text,
                 };
-                if (!isDry)
-                    await merger.ContinueAsync(cancellationToken);
+                try
+                {
+                    result = await cleaner.CleanAsync(number, isDry, begun => result = begun, cancellationToken);
+                    if (!isDry)
+                        await merger.ContinueAsync(cancellationToken);
+                }
+                finally
+                {
+                    await CatalogueRepair.RequestAsync(
+                        session.Store, number, isDry ? [] : cleaner.Damaged.Messages, cancellationToken);
+                }
             });
         string which = result.IsIncremental ? "examined" : "in the catalogue";
         Console.WriteLine(string.Create(

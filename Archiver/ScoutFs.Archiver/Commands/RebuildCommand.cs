@@ -96,7 +96,13 @@ internal static class RebuildCommand
             () => progress.Activity);
         Console.WriteLine(Describe(rebuild!.Result));
         if (isJoining)
+        {
+            await Console.Error.WriteLineAsync(
+                "This was only a share. The volume is complete when the command without --join has succeeded; "
+                + "repeat that command if it was interrupted.");
             return rebuild.Result.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        }
+
         await AdviseAsync(session, store, cancellationToken);
         bool isWhole = await HasHadFullPassAsync(store, fsid, cancellationToken);
         return isWhole && rebuild.Result is { FaultCount: 0, OutdatedCount: 0 } ? ExitCodes.Success : ExitCodes.Failed;

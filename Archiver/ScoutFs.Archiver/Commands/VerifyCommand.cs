@@ -67,7 +67,7 @@ internal static class VerifyCommand
                 IsQuick = isQuick,
                 Replicator = replicator,
             };
-            var shared = new SharedCheck(store, number, check, time);
+            var shared = new SharedCheck(store, number, check, time) { Report = report };
             if (resumes)
             {
                 report(await shared.TryResumeAsync(cancellationToken)
@@ -83,6 +83,8 @@ internal static class VerifyCommand
             if (paths.Length == 0 && totals.Faults > check.FaultCount)
                 report("Other processes of this verification found faults, or left out a store. See their output.");
             totals = totals.Add(new CheckTotals(Faults: repair.RepairedCount, Repaired: repair.RepairedCount));
+
+            await CatalogueRepair.RequestAsync(store, number, isIntact ? check.Gaps : [], cancellationToken);
 
             // The check reads only the records that it needs, and no index.
             if (!isIntact && totals.Faults == totals.Repaired)

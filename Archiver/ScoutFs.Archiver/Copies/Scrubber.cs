@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Settings;
@@ -130,7 +129,7 @@ internal sealed class Scrubber(
                 || await first.FindLengthAsync(part, cancellationToken) is null)
                 continue;
             string damage = $"{part} in {first.Name} is damaged. Run \"scoutfs-archiver verify\".";
-            await StandingProblems.ReportAsync(_store, fsid, CatalogueRepair.Problem, damage, cancellationToken);
+            await CatalogueRepair.RequestAsync(_store, fsid, [damage], cancellationToken);
         }
     }
 

@@ -110,6 +110,9 @@ internal sealed class ArchiveCheck
         OmitsStore = _copies?.Unavailable.Count > 0,
     };
 
+    /// <summary>A message for each missing or damaged catalogue part that it has met.</summary>
+    public IEnumerable<string> Gaps => _gaps.Select(gap => $"{gap} Run \"scoutfs-archiver verify\" without a path.");
+
     /// <summary>Checks everything, and records the outcome for <c>status</c>.</summary>
     /// <param name="positions">How far the movers were before this call.</param>
     /// <param name="cancellationToken">Cancels the check. Completed repairs are kept.</param>

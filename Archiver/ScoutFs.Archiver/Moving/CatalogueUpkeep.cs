@@ -118,7 +118,7 @@ internal sealed class CatalogueUpkeep(
     {
         string damage = string.Join(' ', _cleaner.Damaged.Messages);
         report.Say(damage);
-        await StandingProblems.ReportAsync(store, epoch.Number, CatalogueRepair.Problem, damage, cancellationToken);
+        await CatalogueRepair.RequestAsync(store, epoch.Number, [damage], cancellationToken);
         _cleaner.Damaged.Clear();
     }
 

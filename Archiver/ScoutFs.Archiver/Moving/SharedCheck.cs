@@ -28,6 +28,9 @@ internal sealed class SharedCheck(IObjectStore store, ulong fsid, ArchiveCheck c
     /// <summary>The pass, once it has been found or begun.</summary>
     public SharedPass? Pass { get; private set; }
 
+    /// <summary>Is told once that only the slices of other processes are left.</summary>
+    public Action<string>? Report { get; init; }
+
     private string Kind => check.IsQuick ? "verify-quick" : "verify";
 
     /// <summary>Selects the last pass, if it is unfinished and has not paused for too long.</summary>
@@ -55,7 +58,7 @@ internal sealed class SharedCheck(IObjectStore store, ulong fsid, ArchiveCheck c
 
         // The parts of the other stores belong to the first slice.
         var recorded = new CheckTotals();
-        bool hasBegun = false;
+        bool hasBegun = false, hasWaited = false;
         while (!pass.IsDone)
         {
             await using var slice = await pass.TryTakeAsync(cancellationToken);
@@ -65,6 +68,9 @@ internal sealed class SharedCheck(IObjectStore store, ulong fsid, ArchiveCheck c
             hasBegun = true;
             if (slice is null)
             {
+                if (!pass.IsDone && !hasWaited)
+                    Report?.Invoke("Waiting for other processes. The work of a killed one is taken over after 40 s.");
+                hasWaited = true;
                 await Task.Delay(pass.IsDone ? TimeSpan.Zero : PollInterval, time, cancellationToken);
                 continue;
             }

@@ -40,6 +40,13 @@ internal sealed class CatalogueRepair(
     /// <summary>The gaps that were closed.</summary>
     public int RepairedCount { get; private set; }
 
+    /// <summary>Records the damage that a reader has found, if any, for <c>status</c> and the next check.</summary>
+    public static Task RequestAsync(
+        IObjectStore store, ulong fsid, IEnumerable<string> damage, CancellationToken cancellationToken) =>
+        damage.FirstOrDefault() is { } first
+            ? StandingProblems.ReportAsync(store, fsid, Problem, first, cancellationToken)
+            : Task.CompletedTask;
+
     /// <summary>Checks the catalogue, and repairs it if necessary.</summary>
     /// <param name="readsParts">All parts are read. Otherwise that is done only if the listing shows a gap, or an
     /// earlier run has failed.</param>
