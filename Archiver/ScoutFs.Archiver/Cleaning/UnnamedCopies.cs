@@ -5,7 +5,6 @@ using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 

@@ -7,7 +7,6 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Repairing;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;

@@ -4,7 +4,6 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
-using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Tests.Simulated;
 

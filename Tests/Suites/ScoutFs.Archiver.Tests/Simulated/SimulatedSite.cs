@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;

@@ -7,7 +7,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Stores;
 
-namespace ScoutFs.Archiver.Moving;
+namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>Frees the space of dead members.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using ScoutFs.Archiver.Catalogue;
 
-namespace ScoutFs.Archiver.Moving;
+namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>A container that a cleaning examines.</summary>
 /// <param name="Stored">What the store has of it.</param>

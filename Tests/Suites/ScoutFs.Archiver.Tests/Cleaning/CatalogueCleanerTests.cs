@@ -4,11 +4,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Tests.Simulated;
 
-namespace ScoutFs.Archiver.Tests.Moving;
+namespace ScoutFs.Archiver.Tests.Cleaning;
 
 /// <summary>Cleaning deletes nothing that anybody needs.</summary>
 internal sealed class CatalogueCleanerTests

@@ -7,7 +7,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Stores;
 
-namespace ScoutFs.Archiver.Moving;
+namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>Finds what a store has of its containers.</summary>
 /// <param name="store">The store.</param>

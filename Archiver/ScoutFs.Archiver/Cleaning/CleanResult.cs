@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Linq;
 using ScoutFs.Archiver.Catalogue;
 
-namespace ScoutFs.Archiver.Moving;
+namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>What cleaning found.</summary>
 internal sealed record CleanResult

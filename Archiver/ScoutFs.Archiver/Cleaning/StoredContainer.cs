@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 
-namespace ScoutFs.Archiver.Moving;
+namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>What a store has of one container.</summary>
 /// <param name="First">The key that records and tags name.</param>

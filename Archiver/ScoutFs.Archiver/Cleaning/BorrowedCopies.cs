@@ -3,10 +3,11 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
-namespace ScoutFs.Archiver.Moving;
+namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>The copies that one cleaning must keep for restores.</summary>
 /// <remarks>A restore writes its <see cref="RestoreLease"/> before it reads the catalogue, and a cleaning checks the

@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Stores;
 
-namespace ScoutFs.Archiver.Moving;
+namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>The copies that one cleaning deletes, including those that earlier ones failed to delete.</summary>
 /// <remarks>The list is durable before the catalogue forgets the copies, because nothing else would lead to them. It
