@@ -24,7 +24,7 @@ internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fs
 {
     private readonly BorrowedCopies _borrowed = new(volume, store, fsid);
     private readonly InheritedCopies _inherited = new(store, fsid);
-    private readonly ReplacedNames _replaced = new(volume, store, fsid);
+    private readonly PostponedDeletions _postponed = new(volume, store, fsid);
     private InodeCensus _census = new(volume, KeyRanges.Inodes);
     private ExpiredCopies _expired = new(store, fsid);
     private ContainerCleaner? _containers;
@@ -78,7 +78,7 @@ internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fs
     public void Expect(KeyRanges inodes)
     {
         _census = new InodeCensus(volume, inodes);
-        _replaced.OnNewCensus();
+        _postponed.OnNewCensus();
     }
 
     /// <summary>Returns the records of an inode that stay, with that of its deletion if it has one now.</summary>
@@ -93,7 +93,7 @@ internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fs
         // Look the inode up again before recording an unlisted one as deleted.
         if (RecordsDeletions && !last.IsGone && (presence == InodePresence.Unlinked || (presence == InodePresence.Absent
             && await volume.FindInodeAsync(last.Ino, cancellationToken) is null))
-            && !await _replaced.ContainsAsync(last, cancellationToken))
+            && !await _postponed.ContainsAsync(last, cancellationToken))
         {
             Result.DeletedCount++;
             ulong seq = Math.Max(last.Seq + 1, Now.Seq);
