@@ -24,10 +24,14 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore sto
     // The current names of changed inodes whose records have not been read.
     private readonly Dictionary<ulong, IReadOnlyList<LinkRecord>> _unread = [];
 
+    // Directories in which changed inodes are recorded under names that they no longer have.
+    private readonly HashSet<ulong> _left = [];
+
     // Directories that have existed since the last census.
     private readonly HashSet<ulong> _existing = [];
     private ChangePositions? _positions;
     private ulong _nextSeq;
+    private bool _mustRead;
     private ulong _group = ulong.MaxValue;
 
     /// <summary>Whether an inode that <see cref="InodeCensus"/> has just found deleted must keep its records
@@ -40,9 +44,10 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore sto
             _group = deleted.Ino / InodeCensus.InodesOfGroup;
             _existing.Clear();
             await ReadChangesAsync(cancellationToken);
+            _mustRead = _unread.Count + _left.Count > 0;
         }
 
-        if (_unread.Count > 0 && (deleted.Links.Any(IsPending) || await IsOfTreeAsync(deleted, cancellationToken)))
+        if (_mustRead && (deleted.Links.Any(IsPending) || await IsOfTreeAsync(deleted, cancellationToken)))
             await ReadRecordsAsync(cancellationToken);
         if (!deleted.Links.Any(link => IsPending(link) || _postponed.Contains(link.Directory)))
             return _postponed.Contains(deleted.Ino);
@@ -109,13 +114,13 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore sto
 
     private async Task ReadRecordsAsync(CancellationToken cancellationToken)
     {
-        var left = new HashSet<ulong>();
+        _mustRead = false;
         await using var catalogue = await CatalogueSnapshot.TakeAsync(
             store, fsid, KeyRanges.Of(_unread.Keys), cancellationToken);
         await foreach (var records in catalogue.ReadInodesAsync(_ => { }, cancellationToken))
         {
             var last = records[^1];
-            left.UnionWith(last.Links.Except(_unread[last.Ino]).Select(link => link.Directory));
+            _left.UnionWith(last.Links.Except(_unread[last.Ino]).Select(link => link.Directory));
             if (last is { Copy: null, Size: > 0 } && new InodeState { Ino = last.Ino, Mode = last.Mode }.IsFile)
                 continue;
 
@@ -125,12 +130,12 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore sto
         }
 
         _unread.Clear();
-        while ((await ListDeletedAsync(left, cancellationToken)).FindAll(_postponed.Add) is { Count: > 0 } level)
+        while ((await ListDeletedAsync(_left, cancellationToken)).FindAll(_postponed.Add) is { Count: > 0 } level)
         {
-            left.Clear();
+            _left.ExceptWith(level);
             await catalogue.SelectAsync(KeyRanges.Of(level), cancellationToken);
             await foreach (var records in catalogue.ReadInodesAsync(_ => { }, cancellationToken))
-                left.UnionWith(records[^1].Links.Select(link => link.Directory));
+                _left.UnionWith(records[^1].Links.Select(link => link.Directory));
         }
     }
 }

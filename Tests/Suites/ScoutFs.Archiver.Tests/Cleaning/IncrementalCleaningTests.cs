@@ -115,6 +115,42 @@ internal sealed class IncrementalCleaningTests
     }
 
     [Test]
+    public async Task Deletion_OfATreeThatAFileWasMovedOutOf_WaitsForTheMove([Values(0UL, 1UL << 20)] ulong rewrite)
+    {
+        var site = await BeginAsync("a", hasContainers: false);
+        InodeRecord[] tree =
+        [
+            SampleRecords.Directory(9000, 1, "d"), SampleRecords.Directory(5000, 9000, "e"),
+            SampleRecords.File(3000, 5000), SampleRecords.File(3001, 5000), SampleRecords.Directory(9001, 1, "other"),
+        ];
+        await CatalogueWriter.AppendAsync(site.Disks['a'], Fsid, tree, default, default);
+        site.Write(3001);
+        site.Volume.TouchRoot();
+        Assert.That((await CleanAsync(site, Day, rewrite)).DeletedCount, Is.EqualTo(1));
+        await site.ArchiveAsync();
+        Assert.That((await CleanAsync(site, Day, rewrite)).DeletedCount, Is.EqualTo(3));
+    }
+
+    [Test]
+    public async Task Lease_OfARestoreWhoseFileStillBorrows_OutlivesTheCleaning()
+    {
+        var site = await BeginAsync("a", hasContainers: false);
+        var (disk, copy) = (site.Disks['a'], await site.CopyOfAsync(10));
+        await EndRestoreAsync(1);
+        var slowCleaner = new BorrowedCopies(site.Volume, disk, Fsid);
+        await slowCleaner.FindAsync(1, isDry: true, default);
+        site.Write(20);
+        site.Volume.ReleaseByHand(20);
+        site.Volume.SetTag(20, new FileTag { Copy = copy, IsBorrowed = true });
+        await EndRestoreAsync(2);
+        _ = await CleanAsync(site, Day);
+        Assert.That(await slowCleaner.IsOutdatedAsync(default));
+
+        Task EndRestoreAsync(int seq) =>
+            disk.WriteTextAsync($"{ArchiveKeys.OfVolume(Fsid)}restores/{seq:x32}", $"{Fsid:x16} {seq} 0\n", default);
+    }
+
+    [Test]
     public async Task Deletion_FoundLateInASweep_IsRecordedByTheNextCleaning()
     {
         var site = await BeginAsync("a", hasContainers: false);
