@@ -30,6 +30,9 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
 
     // Where the file has each block, by its offset in the part.
     private readonly Dictionary<long, long> _positions = [];
+
+    // The offsets of the blocks that lack all keys of the last fetch, although their range has some.
+    private readonly HashSet<long> _skipped = [];
     private IReadOnlyList<BlockTable.Block>? _blocks;
     private FileStream? _file;
     private bool _isWhole;
@@ -83,7 +86,7 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
         return _blocks = BlockTable.TryParse(start.AsSpan(0, count), bytes);
     }
 
-    /// <summary>Reads the lines of keys that were fetched. Of a truncated part these are the first ones, and of a
+    /// <summary>Reads the lines of the keys fetched last. Of a truncated part these are the first ones, and of a
     /// corrupt one none, because gzip spreads a wrong byte to later records.</summary>
     /// <param name="wanted">The keys.</param>
     /// <param name="skip">Receives the damage; null: it is thrown.</param>
@@ -102,7 +105,7 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
 
         IEnumerable<(long, long)> extents = _blocks is null
             ? [(0, FetchedBytes)]
-            : _blocks.Where(block => wanted.Overlaps(block.Low, block.High))
+            : _blocks.Where(block => wanted.Overlaps(block.Low, block.High) && !_skipped.Contains(block.Offset))
                 .Select(block => (_isWhole ? block.Offset : _positions[block.Offset], (long)block.Bytes));
         await using var gzip = new GZipStream(new Cursor(_file!, extents), CompressionMode.Decompress);
         await using var text = new CountingStream(gzip);
@@ -148,6 +151,7 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
             await _file.DisposeAsync();
         (_file, _blocks, _isWhole, _fault, FetchedBytes) = (null, null, false, null, 0);
         _positions.Clear();
+        _skipped.Clear();
     }
 
     private static FileStream CreateFile()
@@ -193,25 +197,18 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
             if (await ListBlocksAsync(cancellationToken) is not { } blocks)
                 return false;
             _file ??= CreateFile();
+            _skipped.Clear();
+            if (InodeList.IsFirstOf(blocks) && !await TrySkipAsync(blocks, wanted, cancellationToken))
+                return false;
             for (int first = 0; first < blocks.Count; first++)
             {
-                if (!IsNeeded(blocks[first]))
+                if (!IsNeeded(blocks[first], wanted))
                     continue;
                 int last = first;
                 for (int i = first + 1; i < blocks.Count && blocks[i].Offset - EndOf(last) <= MaxSkippedBytes; i++)
-                    last = IsNeeded(blocks[i]) ? i : last;
-                long start = blocks[first].Offset;
-                await using var stream = await store.OpenAsync(key, start, EndOf(last) - start, cancellationToken);
-                for (int i = first; i <= last; i++)
-                {
-                    byte[] bytes = new byte[blocks[i].Bytes];
-                    await stream.ReadExactlyAsync(bytes, cancellationToken);
-                    if (BlockTable.HashOf(bytes) != blocks[i].Hash)
-                        return false;
-                    await RandomAccess.WriteAsync(_file.SafeFileHandle, bytes, FetchedBytes, cancellationToken);
-                    _positions[blocks[i].Offset] = FetchedBytes;
-                    FetchedBytes += bytes.Length;
-                }
+                    last = IsNeeded(blocks[i], wanted) ? i : last;
+                if (!await TryDownloadAsync([.. blocks.Take(first..(last + 1))], cancellationToken))
+                    return false;
             }
 
             return true;
@@ -223,9 +220,49 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
             // S3 rejects a range past the end of a truncated object.
             return false;
         }
+    }
 
-        bool IsNeeded(BlockTable.Block block) =>
-            wanted.Overlaps(block.Low, block.High) && !_positions.ContainsKey(block.Offset);
+    private bool IsNeeded(BlockTable.Block block, KeyRanges wanted) => wanted.Overlaps(block.Low, block.High)
+        && !_positions.ContainsKey(block.Offset) && !_skipped.Contains(block.Offset);
+
+    // Uses the inode list if it is shorter than the blocks that it may save. False: it is damaged.
+    private async Task<bool> TrySkipAsync(
+        IReadOnlyList<BlockTable.Block> blocks, KeyRanges wanted, CancellationToken cancellationToken)
+    {
+        const int MinBlocks = 3;
+        var list = blocks[0];
+        _ = _skipped.Add(list.Offset);
+        var doubtful = blocks.Where(block => block.High <= KeyRanges.LastIno && IsNeeded(block, wanted)
+            && !wanted.Contains(block.Low) && !wanted.Contains(block.High)).ToList();
+        if (doubtful.Count < MinBlocks || doubtful.Sum(block => block.Bytes) < list.Bytes)
+            return true;
+        if (!_positions.ContainsKey(list.Offset) && !await TryDownloadAsync([list], cancellationToken))
+            return false;
+        byte[] member = new byte[list.Bytes];
+        await using (var stream = new Cursor(_file!, [(_positions[list.Offset], list.Bytes)]))
+            await stream.ReadExactlyAsync(member, cancellationToken);
+        var present = KeyRanges.Of(InodeList.Read(member, list.Low).Where(wanted.Contains));
+        _skipped.UnionWith(doubtful.Where(one => !present.Overlaps(one.Low, one.High)).Select(one => one.Offset));
+        return true;
+    }
+
+    // Fetches consecutive blocks with one request. False: one is damaged.
+    private async Task<bool> TryDownloadAsync(BlockTable.Block[] blocks, CancellationToken cancellationToken)
+    {
+        await using var stream = await store.OpenAsync(
+            key, blocks[0].Offset, blocks.Sum(block => (long)block.Bytes), cancellationToken);
+        foreach (var block in blocks)
+        {
+            byte[] bytes = new byte[block.Bytes];
+            await stream.ReadExactlyAsync(bytes, cancellationToken);
+            if (BlockTable.HashOf(bytes) != block.Hash)
+                return false;
+            await RandomAccess.WriteAsync(_file!.SafeFileHandle, bytes, FetchedBytes, cancellationToken);
+            _positions[block.Offset] = FetchedBytes;
+            FetchedBytes += bytes.Length;
+        }
+
+        return true;
     }
 
     // GZipStream takes a truncated stream for a complete one, which ends with the length of its text.

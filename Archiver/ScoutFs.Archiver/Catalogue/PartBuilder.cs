@@ -15,6 +15,7 @@ internal sealed class PartBuilder(bool isIndexed) : IDisposable
     private readonly MemoryStream _text = new();
     private readonly MemoryStream _compressed = new();
     private readonly List<BlockTable.Block> _blocks = [];
+    private readonly List<ulong> _inos = [];
     private (ulong Low, ulong High) _keys;
     private GZipStream? _gzip;
     private int _blockStart;
@@ -25,8 +26,8 @@ internal sealed class PartBuilder(bool isIndexed) : IDisposable
     /// <summary>Its approximate length.</summary>
     public long Bytes => _compressed.Length + (_text.Length / 4);
 
-    /// <summary>All further lines would go into one block.</summary>
-    public bool IsFull => _blocks.Count == BlockTable.MaxBlocks - 1;
+    /// <summary>All further lines would go into one block. Another is left for the <see cref="InodeList"/>.</summary>
+    public bool IsFull => _blocks.Count == BlockTable.MaxBlocks - 2;
 
     /// <summary>Adds a line.</summary>
     public void Add(InodeRecord record)
@@ -34,6 +35,8 @@ internal sealed class PartBuilder(bool isIndexed) : IDisposable
         if (_text.Length >= BlockTextBytes && record.Ino > _keys.High)
             Compress(endsBlock: isIndexed && !IsFull);
         _keys = (_text.Length == 0 && _gzip is null ? record.Ino : _keys.Low, record.Ino);
+        if (isIndexed && record.Ino <= KeyRanges.LastIno && (_inos.Count == 0 || _inos[^1] != record.Ino))
+            _inos.Add(record.Ino);
         CatalogueLine.Write(_text, record);
     }
 
@@ -42,9 +45,11 @@ internal sealed class PartBuilder(bool isIndexed) : IDisposable
     {
         if (_text.Length > 0)
             Compress(endsBlock: true);
-        byte[] table = isIndexed && _blocks.Count > 0 ? BlockTable.Write(_blocks) : [];
+        byte[] list = InodeList.Insert(_inos, _blocks);
+        byte[] table = isIndexed && _blocks.Count > 0 ? [.. BlockTable.Write(_blocks), .. list] : [];
         var blocks = _compressed.GetBuffer().AsMemory(0, (int)_compressed.Length);
         _blocks.Clear();
+        _inos.Clear();
         _blockStart = 0;
         _compressed.SetLength(0);
         return (table, blocks);

@@ -33,14 +33,14 @@ internal sealed class CatalogueScaleTests
         Assert.That(store.Cost.Bytes, Is.AtMost(16 << 20));
     }
 
-    // The worst case: among a billion files, no two changes share a block. It misses the target of 3 (sizing.md).
+    // The worst case: among a billion files, no two changes share a block.
     [Test]
     public async Task Clean_AfterAThousandScatteredChanges_CostsLittleMoreAmongABillionFiles()
     {
         var (million, billion) = (await CleanAsync(1_000_000), await CleanAsync(1_000_000_000));
 
-        Assert.That(billion.Requests, Is.AtMost(3.5 * million.Requests));
-        Assert.That(billion.Bytes, Is.AtMost(3.5 * million.Bytes));
+        Assert.That(billion.Requests, Is.AtMost(3 * million.Requests));
+        Assert.That(billion.Bytes, Is.AtMost(3 * million.Bytes));
     }
 
     private static async Task<(long Requests, long Bytes)> CleanAsync(ulong files)

@@ -83,6 +83,28 @@ internal sealed class IndexedPartTests
         Assert.That(counts.Sum(), Is.EqualTo(12_001));
     }
 
+    [Test]
+    public async Task Selection_InAPartWithFewInodesOfItsRange_ReadsOnlyTheBlocksThatHaveOne()
+    {
+        using var store = new SyntheticCatalogue();
+        var random = new Random(1);
+        ulong[] inos = [.. Enumerable.Range(0, 12_000).Select(_ => 2 * (ulong)random.Next(1, 1 << 20)).Distinct()];
+        _ = await StoreMark.MakeAsync(store, default);
+        await CatalogueWriter.AppendAsync(
+            store, Fsid, [.. inos.Select(ino => SampleRecords.File(ino, 1))], default, default);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, Fsid, KeyRanges.None, default);
+        foreach (ulong[] present in inos[..60].Chunk(2).Prepend([inos.Min(), inos.Max()]))
+        {
+            store.Cost = default;
+            await catalogue.SelectAsync(KeyRanges.Of(inos[..500].Select(ino => ino + 1).Concat(present)), default);
+            var found = await catalogue.ReadAsync(gap => Assert.Fail(gap.Message), default).ToListAsync();
+            Assert.That(found.Select(record => record.Ino), Is.EquivalentTo(present));
+            Assert.That(store.Cost.Bytes, Is.LessThan(catalogue.Bytes / 3));
+        }
+
+        Assert.That(await SampleRecords.ListAsync(store, KeyRanges.Inodes), Has.Count.EqualTo(inos.Length));
+    }
+
     // Stored keys must never change. The values are from sha256sum of the UTF-16LE text.
     [Test]
     public void Keys_OfKnownNames_AreAsDocumented()

@@ -123,8 +123,11 @@ internal sealed class SyntheticCatalogue : ForwardingStore
         for (ulong first = 0; first < all; first += BlocksOfPart)
         {
             var (from, length) = (first, (int)Math.Min(BlocksOfPart, all - first));
-            var part = new Lazy<(byte[] Table, byte[][] Blocks)>(() => MakePart(from, length));
-            long bytes = BlockTable.Write(new BlockTable.Block[length]).Length + ((long)length * BlockBytes);
+            var table = new List<BlockTable.Block>();
+            byte[] list = InodeList.Insert(count < files ? [.. DrawInodes(from, from + (ulong)length)] : [], table);
+            var part = new Lazy<(byte[] Table, byte[][] Blocks)>(() => MakePart(from, length, table, list));
+            long bytes = BlockTable.Write(new BlockTable.Block[table.Count + length]).Length + list.Length
+                + ((long)length * BlockBytes);
             byte[] hash = SHA256.HashData(bytes < 1 << 20 ? Read(part.Value, 0, bytes) : []);
             var range = PartRange.OfBatch((ulong)Runs.Count) with
             {
@@ -141,9 +144,21 @@ internal sealed class SyntheticCatalogue : ForwardingStore
             : block < inodeBlocks ? block * files / inodeBlocks
             : IndexEntries.RangeOf((block - inodeBlocks) * files / nameBlocks).Low;
 
-        (byte[], byte[][]) MakePart(ulong from, int length)
+        // Each inode is in the run with the same probability.
+        IEnumerable<ulong> DrawInodes(ulong from, ulong end)
         {
-            var (table, blocks) = (new List<BlockTable.Block>(), new byte[length][]);
+            var random = new Random((int)from);
+            ulong limit = end < inodeBlocks ? LowOf(end) : files;
+            for (ulong ino = LowOf(from); ino < limit; ino++)
+            {
+                yield return ino;
+                ino += (ulong)(-Math.Log(1 - random.NextDouble()) * files / count);
+            }
+        }
+
+        (byte[], byte[][]) MakePart(ulong from, int length, List<BlockTable.Block> table, byte[] list)
+        {
+            byte[][] blocks = new byte[length][];
             var rest = new Queue<InodeRecord>(lines.SkipWhile(line => line.Ino < LowOf(from)));
             for (int i = 0; i < length; i++)
             {
@@ -155,7 +170,7 @@ internal sealed class SyntheticCatalogue : ForwardingStore
                 table.Add(new(low, high, BlockBytes, own.Count == 0 ? EmptyHash : BlockTable.HashOf(blocks[i])));
             }
 
-            return (BlockTable.Write(table), blocks);
+            return ([.. BlockTable.Write(table), .. list], blocks);
         }
     }
 }
