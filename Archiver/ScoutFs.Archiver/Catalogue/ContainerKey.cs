@@ -6,7 +6,8 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <summary>Names of containers and their indexes: TIME.ID.GENERATION.</summary>
 /// <remarks>Records and tags always name generation 0. Repacking writes the live members to a later generation before
 /// it deletes the earlier ones, so a reader that tries the generations in ascending order finds its member, however
-/// old its tag is.</remarks>
+/// old its tag is. Merging leaves a <i>forward</i> to a merged container instead, which no record names and which is
+/// never merged again.</remarks>
 internal static class ContainerKey
 {
     /// <summary>A container of this generation is not repacked again.</summary>
@@ -16,6 +17,7 @@ internal static class ContainerKey
     private const string IndexFolder = "indexes/";
     private const string TarEnding = ".tar";
     private const string IndexEnding = ".jsonl.gz";
+    private const string MergedSuffix = "merged.";
     private const string TimeFormat = "yyyyMMddTHHmmss";
 
     /// <summary>Folder of a volume's containers.</summary>
@@ -28,6 +30,17 @@ internal static class ContainerKey
     public static string New(ulong fsid, DateTimeOffset time) =>
         $"{Containers(fsid)}{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.{Guid.NewGuid():n}.0"
         + TarEnding;
+
+    /// <summary>The same for a merged container.</summary>
+    public static string NewMerged(ulong fsid, DateTimeOffset time) =>
+        New(fsid, time)[..^(TarEnding.Length + 2)] + MergedSuffix + "0" + TarEnding;
+
+    /// <summary>Whether a container has the members of several others.</summary>
+    public static bool IsMerged(string container) => container.Contains(MergedSuffix, StringComparison.Ordinal);
+
+    /// <summary>The forward of a container. Like an index, it is outside contents/.</summary>
+    public static string ForwardOf(string container) =>
+        container.Replace(TarFolder, "forwards/", StringComparison.Ordinal)[..^(TarEnding.Length + 2)];
 
     /// <summary>The index of a container.</summary>
     public static string IndexOf(string container) =>

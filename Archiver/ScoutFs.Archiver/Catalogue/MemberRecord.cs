@@ -45,6 +45,10 @@ internal sealed record MemberRecord
     [JsonPropertyName("mtime")]
     public long Mtime { get; init; }
 
+    /// <summary>In a merged container: the container that records name.</summary>
+    [JsonPropertyName("origin")]
+    public string? Origin { get; init; }
+
     /// <summary>The copy that it is in a container.</summary>
     public CopyRecord ToCopy(string container) => new()
     {

@@ -17,13 +17,16 @@ internal sealed record StoreMark
     public const string Key = "scoutfs-archive.json";
 
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
-    public const int CurrentFormat = 4;
+    public const int CurrentFormat = 5;
 
     /// <summary>The first format with a <see cref="CatalogueProof"/>.</summary>
     public const int ProofFormat = 3;
 
     /// <summary>The first format with an indexed catalogue.</summary>
     public const int IndexFormat = 4;
+
+    /// <summary>The first format in which containers are merged.</summary>
+    public const int MergeFormat = 5;
 
     /// <summary>Version of the archive's format.</summary>
     [JsonPropertyName("format")]

@@ -76,7 +76,8 @@ internal sealed class CatalogueCleaner(
             PartBytes = PartBytes,
             Progress = text => result.Phase = text,
         };
-        bool hasIndex = await StoreMark.HasIndexAsync(store, cancellationToken);
+        int format = await StoreMark.ReadFormatAsync(store, cancellationToken);
+        bool hasIndex = format >= StoreMark.IndexFormat;
         Damaged.Clear();
         _damagedContainers.Clear();
         if (hasIndex && !catalogue.IsIndexed && !isDry)
@@ -110,6 +111,7 @@ internal sealed class CatalogueCleaner(
         {
             IsDry = isDry,
             IsPartial = isPartial,
+            MergedBytes = format >= StoreMark.MergeFormat ? settings.ContainerSize : 0,
             Now = now,
             Limit = TrustsClock ? limit with { Seq = ulong.MaxValue } : limit,
             Result = result,

@@ -53,4 +53,7 @@ internal sealed record CleanResult
 
     /// <summary>Containers that were rewritten without their dead members.</summary>
     public long RepackedCount { get; set; }
+
+    /// <summary>How many of these were merged with others.</summary>
+    public long MergedCount { get; set; }
 }

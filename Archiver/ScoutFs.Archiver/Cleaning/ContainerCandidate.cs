@@ -1,5 +1,7 @@
 using System.Collections.Generic;
+using System.Linq;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
 
 namespace ScoutFs.Archiver.Cleaning;
 
@@ -11,4 +13,13 @@ internal sealed record ContainerCandidate(StoredContainer Stored, string Key, IR
 {
     /// <summary>The members that must stay.</summary>
     public HashSet<MemberRecord> Live { get; } = [];
+
+    /// <summary>The same in their order.</summary>
+    public IEnumerable<MemberRecord> LiveMembers => Members.Where(Live.Contains);
+
+    /// <summary>More than half of its space is dead.</summary>
+    public bool IsMostlyDead => ContainerImage.SpaceOf(Live) * 2 < ContainerImage.SpaceOf(Members);
+
+    /// <summary>The container that records name for a member.</summary>
+    public string OriginOf(MemberRecord member) => member.Origin ?? Stored.First;
 }

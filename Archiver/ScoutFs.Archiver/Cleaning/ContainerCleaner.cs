@@ -11,8 +11,8 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;
 
-/// <summary>Deletes containers without live members, and repacks those that are more than half dead. For one
-/// cleaning.</summary>
+/// <summary>Deletes containers without live members, and repacks or merges those that are more than half dead. For
+/// one cleaning.</summary>
 /// <remarks>
 /// <para>A member is live while a kept record or the volume has its inode and data_version, whichever copy these name:
 /// two archivers may have copied it, and a snapshot may name either copy. Versions never return, so a dead member
@@ -39,6 +39,9 @@ internal sealed class ContainerCleaner(
     /// <summary>False: it sees single inodes, so only the containers that have lost members are examined.</summary>
     public bool SeesAllMembers { get; init; }
 
+    /// <inheritdoc cref="ContainerReclaimer.MergedBytes"/>
+    public long MergedBytes { get; init; }
+
     /// <summary>Receives a message for each container that cannot be judged.</summary>
     public required Action<string> ReportDamage { get; init; }
 
@@ -59,23 +62,26 @@ internal sealed class ContainerCleaner(
             _ = _named.TryAdd(copy.Key, 0);
     }
 
-    /// <summary>Cleans the containers of a store, after the catalogue has forgotten the dropped records.</summary>
-    public async Task CleanAsync(IObjectStore store, CleanResult result, CancellationToken cancellationToken)
+    /// <summary>Cleans the containers of a store, after the catalogue has forgotten the dropped records. It refreshes
+    /// the snapshot, and changes its selection.</summary>
+    public async Task CleanAsync(
+        IObjectStore store, CatalogueSnapshot catalogue, CleanResult result, CancellationToken cancellationToken)
     {
         if (borrowed.IsRestoring)
             return;
         var inventory = new ContainerInventory(store, ReportDamage);
-        var reclaimer = new ContainerReclaimer(store) { IsDry = IsDry };
+        var reclaimer = new ContainerReclaimer(store, fsid, result, time) { IsDry = IsDry, MergedBytes = MergedBytes };
         var candidates = new List<ContainerCandidate>();
         int memberCount = 0;
         var stored = IsPartial
             ? _named.Keys.Where(key => ArchiveKeys.FsidOf(key) == fsid).ToAsyncEnumerable()
                 .Select(async (string key, CancellationToken end) => await inventory.FindAsync(key, end))
                 .OfType<StoredContainer>()
+                .DistinctBy(found => found.First)
             : (await inventory.ListAsync(fsid, cancellationToken)).ToAsyncEnumerable();
         await foreach (var found in stored.WithCancellation(cancellationToken))
         {
-            if (!IsWorthExamining(found)
+            if (!(IsWorthExamining(found) || reclaimer.IsSmallRemainder(found))
                 || await inventory.ExamineAsync(found, cancellationToken) is not { } candidate)
                 continue;
             candidates.Add(candidate);
@@ -89,7 +95,7 @@ internal sealed class ContainerCleaner(
         async Task FinishPassAsync()
         {
             // A rebuild or restore that registers after these checks reads the catalogue without the dropped records.
-            if (candidates.Count > 0 && await KeepRecordedAsync(store, candidates, cancellationToken)
+            if (candidates.Count > 0 && await KeepRecordedAsync(catalogue, candidates, cancellationToken)
                 && !await VolumeRecord.HasHeirsAsync(store, fsid, cancellationToken))
             {
                 result.IsPostponed |= await borrowed.IsOutdatedAsync(cancellationToken);
@@ -97,7 +103,7 @@ internal sealed class ContainerCleaner(
                 {
                     foreach (var candidate in candidates)
                         await KeepNeededAsync(candidate, cancellationToken);
-                    await reclaimer.ReclaimAsync(candidates, result, cancellationToken);
+                    await reclaimer.ReclaimAsync(candidates, cancellationToken);
                 }
             }
 
@@ -111,19 +117,19 @@ internal sealed class ContainerCleaner(
 
     private bool IsWorthExamining(StoredContainer found) => _named.TryGetValue(found.First, out long named)
         ? found.IsWorthExamining(named)
-        : time.GetUtcNow() - found.Written > InProgress;
+        : ContainerKey.IsMerged(found.First) || time.GetUtcNow() - found.Written > InProgress;
 
     // The catalogue is listed again, for the records written since. False: some cannot be read.
     private async Task<bool> KeepRecordedAsync(
-        IObjectStore store, List<ContainerCandidate> candidates, CancellationToken cancellationToken)
+        CatalogueSnapshot catalogue, List<ContainerCandidate> candidates, CancellationToken cancellationToken)
     {
         var all = candidates.SelectMany(candidate => candidate.Members, (candidate, member) => (candidate, member));
         var byVersion = all.ToLookup(one => (one.member.Ino, one.member.Version));
-        var byData = all.ToLookup(one => (one.candidate.Stored.First, one.member.Sha256));
+        var byData = all.ToLookup(one => (Origin: one.candidate.OriginOf(one.member), one.member.Sha256));
         bool isComplete = true;
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, KeyRanges.None, cancellationToken);
+        await catalogue.RefreshAsync(KeyRanges.None, cancellationToken);
         var users = await catalogue.FindUsersAsync(
-            [.. byData.Select(same => same.Key.First).Distinct()], cancellationToken);
+            [.. byData.Select(same => same.Key.Origin).Distinct()], cancellationToken);
         await catalogue.SelectAsync(users.Union(KeyRanges.Of(all.Select(one => one.member.Ino))), cancellationToken);
         await foreach (var records in catalogue.ReadInodesAsync(_ => isComplete = false, cancellationToken))
         {
@@ -134,7 +140,8 @@ internal sealed class ContainerCleaner(
 
                 // Another inode may have been restored from the member.
                 var own = byVersion[(record.Ino, copy.Version)];
-                bool isOwn = own.Any(one => one.candidate.Stored.First == copy.Key && one.member.Sha256 == copy.Sha256);
+                bool isOwn = own.Any(
+                    one => one.candidate.OriginOf(one.member) == copy.Key && one.member.Sha256 == copy.Sha256);
                 foreach (var (candidate, member) in isOwn ? own : own.Concat(byData[(copy.Key, copy.Sha256)]))
                     _ = candidate.Live.Add(member);
             }
@@ -146,7 +153,7 @@ internal sealed class ContainerCleaner(
     private async Task KeepNeededAsync(ContainerCandidate candidate, CancellationToken cancellationToken)
     {
         candidate.Live.UnionWith(
-            candidate.Members.Where(member => borrowed.Contains(candidate.Stored.First, member.Sha256)));
+            candidate.Members.Where(member => borrowed.Contains(candidate.OriginOf(member), member.Sha256)));
         foreach (var members in candidate.Members.Except(candidate.Live).ToList().Chunk(ChangeArchiver.BatchInodes))
         {
             var byIno = members.ToLookup(member => member.Ino);

@@ -35,7 +35,8 @@ internal sealed class ContainerInventory(IObjectStore store, Action<string> dama
         return all.Values;
     }
 
-    /// <summary>Finds one container without a listing; null if the store has nothing of it.</summary>
+    /// <summary>Finds one container, or the one that it was merged into, without a listing; null if the store has
+    /// nothing of it.</summary>
     public async Task<StoredContainer?> FindAsync(string container, CancellationToken cancellationToken)
     {
         if (ContainerKey.TryParse(container) is not var (first, _, written))
@@ -51,7 +52,10 @@ internal sealed class ContainerInventory(IObjectStore store, Action<string> dama
             _ = stored.Generations.Add(generation);
         }
 
-        return stored.Generations.Count > 0 ? stored : null;
+        if (stored.Generations.Count > 0)
+            return stored;
+        string? merged = await new ContainerStore(store).ReadForwardAsync(first, cancellationToken);
+        return merged is null ? null : await FindAsync(merged, cancellationToken);
     }
 
     /// <summary>Reads the index of a container; null if it is gone or damaged.</summary>

@@ -9,80 +9,177 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Cleaning;
 
-/// <summary>Frees the space of dead members.</summary>
-/// <remarks>
-/// <para>Repacking changes no record and no tag (<see cref="ContainerKey"/>). A generation is deleted only after a
-/// later one was read back and is durable, so neither a crash nor a second cleaner can remove the last one.</para>
-/// </remarks>
-internal sealed class ContainerReclaimer(IObjectStore store)
+/// <summary>Frees the space of dead members, and merges containers that have little left.</summary>
+/// <remarks>Neither changes a record or a tag (<see cref="ContainerKey"/>). A tar file is deleted only after its
+/// successor was read back and is durable, so neither a crash nor a second cleaner can remove the last one. If they
+/// cause a container to be merged twice, both results keep its live members, and either forward is right.</remarks>
+internal sealed class ContainerReclaimer(IObjectStore store, ulong fsid, CleanResult result, TimeProvider time)
 {
+    // A merged container is never merged again, so fewer sources wait for more.
+    private const int MinSources = 4;
+
+    // A reader has the index in memory.
+    private const int MaxMergedMembers = 16_000;
+
+    private readonly ContainerStore _containers = new(store);
+
+    // The source that the last write could not read.
+    private ContainerCandidate? _unreadable;
+
     /// <summary>Only counts.</summary>
     public bool IsDry { get; init; }
 
-    /// <summary>Deletes or repacks the containers of one pass, whose live members are known.</summary>
-    public async Task ReclaimAsync(
-        IReadOnlyList<ContainerCandidate> candidates, CleanResult result, CancellationToken cancellationToken)
+    /// <summary>The greatest length of a merged container; 0: the archive's format has none.</summary>
+    public long MergedBytes { get; init; }
+
+    /// <summary>Whether repacking has left so little of a container that it can be merged.</summary>
+    public bool IsSmallRemainder(StoredContainer stored) =>
+        stored.Generations.Min > 0 && stored.Lengths.Values.Sum() * MinSources < MergedBytes;
+
+    /// <summary>Deletes, repacks or merges the containers of one pass, whose live members are known.</summary>
+    public async Task ReclaimAsync(IReadOnlyList<ContainerCandidate> candidates, CancellationToken cancellationToken)
     {
-        foreach (var candidate in candidates)
-            await ReclaimOneAsync(candidate, result, cancellationToken);
+        var group = new List<ContainerCandidate>();
+        var (bytes, count) = (0L, 0);
+        foreach (var candidate in candidates.OrderBy(one => one.Stored.First, StringComparer.Ordinal))
+        {
+            long space = ContainerImage.SpaceOf(candidate.Live) + ContainerImage.EndBytes;
+            if (!IsSparse(candidate, space) || await store.IsColdAsync(candidate.Key, cancellationToken))
+            {
+                await ReclaimOneAsync(candidate, cancellationToken);
+                continue;
+            }
+
+            if (bytes + space > MergedBytes || count + candidate.Live.Count > MaxMergedMembers)
+            {
+                await MergeAsync(group, cancellationToken);
+                (group, bytes, count) = ([], 0, 0);
+            }
+
+            group.Add(candidate);
+            (bytes, count) = (bytes + space, count + candidate.Live.Count);
+        }
+
+        await MergeAsync(group, cancellationToken);
     }
 
-    private async Task ReclaimOneAsync(
-        ContainerCandidate candidate, CleanResult result, CancellationToken cancellationToken)
+    private bool IsSparse(ContainerCandidate candidate, long liveBytes) =>
+        candidate.Stored is { Generations.Count: 1, Lengths.Count: 1 } stored && !ContainerKey.IsMerged(stored.First)
+        && (stored.Generations.Min > 0 || candidate.IsMostlyDead)
+        && candidate.Live.Count is > 0 and <= MaxMergedMembers / MinSources && liveBytes * MinSources <= MergedBytes;
+
+    private async Task MergeAsync(List<ContainerCandidate> sources, CancellationToken cancellationToken)
     {
-        var (stored, live) = (candidate.Stored, candidate.Members.Where(candidate.Live.Contains).ToList());
-        if (live.Count > 0)
+        bool isMerged;
+        do
         {
-            int next = stored.Generations.Max() + 1;
-            bool isWorthIt = stored.Generations.Count > 1
-                || ContainerImage.SpaceOf(live) * 2 < ContainerImage.SpaceOf(candidate.Members);
+            _unreadable = null;
+            isMerged = sources.Count >= MinSources && (IsDry || await TryMergeAsync(sources, cancellationToken));
+        }
+        while (_unreadable is not null && sources.Remove(_unreadable));
+
+        result.RepackedCount += isMerged ? sources.Count : 0;
+        result.MergedCount += isMerged ? sources.Count : 0;
+        foreach (var source in sources)
+            await (isMerged ? DeleteAsync(source, cancellationToken) : ReclaimOneAsync(source, cancellationToken));
+    }
+
+    private async Task<bool> TryMergeAsync(List<ContainerCandidate> sources, CancellationToken cancellationToken)
+    {
+        string key = ContainerKey.NewMerged(fsid, time.GetUtcNow());
+        try
+        {
+            if (!await TryWriteAsync(sources, key, cancellationToken))
+                return false;
+        }
+        catch (StoreException)
+        {
+            // It would stay as long as its members, although it may have failed its read-back.
+            await store.DeleteAsync(key, cancellationToken);
+            await store.DeleteAsync(ContainerKey.IndexOf(key), cancellationToken);
+            throw;
+        }
+
+        foreach (var source in sources)
+            await _containers.WriteForwardAsync(source.Stored.First, key, cancellationToken);
+        await store.FlushAsync(cancellationToken);
+        foreach (string first in sources.Select(source => source.Stored.First))
+        {
+            if (await _containers.ReadForwardAsync(first, cancellationToken) != key)
+                return false;
+        }
+
+        return true;
+    }
+
+    private async Task ReclaimOneAsync(ContainerCandidate candidate, CancellationToken cancellationToken)
+    {
+        var stored = candidate.Stored;
+        if (candidate.Live.Count > 0)
+        {
+            int next = stored.Generations.Max + 1;
+            bool isWorthIt = stored.Generations.Count > 1 || candidate.IsMostlyDead;
             if (!isWorthIt || next > ContainerKey.LastGeneration || stored.Lengths.Count == 0)
                 return;
+
+            // If the index exists, another cleaner has begun it.
             string key = ContainerKey.WithGeneration(stored.First, next);
-            if (!IsDry && !await RepackAsync(candidate.Key, key, live, cancellationToken))
+            if (!IsDry && (await store.IsColdAsync(candidate.Key, cancellationToken)
+                || await store.FindLengthAsync(ContainerKey.IndexOf(key), cancellationToken) is not null
+                || !await TryWriteAsync([candidate], key, cancellationToken)))
                 return;
             result.RepackedCount++;
         }
 
-        result.ForgottenCount += candidate.Members.Count - live.Count;
-        result.BytesForgotten += candidate.Members.Except(live).Sum(member => (long)member.Bytes);
+        await DeleteAsync(candidate, cancellationToken);
+    }
+
+    private async Task DeleteAsync(ContainerCandidate candidate, CancellationToken cancellationToken)
+    {
+        var dead = candidate.Members.Except(candidate.Live).ToList();
+        result.ForgottenCount += dead.Count;
+        result.BytesForgotten += dead.Sum(member => (long)member.Bytes);
         if (IsDry)
             return;
 
         // The earliest one last, or a crash could leave readers with an unverified one.
-        foreach (int generation in stored.Generations.Reverse())
+        foreach (int generation in candidate.Stored.Generations.Reverse())
         {
-            string key = ContainerKey.WithGeneration(stored.First, generation);
+            string key = ContainerKey.WithGeneration(candidate.Stored.First, generation);
             await store.DeleteAsync(key, cancellationToken);
             await store.DeleteAsync(ContainerKey.IndexOf(key), cancellationToken);
         }
+
+        var ended = dead.Select(member => member.Origin).Except(candidate.Live.Select(member => member.Origin));
+        foreach (string origin in ended.OfType<string>())
+        {
+            // What a repair has brought back since may have other members.
+            if (await _containers.ReadForwardAsync(origin, cancellationToken) == candidate.Stored.First)
+                await store.DeleteAsync(ContainerKey.ForwardOf(origin), cancellationToken);
+
+            // This leaves a tombstone for the stores that have not merged it.
+            if (await store.FindLengthAsync(origin, cancellationToken) is null)
+                await store.DeleteAsync(origin, cancellationToken);
+        }
     }
 
-    // False: the container stays as it is. Verifying reports what is wrong with its members.
-    private async Task<bool> RepackAsync(
-        string from,
-        string to,
-        List<MemberRecord> live,
-        CancellationToken cancellationToken)
+    // False: the sources stay as they are. Verifying reports what is wrong with their members.
+    private async Task<bool> TryWriteAsync(
+        List<ContainerCandidate> sources, string to, CancellationToken cancellationToken)
     {
-        if (await store.IsColdAsync(from, cancellationToken))
-            return false;
-
-        // Another cleaner has begun it.
-        if (await store.FindLengthAsync(ContainerKey.IndexOf(to), cancellationToken) is not null)
-            return false;
-        bool isRead = false;
+        ContainerCandidate? reading = null;
         try
         {
-            _ = await new ContainerWriter(store, to, readsBack: true)
-                .WriteAsync(ReadAsync(), ContainerImage.SpaceOf(live), cancellationToken);
+            _ = await new ContainerWriter(store, to, readsBack: true).WriteAsync(
+                ReadAsync(), sources.Sum(source => ContainerImage.SpaceOf(source.Live)), cancellationToken);
         }
-        catch (DamagedCopyException)
+        catch (Exception exception) when (exception is DamagedCopyException
+            || (reading is not null && exception is StoreException and ({ IsCold: true } or { IsMissing: true })))
         {
+            _unreadable = reading;
             return false;
         }
-        catch (StoreException exception) when (exception.IsConflict
-            || (!isRead && (exception.IsCold || exception.IsMissing)))
+        catch (StoreException exception) when (exception.IsConflict)
         {
             return false;
         }
@@ -99,12 +196,19 @@ internal sealed class ContainerReclaimer(IObjectStore store)
 
         async IAsyncEnumerable<(MemberRecord, ReadOnlyMemory<byte>)> ReadAsync()
         {
-            isRead = false;
-            string first = ContainerKey.WithGeneration(from, 0);
-            await using var source = new ContainerCursor(store, first, from);
-            foreach (var member in live)
-                yield return (member, await source.ReadAsync(member.ToCopy(first), cancellationToken));
-            isRead = true;
+            foreach (var source in sources)
+            {
+                reading = source;
+                await using var cursor = new ContainerCursor(store, source.Stored.First, source.Key);
+                foreach (var member in source.LiveMembers)
+                {
+                    yield return (
+                        member with { Origin = ContainerKey.IsMerged(to) ? source.OriginOf(member) : null },
+                        await cursor.ReadAsync(member.ToCopy(source.Stored.First), cancellationToken));
+                }
+            }
+
+            reading = null;
         }
     }
 }

@@ -41,6 +41,9 @@ internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fs
     /// <summary>A step sees only some inodes.</summary>
     public required bool IsPartial { get; init; }
 
+    /// <inheritdoc cref="ContainerReclaimer.MergedBytes"/>
+    public required long MergedBytes { get; init; }
+
     /// <summary>Receives a message for each container that cannot be judged.</summary>
     public required Action<string> ReportDamage { get; init; }
 
@@ -70,6 +73,7 @@ internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fs
             IsDry = IsDry,
             IsPartial = IsPartial,
             SeesAllMembers = isDense,
+            MergedBytes = MergedBytes,
             ReportDamage = ReportDamage,
         };
     }
@@ -173,7 +177,7 @@ internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fs
         }
 
         _containers!.Examine(_expired.Members.Select(file => file.Copy));
-        await _containers.CleanAsync(store, Result, cancellationToken);
+        await _containers.CleanAsync(store, catalogue, Result, cancellationToken);
         if (!IsDry && !Result.IsPostponed)
             await _expired.FinishAsync(remaining, cancellationToken);
     }

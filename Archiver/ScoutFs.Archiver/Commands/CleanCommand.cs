@@ -88,7 +88,8 @@ internal static class CleanCommand
             + $"({ByteText.Of(result.BytesForgotten)})"
             + (result.RepackedCount == 0 ? "" : string.Create(
                 CultureInfo.InvariantCulture,
-                $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked")));
+                $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked"))
+            + (result.MergedCount == 0 ? "" : FormattableString.Invariant($", {result.MergedCount} of them merged")));
         foreach (string notice in result.Notices)
             await Console.Error.WriteLineAsync(notice);
         if (await VolumeRecord.HasHeirsAsync(session.Store, number, cancellationToken))

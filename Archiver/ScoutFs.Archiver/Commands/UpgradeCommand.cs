@@ -19,7 +19,7 @@ internal static class UpgradeCommand
         var config = ArchiverSession.ConfigOption();
         var command = new Command(
             "upgrade",
-            "Converts the archive to format 4, which has an indexed catalogue. From format 3, archivers of this "
+            "Converts the archive to format 5, which has an indexed catalogue. From format 3 or 4, archivers of this "
             + "release may keep running; otherwise stop them first. Repeat the command to resume. Older versions "
             + "cannot use the archive afterwards.")
         {

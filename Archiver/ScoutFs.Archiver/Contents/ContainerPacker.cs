@@ -44,7 +44,7 @@ internal sealed class ContainerPacker(
             return copies;
 
         // Archivers that do not know format 4 would take a larger container for a damaged one.
-        long maxBytes = mark.Format >= 4 ? settings.ContainerSize : ContainerImage.MaxBytes;
+        long maxBytes = mark.Format >= StoreMark.IndexFormat ? settings.ContainerSize : ContainerImage.MaxBytes;
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = settings.ParallelCount,

@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.IO.Compression;
+using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
@@ -10,7 +12,7 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Contents;
 
-/// <summary>Reads the containers of one store. Nothing is cached. Thread-safe.</summary>
+/// <summary>Finds and reads the containers of one store. Nothing is cached. Thread-safe.</summary>
 internal sealed class ContainerStore(IObjectStore store)
 {
     /// <summary>The name of the store, for messages.</summary>
@@ -59,12 +61,50 @@ internal sealed class ContainerStore(IObjectStore store)
         }
     }
 
-    /// <summary>The generation of a container that readers get; null when there is none.</summary>
+    /// <summary>The tar files that may have the members of a container. Readers get the first that exists.</summary>
+    public async IAsyncEnumerable<string> ListKeysAsync(
+        string container, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        yield return container;
+        var keys = GenerationsOf(container).Skip(1);
+
+        // The last generation is the repair of members that are damaged in the merged container.
+        string? merged = await ReadForwardAsync(container, cancellationToken);
+        foreach (string key in merged is null ? keys : keys.TakeLast(1).Concat(GenerationsOf(merged)).Union(keys))
+            yield return key;
+
+        // It may have been merged meanwhile.
+        if (await ReadForwardAsync(container, cancellationToken) is { } later && later != merged)
+        {
+            foreach (string key in GenerationsOf(later))
+                yield return key;
+        }
+
+        static IEnumerable<string> GenerationsOf(string first) => Enumerable.Range(0, ContainerKey.LastGeneration + 1)
+            .Select(generation => ContainerKey.WithGeneration(first, generation));
+    }
+
+    /// <summary>The container into which one was merged; null if its forward is absent or malformed.</summary>
+    public async Task<string?> ReadForwardAsync(string container, CancellationToken cancellationToken)
+    {
+        string key = ContainerKey.ForwardOf(container);
+        return !ContainerKey.IsMerged(container)
+            && (await GuardAsync(key, () => store.ReadTextAsync(key, cancellationToken)))?.Trim() is { } merged
+            && ArchiveKeys.IsOfContents(merged) && ContainerKey.IsMerged(merged)
+            && ArchiveKeys.FsidOf(merged) == ArchiveKeys.FsidOf(container)
+                ? ContainerKey.TryParse(merged)?.First
+                : null;
+    }
+
+    /// <summary>Writes a forward. It is durable after the next flush.</summary>
+    public Task WriteForwardAsync(string container, string merged, CancellationToken cancellation) => store
+        .WriteTextAsync(ContainerKey.ForwardOf(container), ContainerKey.WithGeneration(merged, 0) + "\n", cancellation);
+
+    /// <summary>The tar file that readers of a container get; null when there is none.</summary>
     public async Task<StoredObject?> FindCurrentAsync(string container, CancellationToken cancellationToken)
     {
-        for (int generation = 0; generation <= ContainerKey.LastGeneration; generation++)
+        await foreach (string key in ListKeysAsync(container, cancellationToken))
         {
-            string key = ContainerKey.WithGeneration(container, generation);
             if (await store.FindLengthAsync(key, cancellationToken) is { } length)
                 return new StoredObject(key, length);
         }
@@ -86,6 +126,9 @@ internal sealed class ContainerStore(IObjectStore store)
             {
                 index.Add(JsonSerializer.Deserialize(line, CatalogueJson.Default.MemberRecord)
                     ?? throw new JsonException("The line is not a member."));
+                if (ContainerKey.IsMerged(container)
+                    && (index[^1].Origin is not { } origin || ContainerKey.TryParse(origin)?.First != origin))
+                    throw new JsonException("A member has no valid origin.");
             }
         }
         catch (Exception exception) when (exception is JsonException or InvalidDataException)

@@ -316,8 +316,8 @@ internal sealed class ContentsArchive
     {
         if (!copy.IsMember)
         {
-            foreach (string key in copy.Keys)
-                await _store.RequestRestoreAsync(key, cancellationToken);
+            foreach (string own in copy.Keys)
+                await _store.RequestRestoreAsync(own, cancellationToken);
             return;
         }
 
@@ -325,13 +325,17 @@ internal sealed class ContentsArchive
             _ = _restores.TryRemove(expired);
         if (!_restores.TryAdd(copy.Key, Time.GetTimestamp()))
             return;
+        string key = copy.Key;
         try
         {
-            var current = await _containers.FindCurrentAsync(copy.Key, cancellationToken);
-            await _store.RequestRestoreAsync(current?.Key ?? copy.Key, cancellationToken);
+            // Several containers may have been merged into one.
+            key = (await _containers.FindCurrentAsync(key, cancellationToken))?.Key ?? key;
+            if (key == copy.Key || _restores.TryAdd(key, Time.GetTimestamp()))
+                await _store.RequestRestoreAsync(key, cancellationToken);
         }
         catch
         {
+            _ = _restores.TryRemove(key, out _);
             _ = _restores.TryRemove(copy.Key, out _);
             throw;
         }
@@ -351,7 +355,7 @@ internal sealed class ContentsArchive
     }
 
     /// <summary>The objects that hold a copy now. They differ from <see cref="CopyRecord.Keys"/> after its container
-    /// was repacked.</summary>
+    /// was repacked or merged.</summary>
     public async Task<IReadOnlyList<string>> FindKeysAsync(CopyRecord copy, CancellationToken cancellationToken) =>
         copy.IsMember && await _containers.FindCurrentAsync(copy.Key, cancellationToken) is { } found
             ? (copy with { Key = found.Key }).Keys

@@ -36,7 +36,7 @@ internal sealed class MemberReader(
             throw Damaged(copy);
         byte[] data = new byte[copy.Bytes];
         StoreException? missing = null;
-        foreach (var generation in ListGenerations())
+        await foreach (var generation in ListGenerationsAsync(cancellationToken))
         {
             try
             {
@@ -53,16 +53,14 @@ internal sealed class MemberReader(
         throw new StoreException($"The container {container} is missing in {containers.Name}.", true, missing);
     }
 
-    private IEnumerable<Generation> ListGenerations()
+    private IAsyncEnumerable<Generation> ListGenerationsAsync(CancellationToken cancellationToken)
     {
-        if (_current is { } current)
-            yield return current;
-        for (int number = 0; number <= ContainerKey.LastGeneration; number++)
-        {
-            string key = ContainerKey.WithGeneration(container, number);
-            if (key == (OnlyKey ?? key))
-                yield return new Generation(key, new(end => ReadIndexAsync(key, end)), new(end => ScanAsync(key, end)));
-        }
+        var keys = OnlyKey is null
+            ? containers.ListKeysAsync(container, cancellationToken)
+            : AsyncEnumerable.Repeat(OnlyKey, 1);
+        var all = keys.Select(
+            key => new Generation(key, new(end => ReadIndexAsync(key, end)), new(end => ScanAsync(key, end))));
+        return _current is { } current ? all.Prepend(current) : all;
     }
 
     private async Task<bool> FindAsync(Generation from, CopyRecord copy, byte[] data, CancellationToken cancellation)

@@ -11,7 +11,8 @@ namespace ScoutFs.Archiver.Copies;
 
 /// <summary>Writes one container into a store, from the intact members that any store has. For one use.</summary>
 /// <remarks>The tar file is built again from its index, so damaged headers are not copied either. A member that is lost
-/// in every store becomes zeros, which fail its checksum and keep the others at their offsets.</remarks>
+/// in every store becomes zeros, which fail its checksum and keep the others at their offsets. Members that a source
+/// has merged with those of other containers become the last generation of their own.</remarks>
 internal sealed class ContainerTransfer(ArchiveStore target, string container, bool readsBack)
 {
     // The target is the last source: what only it has intact must survive the repair.
@@ -33,7 +34,12 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         IReadOnlyCollection<CopyRecord> members, CancellationToken cancellationToken)
     {
         string? own = (await new ContainerStore(target).FindCurrentAsync(container, cancellationToken))?.Key;
-        var ownIndex = own is null ? null : await FindIndexAsync(target, own, cancellationToken);
+        bool isMerged = own is not null && IsOfOther(own);
+        if (isMerged && await new ContainerTransfer(target, ContainerKey.WithGeneration(own!, 0), readsBack)
+                .CopyAsync(members, cancellationToken) is []
+            && await HasAsync(members, cancellationToken))
+            return [];
+        (own, var ownIndex) = own is null ? default : await FindLayoutAsync(target, own, cancellationToken);
         var (key, index) = (own, ownIndex);
         if (index is null || !Covers(index, members))
         {
@@ -55,6 +61,8 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
                 (key, index) = (own, [.. ownIndex.UnionBy(index!, member => (member.Ino, member.Sha256))]);
         }
 
+        // Readers get no other later generation before the merged container.
+        key = isMerged ? own : key;
         var intact = await WriteAsync(key!, index!, cancellationToken);
         if (intact.Count > 0 && own is not null && string.CompareOrdinal(own, key) < 0)
         {
@@ -67,13 +75,13 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
 
         async Task<(string, IReadOnlyList<MemberRecord>)> ReadLayoutAsync(ArchiveStore store) =>
             await new ContainerStore(store).FindCurrentAsync(container, cancellationToken) is { } current
-            && await FindIndexAsync(store, current.Key, cancellationToken) is { } found
+            && await FindLayoutAsync(store, current.Key, cancellationToken) is (var name, { } found)
             && (ownIndex is null || Covers(found, members))
-                ? (current.Key, found)
+                ? (name, found)
                 : throw new DamagedCopyException($"{store.Name} has no usable index of {container}.");
     }
 
-    /// <summary>Gives the target a generation that the first store has made by repacking.</summary>
+    /// <summary>Gives the target a generation that the first store has made by repacking or merging.</summary>
     /// <returns>False: its index or a member is lost, so earlier generations must stay.</returns>
     public async Task<bool> CopyGenerationAsync(string key, CancellationToken cancellationToken)
     {
@@ -100,6 +108,18 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
 
     private static bool Covers(IEnumerable<MemberRecord> index, IEnumerable<CopyRecord> members) =>
         !members.Select(member => member.Sha256).Except(index.Select(member => member.Sha256)).Any();
+
+    private bool IsOfOther(string key) => ContainerKey.WithGeneration(key, 0) != container;
+
+    // The generation to write for a tar file of a store, and its members.
+    private async Task<(string Key, IReadOnlyList<MemberRecord>? Index)> FindLayoutAsync(
+        ArchiveStore store, string key, CancellationToken cancellationToken)
+    {
+        var index = await FindIndexAsync(store, key, cancellationToken);
+        return !IsOfOther(key) ? (key, index) : (
+            ContainerKey.WithGeneration(container, ContainerKey.LastGeneration),
+            index?.Where(one => one.Origin == container).Select(one => one with { Origin = null }).ToList());
+    }
 
     // Returns the checksums of the intact members.
     private async Task<HashSet<string>> WriteAsync(
@@ -169,6 +189,8 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
                 || await new ContainerStore(source).FindCurrentAsync(container, cancellationToken) is not { } current)
                 return lost;
             await CopyBytesAsync(new ContainerStore(source), current, cancellationToken);
+            if (IsOfOther(current.Key))
+                await new ContainerStore(target).WriteForwardAsync(container, current.Key, cancellationToken);
             return lost;
         }
         catch (Exception exception) when (StoreFallback.IsLoss(exception))

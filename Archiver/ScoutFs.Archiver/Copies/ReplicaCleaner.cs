@@ -20,6 +20,10 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
     private static readonly TimeSpan Unfinished = TimeSpan.FromDays(2);
 
     private readonly ArchiveStore _first = replica.Set.First;
+    private readonly ContainerStore _containers = new(replica);
+
+    // The tar files that were copied from the first store, and whether all their members are intact.
+    private readonly Dictionary<string, bool> _copied = [];
 
     /// <summary>Applies tombstones.</summary>
     /// <param name="deleted">Keys with a tombstone.</param>
@@ -54,7 +58,7 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
             // The search for incomplete writes lists the whole store. In a large one it follows only a full merge.
             bool listsStore = parts.Count < MaxSmallParts
                 || done.Any(part => PartName.TryParse(part)?.Level >= PartName.PurgedLevel);
-            await DeleteDataAsync(data, listsStore, cancellationToken);
+            await DeleteDataAsync([.. data], listsStore, cancellationToken);
         }
 
         return [.. done, .. data];
@@ -69,7 +73,18 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         await using var catalogue = await CatalogueSnapshot.TakeAsync(replica, fsid, KeyRanges.None, cancellation);
         var unnamed = await catalogue.FindUnnamedAsync(keys.Select(RecordedKeyOf), cancellation);
         IObjectStore store = replica;
-        foreach (string key in keys.Order(StringComparer.Ordinal))
+
+        // The first store may never have had the last generation, or the merged container, that this one has.
+        var containers = keys.Select(key => ContainerKey.TryParse(key)?.First).OfType<string>().Distinct().ToList();
+        foreach (string first in containers)
+        {
+            keys.Add(ContainerKey.WithGeneration(first, ContainerKey.LastGeneration));
+            if (await _containers.ReadForwardAsync(first, cancellation) is { } merged
+                && await _containers.FindCurrentAsync(merged, cancellation) is { } current)
+                keys.Add(current.Key);
+        }
+
+        foreach (string key in keys.Distinct().Order(StringComparer.Ordinal))
         {
             string recorded = RecordedKeyOf(key);
             if (ContainerKey.TryParse(key) is null)
@@ -78,11 +93,18 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
                     await store.DiscardAsync(key, cancellation);
             }
             else if (await replica.FindLengthAsync(key, cancellation) is not null
-                && await MayDeleteContainerAsync(key, recorded, unnamed.Contains(recorded), cancellation))
+                && await MayDeleteContainerAsync(catalogue, key, recorded, unnamed.Contains(recorded), cancellation))
             {
                 await store.DiscardAsync(key, cancellation);
                 await store.DiscardAsync(ContainerKey.IndexOf(key), cancellation);
             }
+        }
+
+        foreach (string forward in containers.Where(unnamed.Contains).Select(ContainerKey.ForwardOf))
+        {
+            if (await replica.FindLengthAsync(forward, cancellation) is not null
+                && await _first.FindLengthAsync(forward, cancellation) is null)
+                await store.DiscardAsync(forward, cancellation);
         }
 
         try
@@ -97,15 +119,40 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
     }
 
     private async Task<bool> MayDeleteContainerAsync(
-        string key, string recorded, bool isUnnamed, CancellationToken cancellationToken)
+        CatalogueSnapshot catalogue, string key, string recorded, bool isUnnamed, CancellationToken cancellationToken)
     {
-        if (await new ContainerStore(_first).FindCurrentAsync(recorded, cancellationToken) is not { } current)
-            return isUnnamed;
-        if (string.CompareOrdinal(current.Key, key) <= 0
-            || !await new ContainerTransfer(replica, recorded, readsBack: true)
-                .CopyGenerationAsync(current.Key, cancellationToken))
+        var found = await new ContainerStore(_first).FindCurrentAsync(recorded, cancellationToken);
+        bool isMerged = ContainerKey.IsMerged(key);
+        if (isMerged && await HasNamedOriginAsync(catalogue, key, found?.Key, cancellationToken))
             return false;
+        if (found is not { } current)
+            return isMerged || isUnnamed;
+        string successor = ContainerKey.WithGeneration(current.Key, 0);
+        if (successor == recorded && string.CompareOrdinal(current.Key, key) <= 0)
+            return false;
+        if (!_copied.TryGetValue(current.Key, out bool isIntact))
+        {
+            isIntact = await new ContainerTransfer(replica, successor, readsBack: true)
+                .CopyGenerationAsync(current.Key, cancellationToken);
+            await replica.FlushAsync(cancellationToken);
+            _copied[current.Key] = isIntact;
+        }
+
+        if (!isIntact || successor == recorded)
+            return isIntact;
+        await _containers.WriteForwardAsync(recorded, successor, cancellationToken);
         await replica.FlushAsync(cancellationToken);
-        return true;
+        return await _containers.ReadForwardAsync(recorded, cancellationToken) == successor;
+    }
+
+    // Whether records name an origin of a merged container that its successor lacks, or its index cannot tell.
+    private async Task<bool> HasNamedOriginAsync(
+        CatalogueSnapshot catalogue, string key, string? successor, CancellationToken end)
+    {
+        if (await ContainerTransfer.FindIndexAsync(replica, key, end) is not { } index)
+            return true;
+        var kept = successor is null ? null : await ContainerTransfer.FindIndexAsync(_first, successor, end);
+        var origins = index.Select(one => one.Origin!).Except(kept?.Select(one => one.Origin!) ?? []).ToHashSet();
+        return !origins.IsSubsetOf(await catalogue.FindUnnamedAsync(origins, end));
     }
 }

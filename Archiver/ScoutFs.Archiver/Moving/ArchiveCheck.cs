@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Repairing;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -142,6 +143,8 @@ internal sealed class ArchiveCheck
         var faults = checksParts ? await CatalogueReplicas.RepairAsync(_copies, _fsid, cancellationToken) : [];
         foreach (var (message, isRepaired) in faults)
             Report(message, isRepaired);
+        if (checksParts)
+            await ForwardRepair.RunAsync(_store, _fsid, Report, cancellationToken);
         _hasKnownLosses = await KnownLosses.HasAnyAsync(_store, _fsid, cancellationToken);
     }
 

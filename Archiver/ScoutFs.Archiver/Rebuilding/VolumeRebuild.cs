@@ -67,7 +67,10 @@ internal sealed class VolumeRebuild
         await SalvageAsync(fsid, catalogue, Skip, cancellationToken);
         await RequireRecordsAsync();
         if (!IsJoining)
+        {
             await VolumeRecord.AddHeirAsync(_store, fsid, number, cancellationToken);
+            await ForwardRepair.RunAsync(_store, fsid, (message, _) => _report(message), cancellationToken);
+        }
 
         // A cleaning that began before that may be deleting copies, but only ones that the catalogue no longer names.
         if (await catalogue.IsOutdatedAsync(cancellationToken))

@@ -129,7 +129,8 @@ internal sealed class CatalogueRepair(
 
         if (!await StoreMark.HasProofAsync(store, cancellationToken))
             return "Run \"scoutfs-archiver upgrade\" to have it repaired, or run \"verify\" and then delete the part.";
-        if (gaps.Any(gap => !gap.IsMissing) && !await MayDeleteAsync(cancellationToken))
+        if (gaps.Any(gap => !gap.IsMissing)
+            && !await store.TryDeleteAsync(ArchiveKeys.Probe(fsid), cancellationToken))
             return "Its repair deletes the part. Run \"scoutfs-archiver verify\" with credentials that may delete.";
 
         await Claim(cancellationToken);
@@ -144,19 +145,6 @@ internal sealed class CatalogueRepair(
             : "The catalogue was repaired from the volume and the containers' indexes. Earlier versions and deleted "
                 + "files that only the lost part had may be missing.");
         return null;
-    }
-
-    private async Task<bool> MayDeleteAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await store.DeleteAsync(ArchiveKeys.Probe(fsid), cancellationToken);
-            return true;
-        }
-        catch (StoreException exception) when (exception.IsDenied)
-        {
-            return false;
-        }
     }
 
     private async Task RefillAsync(CatalogueGap[] gaps, CancellationToken cancellationToken)

@@ -180,20 +180,21 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
         var members = new List<(string, InodeRecord)>();
         await foreach (var (key, _) in store.ListAsync(ContainerKey.Indexes(fsid), cancellationToken))
         {
-            if (ContainerKey.TryParse(key) is not var (first, generation, time)
-                || (gaps.Count == 0 && (named.ContainsKey(first) || time < since))
-                || (named.ContainsKey(first) && time + MaxLead < since))
+            if (ContainerKey.TryParse(key) is not var (first, generation, _)
+                || !(ContainerKey.IsMerged(first) || MayLackRecords(first)))
                 continue;
             string container = ContainerKey.WithGeneration(first, generation);
             try
             {
-                var index = await containers.ReadIndexAsync(container, cancellationToken);
-                if (named.GetValueOrDefault(first) >= index.Count
-                    || await store.FindLengthAsync(container, cancellationToken) is null)
+                var unnamed = (await containers.ReadIndexAsync(container, cancellationToken))
+                    .GroupBy(member => member.Origin ?? first)
+                    .Where(same => MayLackRecords(same.Key) && named.GetValueOrDefault(same.Key) < same.Count())
+                    .ToList();
+                if (unnamed.Count == 0 || await store.FindLengthAsync(container, cancellationToken) is null)
                     continue;
-                members.AddRange(index
+                members.AddRange(unnamed.SelectMany(same => same
                     .Where(member => gaps.Count == 0 || gaps.Any(gap => gap.Range.Contains(member.Ino)))
-                    .Select(member => (member.Name, RecordOf(member, first, time))));
+                    .Select(member => (member.Name, RecordOf(member, same.Key, TimeOf(same.Key))))));
             }
             catch (Exception exception) when (StoreFallback.IsLoss(exception))
             {
@@ -202,6 +203,12 @@ internal sealed class CopySalvage(IObjectStore store, ulong fsid, CatalogueSnaps
         }
 
         return members;
+
+        bool MayLackRecords(string container) => named.ContainsKey(container)
+            ? gaps.Count > 0 && (since is null || TimeOf(container) + MaxLead >= since)
+            : gaps.Count > 0 || since is null || TimeOf(container) >= since;
+
+        static DateTimeOffset TimeOf(string container) => ContainerKey.TryParse(container)!.Value.Time;
     }
 
     private static InodeRecord RecordOf(MemberRecord member, string container, DateTimeOffset time) => new()

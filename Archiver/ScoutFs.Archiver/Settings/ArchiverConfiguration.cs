@@ -49,6 +49,7 @@ internal static class ArchiverConfiguration
         var overdue = TimeSpan.FromSeconds(reader.Number("status:overdueSeconds", 1, 31_536_000));
         var recallOverdue = TimeSpan.FromSeconds(reader.Number("status:recallSeconds", 1, 31_536_000));
         var stores = StoreConfiguration.Read(reader);
+        var archive = ReadArchive(reader);
         return new ArchiverSettings
         {
             Volume = volume,
@@ -59,7 +60,7 @@ internal static class ArchiverConfiguration
             Metrics = metrics,
             Overdue = overdue,
             RecallOverdue = recallOverdue,
-            Archive = ReadArchive(reader),
+            Archive = archive,
             Release = PolicyConfiguration.Read(reader, ReadRelease(reader), [.. stores.Select(store => store.Name)]),
             Recall = new RecallSettings(
                 reader.Number("recall:parallel", 1, 64),
@@ -70,6 +71,7 @@ internal static class ArchiverConfiguration
                 TimeSpan.FromHours(reader.Number("clean:everyHours", 0, 8760)),
                 TimeSpan.FromDays(reader.Number("clean:keepDays", 0, 36_500)))
             {
+                ContainerSize = archive.ContainerSize,
                 RewriteBelow = NumberParser.TryParseSize(reader.Text("clean:rewriteBelow"), out ulong small) is null
                     && small <= 32 << 20
                     ? small

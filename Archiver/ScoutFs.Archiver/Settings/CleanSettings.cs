@@ -9,4 +9,7 @@ internal sealed record CleanSettings(TimeSpan Every, TimeSpan Keep)
 {
     /// <summary>A catalogue with fewer bytes is rewritten whole by each cleaning.</summary>
     public ulong RewriteBelow { get; init; } = 4 << 20;
+
+    /// <inheritdoc cref="ArchiveSettings.ContainerSize"/>
+    public long ContainerSize { get; init; } = 16 << 20;
 }

@@ -37,15 +37,19 @@ internal interface IObjectStore : IDisposable
     Task DeleteAsync(string key, CancellationToken cancellationToken);
 
     /// <summary>Deletes an object that does no harm if the credentials may not delete it.</summary>
-    async Task DiscardAsync(string key, CancellationToken cancellationToken)
+    Task DiscardAsync(string key, CancellationToken cancellationToken) => TryDeleteAsync(key, cancellationToken);
+
+    /// <summary>The same, and returns whether they may.</summary>
+    async Task<bool> TryDeleteAsync(string key, CancellationToken cancellationToken)
     {
         try
         {
             await DeleteAsync(key, cancellationToken);
+            return true;
         }
         catch (StoreException exception) when (exception.IsDenied)
         {
-            // It stays.
+            return false;
         }
     }
 

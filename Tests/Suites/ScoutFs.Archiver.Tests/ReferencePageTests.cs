@@ -3,7 +3,6 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using NUnit.Framework;
-using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Testing.Pages;
 using static ScoutFs.Testing.Pages.ReferencePage;
@@ -50,7 +49,7 @@ internal sealed partial class ReferencePageTests
         ("archive.parallel", "Number of files that are copied concurrently.", null),
         ("archive.smallFileSize", "Files up to this size, at most `4M`, are packed into containers. 0: none.", null),
         ("archive.containerSize", "Greatest size of a [container](archive-layout.md#containers), `16M` to `4G`. It "
-            + "takes effect in archive format 4.", null),
+            + "takes effect from archive format 4.", null),
         ("archive.readBack", "Reads and verifies each new copy before it counts as a copy.", null),
         ("release.startPercent", "Usage of the data device at which releasing starts.", null),
         ("release.stopPercent", "Usage at which releasing stops; at most `startPercent`.", null),

@@ -41,7 +41,7 @@ internal sealed class FirstReleaseTests
         {
             var time = new SteppedTime();
             Assert.That(await time.RunAsync(FormatUpgrade.RunAsync(archive.Store, time, None)));
-            Assert.That(await StoreMark.ReadAsync(archive.Store, None), Is.EqualTo(mark with { Format = 4 }));
+            Assert.That(await StoreMark.ReadAsync(archive.Store, None), Is.EqualTo(mark with { Format = 5 }));
         }
 
         ulong fsid = Convert.ToUInt64((await VolumeRecord.ListAsync(archive.Store, None)).Single().Fsid, 16);
@@ -93,7 +93,7 @@ internal sealed class FirstReleaseTests
                 FormatUpgrade.RunAsync(archive.Store, time, None),
                 meanwhile: _ => isRunning ? other.BeatAsync(archive.Positions, None) : Task.CompletedTask),
             isRunning ? Throws.TypeOf<StoreException>().With.Message.Contain("other") : Throws.Nothing);
-        Assert.That((await StoreMark.ReadAsync(archive.Store, None)).Format, Is.EqualTo(isRunning ? 1 : 4));
+        Assert.That((await StoreMark.ReadAsync(archive.Store, None)).Format, Is.EqualTo(isRunning ? 1 : 5));
     }
 
     private static async Task<Dictionary<string, InodeRecord>> ReadAsync(SimulatedArchive archive, ulong fsid)

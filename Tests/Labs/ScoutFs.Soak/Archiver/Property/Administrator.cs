@@ -117,6 +117,33 @@ internal sealed class Administrator(
             site.Stores[0].ListKeys().Where(key => key.Contains("/catalogue/", StringComparison.Ordinal));
     }
 
+    /// <summary>Leaves one offline file in each of four containers, and kills the cleaning that merges them.</summary>
+    public void InterruptMerging()
+    {
+        _ = site.Archiver("upgrade").Finish();
+        site.Configure(Policy with { Releases = true, KeepDays = 0, SmallFileSize = null });
+        var expiring = new List<ModelInode>();
+        for (int i = 0; i < 4; i++)
+        {
+            _ = editor.CreateUnique(5000);
+            expiring.Add(editor.CreateUnique(400_000));
+            _ = site.Archiver("run", "--once").Finish();
+        }
+
+        expiring.ForEach(editor.Remove);
+        site.Probe.Sync();
+        _ = site.Archiver("clean").Finish();
+        var before = ListMerged().ToList();
+        var cleaning = site.Archiver("clean", "--full");
+        cleaning.WaitUntil(() => ListMerged().Except(before).Any());
+        Interrupt(cleaning, prng.Milliseconds(60));
+        _ = site.Archiver("clean", "--full").Finish();
+        site.Log.Note($"{ListMerged().Except(before).Count()} objects of merged containers are new");
+
+        IEnumerable<string> ListMerged() =>
+            site.Stores[0].ListKeys().Where(key => key.Contains("merged.", StringComparison.Ordinal));
+    }
+
     /// <summary>Damages one copy each of two files that have their data elsewhere: online, or in another store.
     /// </summary>
     public void DamageCopies()

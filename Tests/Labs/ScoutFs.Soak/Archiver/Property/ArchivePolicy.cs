@@ -28,7 +28,7 @@ internal sealed record ArchivePolicy
     /// <summary>A directory policy forbids releases in <see cref="ExcludedDirectory"/>.</summary>
     private bool KeepsDirectory { get; init; }
 
-    private string? SmallFileSize { get; init; }
+    public string? SmallFileSize { get; init; }
 
     private string RewriteBelow { get; init; } = "0";
 

@@ -53,6 +53,7 @@ internal sealed class Scenario
             (Features.None, _administrator.ReleaseByHand),
             (Features.Kills, _administrator.InterruptArchiving),
             (Features.Kills, _administrator.InterruptCompaction),
+            (Features.Kills | Features.Containers, _administrator.InterruptMerging),
             (Features.Damage, _administrator.DamageCopies),
             (Features.Stores, _administrator.ChangeStores));
         var drill = new Drill(site, _model, _oracle, editor, _administrator, _prng.Fork("drills"));

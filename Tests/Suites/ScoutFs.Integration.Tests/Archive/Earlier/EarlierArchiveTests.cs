@@ -70,6 +70,8 @@ internal sealed class EarlierArchiveTests
     [TestCase(2, false)]
     [FullSizeCase(1, false)]
     [FullSizeCase(2, true)]
+    [FullSizeCase(4, false)]
+    [FullSizeCase(4, true)]
     public async Task Archive_OfAnEarlierRelease_ServesEveryCommand(int format, bool upgrades)
     {
         string volume = await UnpackAsync(format);
@@ -102,7 +104,7 @@ internal sealed class EarlierArchiveTests
     }
 
     [Test]
-    public async Task Rebuild_FromAnUntouchedArchive_ReturnsEveryFile([Values(1, 2)] int format)
+    public async Task Rebuild_FromAnUntouchedArchive_ReturnsEveryFile([Values(1, 2, 4)] int format)
     {
         await ExtractAsync(format);
 

@@ -1,0 +1,60 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Repairing;
+
+/// <summary>Writes lost or damaged forwards again, from the indexes of the merged containers.</summary>
+internal static class ForwardRepair
+{
+    /// <summary>Repairs those of a volume, and of the volumes whose copies it may have inherited. It reports each, and
+    /// whether it was repaired.</summary>
+    public static async Task RunAsync(
+        IObjectStore store, ulong fsid, Action<string, bool> report, CancellationToken cancellationToken)
+    {
+        foreach (ulong number in (await VolumeRecord.ListNumbersAsync(store, cancellationToken)).Union([fsid]))
+        {
+            if (number == fsid || await VolumeRecord.HasHeirsAsync(store, number, cancellationToken))
+                await RepairAsync(store, number, report, cancellationToken);
+        }
+    }
+
+    private static async Task RepairAsync(
+        IObjectStore store, ulong fsid, Action<string, bool> report, CancellationToken cancellationToken)
+    {
+        // If a container was merged twice, the earlier result may be unverified or damaged.
+        var containers = new ContainerStore(store);
+        var keys = store.ListAsync(ContainerKey.Containers(fsid), cancellationToken)
+            .Select(found => found.Key).Where(ContainerKey.IsMerged).OrderDescending(StringComparer.Ordinal);
+        await foreach (string key in keys.WithCancellation(cancellationToken))
+        {
+            if (ContainerKey.TryParse(key) is not var (merged, _, _))
+                continue;
+            var index = await ContainerTransfer.FindIndexAsync(store, key, cancellationToken) ?? [];
+            foreach (string origin in index.Select(member => member.Origin!).Distinct())
+            {
+                // A cleaning deletes the tar file before the forwards.
+                if (await containers.ReadForwardAsync(origin, cancellationToken) == merged
+                    || await containers.FindCurrentAsync(origin, cancellationToken) is not null
+                    || await store.FindLengthAsync(key, cancellationToken) is null)
+                    continue;
+                string forward = $"{ContainerKey.ForwardOf(origin)} in {store.Name}";
+                try
+                {
+                    await containers.WriteForwardAsync(origin, merged, cancellationToken);
+                    await store.FlushAsync(cancellationToken);
+                    report($"{forward} was missing or damaged. It is repaired.", true);
+                }
+                catch (StoreException exception)
+                {
+                    report($"{forward} is missing or damaged. It must contain {merged}. {exception.Message}", false);
+                }
+            }
+        }
+    }
+}
