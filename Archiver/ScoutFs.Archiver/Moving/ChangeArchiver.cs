@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Comparing;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -31,6 +32,9 @@ internal sealed class ChangeArchiver
 
     // Batches that are packed while earlier ones are recorded and tagged, so that node, CPU and store all have work.
     private const int MaxBatchesInFlight = 3;
+
+    // Large files that are offered together. Their later changes wait until all are copied.
+    private const int MaxSharedJobs = 48;
 
     // Bounds the memory of _directories. Forgetting one only costs another record.
     private const int MaxDirectories = 100_000;
@@ -82,6 +86,9 @@ internal sealed class ChangeArchiver
 
     /// <summary>Takes over the large files; null: they are copied in their turn.</summary>
     public LargeFileQueue? LargeFiles { get; init; }
+
+    /// <summary>Offers files with objects of their own to other movers; null: this one copies all.</summary>
+    public SharedCopies? Sharing { get; init; }
 
     /// <summary>Interlocked: the offline blocks of the files that a mover's instances are recalling.</summary>
     public StrongBox<long> ReservedBlocks { get; init; } = new();
@@ -194,6 +201,12 @@ internal sealed class ChangeArchiver
     {
         while (queue.Take(shards()) is { } job)
         {
+            if (job.MayBeOffered && Sharing?.Helpers().Count > 0)
+            {
+                await OfferAsync([job]);
+                continue;
+            }
+
             try
             {
                 // This instance is not notified of a rollback of the store.
@@ -206,6 +219,21 @@ internal sealed class ChangeArchiver
             {
                 queue.Return(job);
                 throw;
+            }
+        }
+
+        async Task OfferAsync(List<LargeFileQueue.Job> jobs)
+        {
+            try
+            {
+                while (jobs.Count < MaxSharedJobs && queue.Take(shards(), isForOffer: true) is { } next)
+                    jobs.Add(next);
+                var batch = await PeekAsync(new(), jobs.ConvertAll(job => job.Change), null, cancellationToken);
+                await Sharing.ShareAsync(Divide(batch, batch.Files), cancellationToken);
+            }
+            finally
+            {
+                jobs.ForEach(job => queue.Return(job with { MayBeOffered = false }));
             }
         }
     }
@@ -261,6 +289,9 @@ internal sealed class ChangeArchiver
                 now.Add(new ChangedInode(seq, ino));
         }
 
+        // A crash must not undo that change, or a deletion.
+        if (now.Count < failed.Count)
+            await _volume.SyncAsync(cancellationToken);
         var still = new ChangePositions();
         ulong durableAt = 0;
         foreach (var changes in now.Chunk(_settings.BatchCount))
@@ -332,7 +363,7 @@ internal sealed class ChangeArchiver
         var seen = seqs.Count == 0 ? [] : await _volume.PeekEachAsync(seqs.Keys, FailAsync, cancellation);
         var queued = seen.Where(TryQueue).Select(file => file.Inode.Ino).ToHashSet();
         seen = [.. seen.Where(file => !queued.Contains(file.Inode.Ino))];
-        return new Batch(seen, queued, busy, IsUnchanged, FailAsync);
+        return new Batch(seen, queued, busy, IsUnchanged, FailAsync, new(seqs.Count - queued.Count));
 
         bool TryQueue(InodeDescription file) => LargeFiles is not null && IsUnchanged(file) && LargeFiles.TryAdd(
             new ChangedInode(seqs[file.Inode.Ino], file.Inode.Ino),
@@ -360,8 +391,17 @@ internal sealed class ChangeArchiver
     private async Task<ulong> RecordBatchAsync(
         ulong fsid, Batch batch, IReadOnlyDictionary<ulong, CopyRecord> packed, CancellationToken cancellation)
     {
-        if (batch.Files.Count == 0)
-            return 0;
+        ulong durableAt = batch.Files.Count == 0 ? 0 : await RecordFilesAsync(fsid, batch, packed, cancellation);
+
+        // An inode that was changed again or deleted is left to that change, so a crash must not undo it.
+        if (batch.OpenCount.Value > 0)
+            await _volume.SyncAsync(cancellation);
+        return durableAt;
+    }
+
+    private async Task<ulong> RecordFilesAsync(
+        ulong fsid, Batch batch, IReadOnlyDictionary<ulong, CopyRecord> packed, CancellationToken cancellation)
+    {
         var isKnown = batch.Files.ToLookup(file => !file.HasNewVersion || packed.ContainsKey(file.Inode.Ino));
         var others = await _volume.DescribeEachAsync(
             [.. isKnown[false].Select(file => file.Inode.Ino)], batch.Fail, cancellation);
@@ -370,16 +410,34 @@ internal sealed class ChangeArchiver
 
         // All members of a container are in the first group, and so in one part: cleaning relies on that.
         var isSlow = unchanged.ToLookup(file => !packed.ContainsKey(file.Inode.Ino) && NeedsCopy(file));
-        var groups = isSlow[true].Chunk(BatchInodes).DefaultIfEmpty([]).ToList();
-        groups[0] = [.. isSlow[false], .. groups[0]];
+        List<InodeDescription> fast = [.. isSlow[false]], slow = [.. isSlow[true]];
         ulong durableAt = 0;
-        foreach (var group in groups)
+        if (Divide(batch, slow) is { Count: > 0 } slices)
         {
-            ulong seq = await ArchiveGroupAsync(fsid, group, packed, batch.Busy, batch.Fail, cancellation);
-            durableAt = Math.Max(durableAt, seq);
+            await ArchiveWithFastAsync([]);
+            await Sharing!.ShareAsync(slices, cancellation);
+            var offered = slices.SelectMany(files => files).Select(file => file.Ino).ToHashSet();
+            var now = await _volume.DescribeEachAsync(offered, batch.Fail, cancellation);
+            slow = [.. slow.Where(file => !offered.Contains(file.Inode.Ino)), .. now.Where(batch.IsUnchanged)];
         }
 
+        foreach (var group in slow.Chunk(BatchInodes).DefaultIfEmpty([]))
+            await ArchiveWithFastAsync(group);
         return durableAt;
+
+        async Task ArchiveWithFastAsync(InodeDescription[] files)
+        {
+            ulong seq = await ArchiveGroupAsync(fsid, [.. fast, .. files], packed, batch, cancellation);
+            (durableAt, fast) = (Math.Max(durableAt, seq), []);
+        }
+    }
+
+    private IReadOnlyList<List<InodeState>> Divide(Batch batch, IEnumerable<InodeDescription> files)
+    {
+        var online = files.Where(file => batch.IsUnchanged(file) && file.Inode.OfflineBlocks == 0 && NeedsCopy(file));
+        return Sharing is null || batch.Busy is not null
+            ? []
+            : Sharing.Divide([.. online.Select(file => file.Inode)], _settings.ParallelCount);
     }
 
     // Gives offline files their lost tags back. One whose copy is not found fails, so its last record stays current.
@@ -451,10 +509,10 @@ internal sealed class ChangeArchiver
         ulong fsid,
         InodeDescription[] files,
         IReadOnlyDictionary<ulong, CopyRecord> packed,
-        BusyBatch? busy,
-        Func<ulong, Exception, Task> fail,
+        Batch batch,
         CancellationToken cancellation)
     {
+        var (busy, fail) = (batch.Busy, batch.Fail);
         var mutex = new Lock();
         var records = new List<InodeRecord>(files.Length);
         var tags = new List<TagChange>(files.Length);
@@ -473,6 +531,7 @@ internal sealed class ChangeArchiver
                     return;
                 lock (mutex)
                 {
+                    batch.OpenCount.Value--;
                     if (record is not null)
                         records.Add(record);
                     if (tag is not null)
@@ -549,6 +608,7 @@ internal sealed class ChangeArchiver
 
     private static bool IsDirectory(uint mode) => new InodeState { Ino = 0, Mode = mode }.IsDirectory;
 
+    // Null: the inode has changed again.
     private async Task<(InodeRecord? Record, TagChange? Tag)?> ArchiveInodeAsync(
         ulong fsid, InodeDescription file, CopyRecord? member, BusyBatch? busy, CancellationToken cancellationToken)
     {
@@ -637,7 +697,7 @@ internal sealed class ChangeArchiver
 
             // The file was recalled. Return it to the release index as just used.
             if (copy is null || !file.HasReleasableData || file.IsIndexed)
-                return null;
+                return (null, null);
             var back = old with { Used = Math.Max(record.Time, old.Used + 1) };
             return (null, new TagChange(ino, back, ReleaseIndex.AttributeOf(back), null));
         }
@@ -690,7 +750,8 @@ internal sealed class ChangeArchiver
         HashSet<ulong> Queued,
         BusyBatch? Busy,
         Func<InodeDescription, bool> IsUnchanged,
-        Func<ulong, Exception, Task> Fail);
+        Func<ulong, Exception, Task> Fail,
+        StrongBox<int> OpenCount);
 
     private sealed record BusyBatch(Func<CancellationToken, Task> Mark, ConcurrentBag<ulong> Copied);
 }

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -51,6 +52,7 @@ internal sealed class Mover : IDisposable
     private VolumeEpoch? _life;
     private MoverGroup? _group;
     private LargeFileQueue? _large;
+    private SharedCopies? _shared;
     private CatalogueUpkeep? _catalogue;
 
     // Replaced as a whole.
@@ -157,12 +159,20 @@ internal sealed class Mover : IDisposable
 
     private bool LeadsReplication() => _group!.LeadsReplication;
 
-    private ChangeArchiver MakeArchiver(LargeFileQueue? large = null) =>
+    private ChangeArchiver MakeArchiver(LargeFileQueue? large = null, bool isSharing = true) =>
         new(_volume, _store, _settings.Archive, _contents, _report, _time)
         {
             LargeFiles = large,
+            Sharing = isSharing ? _shared : null,
             ReservedBlocks = _reservedBlocks,
         };
+
+    // The owner of the changes has written their marker, and notes the files that fail.
+    private async Task ArchiveSharedAsync(IReadOnlyList<ChangedInode> changes, CancellationToken cancellationToken)
+    {
+        await _life!.RequireCurrentAsync(cancellationToken);
+        await MakeArchiver(isSharing: false).ArchiveNowAsync(_life.Number, new(), changes, cancellationToken);
+    }
 
     private Task ArchiveLargeAsync(CancellationToken cancellationToken) =>
         MakeArchiver().ArchiveLargeAsync(_life!.Number, _large!, () => _shares, MarkAsync, cancellationToken);
@@ -262,6 +272,7 @@ internal sealed class Mover : IDisposable
             KeepAsync(ArchiveAsync, mount),
             Task.WhenAll(
                 Enumerable.Range(0, _settings.Archive.ParallelCount).Select(_ => KeepAsync(ServeLargeAsync, mount))),
+            KeepAsync(token => _shared!.HelpAsync(token), mount),
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
             KeepAsync(ReleaseAsync, mount),
             KeepAsync(token => _catalogue!.RunAsync(IsLeader, token), mount),
@@ -317,6 +328,12 @@ internal sealed class Mover : IDisposable
         _shares = _group.Shares;
         _large = new LargeFileQueue(_positions);
         _ = _large.Reach(_group.ArchivedUntil);
+        _shared = new SharedCopies(_store, life.Number, _settings.Name, _time)
+        {
+            Helpers = () => _group.Helpers,
+            Archive = ArchiveSharedAsync,
+            SliceBytes = _settings.Archive.SharedSliceSize,
+        };
         _catalogue = new CatalogueUpkeep(_volume, _store, life, Copies, _settings.Clean, _report, _time);
         await _catalogue.NoteClockAsync(cancellationToken);
     }
@@ -396,6 +413,8 @@ internal sealed class Mover : IDisposable
             try
             {
                 var inode = await _volume.FindInodeAsync(file.Ino, cancellationToken);
+                if (inode is null)
+                    await _volume.SyncAsync(cancellationToken);
                 if (inode is null || (inode.MetaSeq > file.Seq && inode.MetaSeq <= reached))
                     _positions.Recover(file.Ino, file.Seq);
             }

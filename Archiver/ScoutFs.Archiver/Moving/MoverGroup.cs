@@ -56,6 +56,9 @@ internal sealed class MoverGroup
     /// <summary>Names of all movers that are alive.</summary>
     public IReadOnlyList<string> Alive { get; private set; } = [];
 
+    /// <summary>The others that know shared copies, which came with archive format 5. Thread-safe.</summary>
+    public IReadOnlyList<string> Helpers { get; private set; } = [];
+
     /// <summary>This mover is the first of those that can replicate and scrub.</summary>
     public bool LeadsReplication { get; private set; }
 
@@ -71,6 +74,7 @@ internal sealed class MoverGroup
     {
         var alive = new List<string> { _name };
         var dead = new List<string>();
+        var helpers = new List<string>();
         bool leadsReplication = true;
         foreach (var (name, record) in await ListAsync(_store, _folder, cancellationToken))
         {
@@ -91,6 +95,8 @@ internal sealed class MoverGroup
             if (!record.HasEnded && (isNew || _time.GetElapsedTime(seen.Since, now) < Timeout))
             {
                 alive.Add(name);
+                if (record.Format >= StoreMark.MergeFormat)
+                    helpers.Add(name);
                 leadsReplication &= !record.Replicates || string.CompareOrdinal(_name, name) < 0;
                 continue;
             }
@@ -106,6 +112,7 @@ internal sealed class MoverGroup
         foreach (string key in dead)
             await _store.DiscardAsync(key, cancellationToken);
         LeadsReplication = leadsReplication;
+        Helpers = helpers;
         Alive = [.. alive.Order(StringComparer.Ordinal)];
         Shares = Enumerable.Range(0, ShardAssignment.Count)
             .Where(share => ShardAssignment.MoverOf(share, alive) == _name)

@@ -75,6 +75,10 @@ internal sealed class VolumeEpoch
     public async Task<bool> HasEndedAsync(CancellationToken cancellationToken) =>
         await InspectAsync(cancellationToken) is null;
 
+    /// <summary>Fails if that is so. Thread-safe.</summary>
+    public async Task RequireCurrentAsync(CancellationToken cancellationToken) =>
+        _ = await InspectAsync(cancellationToken) ?? throw Diverged();
+
     /// <summary>Makes a new number the volume's own, and keeps the copies that it inherits from being cleaned. Nothing
     /// may be written below <see cref="Number"/> or released before this.</summary>
     public async Task BeginAsync(CancellationToken cancellationToken)
@@ -92,8 +96,7 @@ internal sealed class VolumeEpoch
     /// <exception cref="StoreException">A clone has taken the number.</exception>
     public async Task ClaimAsync(CancellationToken cancellationToken)
     {
-        if (await HasEndedAsync(cancellationToken))
-            throw Diverged();
+        await RequireCurrentAsync(cancellationToken);
         if (Earlier is { } earlier)
             await VolumeRecord.EnsureHeirAsync(_store, earlier, Number, cancellationToken);
         if (!await _claims.TryAddAsync(cancellationToken))

@@ -59,7 +59,7 @@ internal sealed class LargeFileQueue(ChangePositions positions)
 
     /// <summary>Starts the oldest job of some shards. Those of other shards stay until their mover has done
     /// them.</summary>
-    public Job? Take(IReadOnlySet<int> shards)
+    public Job? Take(IReadOnlySet<int> shards, bool isForOffer = false)
     {
         lock (_mutex)
         {
@@ -71,7 +71,8 @@ internal sealed class LargeFileQueue(ChangePositions positions)
                 EndDeferral(done, 0);
             }
 
-            var next = _waiting.Values.FirstOrDefault(job => IsOwn(job) && !_running.ContainsKey(job.Change.Ino));
+            var next = _waiting.Values.FirstOrDefault(
+                job => IsOwn(job) && !_running.ContainsKey(job.Change.Ino) && (job.MayBeOffered || !isForOffer));
             if (next is not null && _waiting.Remove(next.Change.Ino))
                 _running.Add(next.Change.Ino, next);
             return next;
@@ -101,7 +102,7 @@ internal sealed class LargeFileQueue(ChangePositions positions)
         }
     }
 
-    /// <summary>Queues an interrupted job again, unless a later change has replaced it.</summary>
+    /// <summary>Queues an interrupted or offered job again, unless a later change has replaced it.</summary>
     public void Return(Job job)
     {
         lock (_mutex)
@@ -109,6 +110,7 @@ internal sealed class LargeFileQueue(ChangePositions positions)
             _ = _running.Remove(job.Change.Ino);
             if (!_waiting.TryAdd(job.Change.Ino, job))
                 EndDeferral(job, 0);
+            Signal();
         }
     }
 
@@ -153,5 +155,9 @@ internal sealed class LargeFileQueue(ChangePositions positions)
     /// <param name="Change">The change.</param>
     /// <param name="IsBusy">The file keeps changing.</param>
     /// <param name="Until">A time before the change, in seconds since 1970; 0: unknown.</param>
-    internal sealed record Job(ChangedInode Change, bool IsBusy, long Until);
+    internal sealed record Job(ChangedInode Change, bool IsBusy, long Until)
+    {
+        /// <summary>Other movers have not been asked to copy it yet.</summary>
+        public bool MayBeOffered { get; init; } = !IsBusy;
+    }
 }

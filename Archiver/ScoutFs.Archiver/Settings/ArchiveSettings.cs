@@ -18,6 +18,9 @@ internal sealed record ArchiveSettings(
     /// <summary>Files of this length and more are copied beside the change feed.</summary>
     public ulong LargeFileSize { get; init; } = 256 << 20;
 
+    /// <summary>The least data that one mover copies for another at a time.</summary>
+    public ulong SharedSliceSize { get; init; } = 32 << 20;
+
     /// <summary>The greatest length of a new container, from archive format 4 on.</summary>
     public long ContainerSize { get; init; } = 16 << 20;
 

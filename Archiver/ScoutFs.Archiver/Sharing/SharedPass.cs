@@ -18,6 +18,7 @@ internal sealed class SharedPass
 {
     private const string PlanEnding = ".plan";
     private const int IdDigits = 32;
+    private const int ParallelReads = 16;
     private const long ClaimSeconds = 40;
 
     private readonly IObjectStore _store;
@@ -112,10 +113,12 @@ internal sealed class SharedPass
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         var keys = await ListKeysAsync(cancellationToken);
-        foreach (int i in Enumerable.Range(0, _slices.Length).Where(i => _slices[i] is not { IsDone: true }))
+        var open = Enumerable.Range(0, _slices.Length).Where(i => _slices[i] is not { IsDone: true });
+        foreach (int[] some in open.Chunk(ParallelReads))
         {
-            _slices[i] = await ReadAsync(KeyOf(i, isDone: true)) ?? await ReadAsync(KeyOf(i, isDone: false))
-                ?? (keys.Contains(KeyOf(i, isDone: false)) ? new SliceRecord("", 0, "") : null);
+            await Task.WhenAll(some.Select(async i => _slices[i] =
+                await ReadAsync(KeyOf(i, isDone: true)) ?? await ReadAsync(KeyOf(i, isDone: false))
+                ?? (keys.Contains(KeyOf(i, isDone: false)) ? new SliceRecord("", 0, "") : null)));
         }
 
         _joined ??= (_time.GetTimestamp(), DoneCount);

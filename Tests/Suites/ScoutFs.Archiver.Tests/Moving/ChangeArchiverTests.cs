@@ -21,6 +21,28 @@ internal sealed class ChangeArchiverTests
     private static readonly CleanSettings Keep = new(TimeSpan.Zero, TimeSpan.FromDays(30));
 
     [Test]
+    public async Task Change_HiddenByAnotherBeforeACrash_IsNotForgotten([Values] bool isDeleted)
+    {
+        var archive = new SimulatedArchive();
+        var volume = archive.Volume;
+        volume.Write(10, "file", [1]);
+        volume.AfterDescription = () =>
+        {
+            volume.AfterDescription = null;
+            volume.Write(10, "file", [2]);
+            if (isDeleted)
+                volume.Delete(10);
+        };
+        await archive.ArchiveAsync();
+        archive.Positions.Commit((await volume.GetSpaceAsync(default)).CommittedSeq);
+        volume.Crash();
+        await volume.ReopenAsync(default);
+        archive.Positions.Lose();
+        await archive.ArchiveAsync();
+        Assert.That(archive.KeysIn("contents"), Has.Length.EqualTo(volume.Inodes.Count(ino => ino == 10)));
+    }
+
+    [Test]
     public async Task File_CopiedReleasedRecalled_IsAsItWas()
     {
         var archive = new SimulatedArchive();

@@ -1,0 +1,14 @@
+using System.Collections.Generic;
+using System.Text.Json.Serialization;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Sharing;
+
+/// <summary>The subject of a pass of <see cref="SharedCopies"/>.</summary>
+/// <param name="Owner">The mover that waits for it.</param>
+/// <param name="Id">Tells it from the offers that the same mover has abandoned.</param>
+/// <param name="Slices">The changes of each slice.</param>
+internal sealed record CopyOffer(
+    [property: JsonPropertyName("owner"), JsonRequired] string Owner,
+    [property: JsonPropertyName("id"), JsonRequired] string Id,
+    [property: JsonPropertyName("slices"), JsonRequired] IReadOnlyList<IReadOnlyList<ChangedInode>> Slices);

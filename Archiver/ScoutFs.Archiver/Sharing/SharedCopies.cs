@@ -1,0 +1,154 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Sharing;
+
+/// <summary>Lets other movers copy some of a mover's files, so that a few inode groups with much data use the
+/// bandwidth of all nodes. Thread-safe.</summary>
+/// <remarks>The owner offers the changes as a <see cref="SharedPass"/>. It stays responsible for them, and afterwards
+/// archives whatever has no copy yet, so a helper that fails or hangs only costs time.</remarks>
+/// <param name="store">The first store.</param>
+/// <param name="fsid">The volume's number in the archive.</param>
+/// <param name="name">This mover's name.</param>
+/// <param name="time">The clock.</param>
+internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, TimeProvider time)
+{
+    private const string Kind = "copy";
+    private const int SlicesOfMover = 16;
+
+    // Until the owner has measured its own rate.
+    private const double AssumedSecondsPerByte = 1e-8;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinPatience = TimeSpan.FromMinutes(1);
+
+    // The passes that this process waits for.
+    private readonly ConcurrentDictionary<string, bool> _offered = new(StringComparer.Ordinal);
+
+    /// <summary>The other running movers that take slices.</summary>
+    public required Func<IReadOnlyList<string>> Helpers { get; init; }
+
+    /// <summary>Copies, records and tags some files, unless they have changed again.</summary>
+    public required Func<IReadOnlyList<ChangedInode>, CancellationToken, Task> Archive { get; init; }
+
+    /// <summary>A slice has at least this much data, which pays for its claim and its catalogue part.</summary>
+    public required ulong SliceBytes { get; init; }
+
+    /// <summary>Divides files into slices; into none if sharing them does not pay.</summary>
+    /// <param name="files">Online files that need a copy.</param>
+    /// <param name="parallelCount">How many files a slice should have at least.</param>
+    public IReadOnlyList<List<InodeState>> Divide(IReadOnlyList<InodeState> files, int parallelCount)
+    {
+        int movers = Helpers().Count + 1;
+        double total = BytesOf(files), bytes = 0;
+        if (movers == 1 || total < 2 * SliceBytes)
+            return [];
+        double wanted = Math.Max(SliceBytes, total / movers / SlicesOfMover);
+        List<List<InodeState>> slices = [[]];
+        foreach (var file in files)
+        {
+            if (bytes >= wanted && slices[^1].Count >= Math.Min(parallelCount, files.Count / movers))
+            {
+                slices.Add([]);
+                bytes = 0;
+            }
+
+            slices[^1].Add(file);
+            bytes += file.Size;
+        }
+
+        return slices.Count > 1 ? slices : [];
+    }
+
+    /// <summary>Offers slices, and takes them too, until all are done or a helper takes too long.</summary>
+    public async Task ShareAsync(IReadOnlyList<List<InodeState>> slices, CancellationToken cancellationToken)
+    {
+        // Helpers read every offer, so these must not pile up.
+        if (slices.Count == 0 || !await store.TryDeleteAsync(ArchiveKeys.Probe(fsid), cancellationToken))
+            return;
+        var offer = new CopyOffer(
+            name,
+            Guid.NewGuid().ToString("n"),
+            [.. slices.Select(files => files.ConvertAll(file => new ChangedInode(file.MetaSeq, file.Ino)))]);
+        ulong[] ends = [.. slices.Select((_, i) => (ulong)i)];
+        var work = (JsonSerializer.Serialize(offer, PassJson.Default.CopyOffer), 0UL, ends);
+        _offered[offer.Id] = true;
+        try
+        {
+            var pass = await SharedPass.BeginAsync(store, fsid, Kind, work, time, cancellationToken);
+            var (secondsPerByte, idleSince) = (AssumedSecondsPerByte, time.GetTimestamp());
+            while (slices.Where((_, i) => pass.Slices[i] is not { IsDone: true }).Any(open =>
+                (time.GetElapsedTime(idleSince) - MinPatience).TotalSeconds < 2 * BytesOf(open) * secondsPerByte))
+            {
+                long start = time.GetTimestamp();
+                if (await TryWorkAsync(pass, offer, cancellationToken) is not { } number)
+                {
+                    await Task.Delay(pass.IsDone ? TimeSpan.Zero : PollInterval, time, cancellationToken);
+                    continue;
+                }
+
+                idleSince = time.GetTimestamp();
+                double bytes = Math.Max(SliceBytes, BytesOf(slices[number]));
+                secondsPerByte = time.GetElapsedTime(start).TotalSeconds / bytes;
+            }
+
+            await pass.DeleteAsync(cancellationToken);
+        }
+        finally
+        {
+            _ = _offered.TryRemove(offer.Id, out _);
+        }
+    }
+
+    /// <summary>Takes slices of other movers until it is canceled.</summary>
+    public async Task HelpAsync(CancellationToken cancellationToken)
+    {
+        const int IdlePolls = 5, PollsAfterWork = 60;
+        for (int idle = PollsAfterWork; ; idle = Math.Min(idle + 1, PollsAfterWork))
+        {
+            while (Helpers().Count > 0 && await TryHelpAsync(cancellationToken))
+                idle = 0;
+            await Task.Delay(PollInterval * (idle < PollsAfterWork ? 1 : IdlePolls), time, cancellationToken);
+        }
+    }
+
+    private static double BytesOf(IEnumerable<InodeState> files) => files.Sum(file => (double)file.Size);
+
+    private async Task<bool> TryHelpAsync(CancellationToken cancellationToken)
+    {
+        foreach (var pass in await SharedPass.ListAsync(store, fsid, Kind, time, cancellationToken))
+        {
+            var offer = StoreTexts.TryParse(pass.Plan.Subject, PassJson.Default.CopyOffer);
+            if (offer is not null && Helpers().Contains(offer.Owner))
+            {
+                if (await TryWorkAsync(pass, offer, cancellationToken) is not null)
+                    return true;
+            }
+            else if (offer?.Owner == name ? !_offered.ContainsKey(offer.Id) : pass.IdleTime > MinPatience)
+            {
+                await pass.DeleteAsync(cancellationToken);
+            }
+        }
+
+        return false;
+    }
+
+    // Returns the number of the slice that it has done.
+    private async Task<int?> TryWorkAsync(SharedPass pass, CopyOffer offer, CancellationToken cancellationToken)
+    {
+        await using var slice = await pass.TryTakeAsync(cancellationToken);
+        if (slice is null || slice.High >= (ulong)offer.Slices.Count)
+            return null;
+        await Archive(offer.Slices[(int)slice.High], cancellationToken);
+        await slice.CompleteAsync("", cancellationToken);
+        return (int)slice.High;
+    }
+}
