@@ -84,6 +84,11 @@ internal sealed class ContainerStore(IObjectStore store)
             .Select(generation => ContainerKey.WithGeneration(first, generation));
     }
 
+    /// <summary>The tar files of a volume's merged containers.</summary>
+    public IAsyncEnumerable<string> ListMergedAsync(ulong fsid, CancellationToken cancellationToken) =>
+        store.ListAsync(ContainerKey.Containers(fsid), cancellationToken).Select(found => found.Key)
+            .Where(key => ContainerKey.IsMerged(key) && ContainerKey.TryParse(key) is not null);
+
     /// <summary>The container into which one was merged; null if its forward is absent or malformed.</summary>
     public async Task<string?> ReadForwardAsync(string container, CancellationToken cancellationToken)
     {

@@ -58,7 +58,7 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
             // The search for incomplete writes lists the whole store. In a large one it follows only a full merge.
             bool listsStore = parts.Count < MaxSmallParts
                 || done.Any(part => PartName.TryParse(part)?.Level >= PartName.PurgedLevel);
-            await DeleteDataAsync([.. data], listsStore, cancellationToken);
+            await DeleteDataAsync(data, listsStore, cancellationToken);
         }
 
         return [.. done, .. data];
@@ -74,17 +74,16 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         var unnamed = await catalogue.FindUnnamedAsync(keys.Select(RecordedKeyOf), cancellation);
         IObjectStore store = replica;
 
-        // The first store may never have had the last generation, or the merged container, that this one has.
+        // After a repair or a transfer, this store may have tar files that the first store knows nothing of.
         var containers = keys.Select(key => ContainerKey.TryParse(key)?.First).OfType<string>().Distinct().ToList();
-        foreach (string first in containers)
+        var others = containers.ConvertAll(first => ContainerKey.WithGeneration(first, ContainerKey.LastGeneration));
+        if (listsStore && containers.Count > 0)
         {
-            keys.Add(ContainerKey.WithGeneration(first, ContainerKey.LastGeneration));
-            if (await _containers.ReadForwardAsync(first, cancellation) is { } merged
-                && await _containers.FindCurrentAsync(merged, cancellation) is { } current)
-                keys.Add(current.Key);
+            others.AddRange(await _containers.ListMergedAsync(fsid, cancellation)
+                .Except(new ContainerStore(_first).ListMergedAsync(fsid, cancellation)).ToListAsync(cancellation));
         }
 
-        foreach (string key in keys.Distinct().Order(StringComparer.Ordinal))
+        foreach (string key in keys.Union(others).Order(StringComparer.Ordinal))
         {
             string recorded = RecordedKeyOf(key);
             if (ContainerKey.TryParse(key) is null)

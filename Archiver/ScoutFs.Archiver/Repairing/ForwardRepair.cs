@@ -29,12 +29,10 @@ internal static class ForwardRepair
     {
         // If a container was merged twice, the earlier result may be unverified or damaged.
         var containers = new ContainerStore(store);
-        var keys = store.ListAsync(ContainerKey.Containers(fsid), cancellationToken)
-            .Select(found => found.Key).Where(ContainerKey.IsMerged).OrderDescending(StringComparer.Ordinal);
+        var keys = containers.ListMergedAsync(fsid, cancellationToken).OrderDescending(StringComparer.Ordinal);
         await foreach (string key in keys.WithCancellation(cancellationToken))
         {
-            if (ContainerKey.TryParse(key) is not var (merged, _, _))
-                continue;
+            string merged = ContainerKey.WithGeneration(key, 0);
             var index = await ContainerTransfer.FindIndexAsync(store, key, cancellationToken) ?? [];
             foreach (string origin in index.Select(member => member.Origin!).Distinct())
             {

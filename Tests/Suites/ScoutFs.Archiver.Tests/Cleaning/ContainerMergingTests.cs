@@ -145,6 +145,26 @@ internal sealed class ContainerMergingTests
     }
 
     [Test]
+    public async Task MergedContainer_ThatOnlyAFurtherStoreHas_IsDeletedWithItsLastMember()
+    {
+        await BeginAsync("ab");
+        var rollBack = _site.Disks['a'].TakeBackup();
+        _ = await CleanAsync();
+        _ = await _site.ReplicateAsync();
+        rollBack();
+        foreach (int count in (int[])[5, 0])
+        {
+            _ = await _site.ReplicateAsync();
+            Delete(Kept[count..]);
+            await _site.CleanAsync();
+            _ = await _site.ReplicateAsync();
+            Assert.That(await _site.ListIntactAsync('b'), Is.EqualTo(Kept[..count]));
+        }
+
+        Assert.That(KeysIn('b', "tar"), Is.Empty);
+    }
+
+    [Test]
     public async Task Verify_WithOneStore_RepairsForwardsThatACleaningDidNotNeed()
     {
         await BeginAsync("a");

@@ -113,6 +113,24 @@ internal sealed class EarlierArchiveTests
         await RecallAndCompareAsync(volume);
     }
 
+    [Test]
+    public async Task DamagedPart_ThatACommandMeets_StaysInTheStatusUntilItIsRepaired()
+    {
+        string volume = await UnpackAsync(4);
+        _ = await RunAsync(volume, Forever, "verify", "--quick");
+        string[] configuration = ["--config", _images.InDirectory("archiver.json")];
+        string catalogue = Directory.GetDirectories(Store, "catalogue", SearchOption.AllDirectories).Single();
+        foreach (string[] command in (string[][])[["verify", volume], ["clean"]])
+        {
+            var part = new DirectoryInfo(catalogue).GetFiles().MaxBy(static file => file.Length)!;
+            await File.WriteAllBytesAsync(part.FullName, new byte[part.Length]);
+            _ = await StartAsync(1, Archiver, [.. command, .. configuration]);
+            Assert.That(await StartAsync(1, Archiver, ["status", .. configuration]), Does.Contain(part.Name));
+            _ = await StartAsync(1, Archiver, ["verify", .. configuration]);
+            _ = await RunAsync(volume, Forever, "verify");
+        }
+    }
+
     private static byte[] Lines(string text, int length)
     {
         byte[] line = Encoding.ASCII.GetBytes(text + "\n");
@@ -200,7 +218,10 @@ internal sealed class EarlierArchiveTests
         return await StartAsync(Archiver, [.. arguments, "--config", path]);
     }
 
-    private static async Task<string> StartAsync(string program, params string[] arguments)
+    private static Task<string> StartAsync(string program, params string[] arguments) =>
+        StartAsync(0, program, arguments);
+
+    private static async Task<string> StartAsync(int exitCode, string program, string[] arguments)
     {
         var cancellationToken = TestContext.CurrentContext.CancellationToken;
         var start = new ProcessStartInfo(program, arguments)
@@ -217,7 +238,7 @@ internal sealed class EarlierArchiveTests
             process.StandardOutput.ReadToEndAsync(cancellationToken),
             process.StandardError.ReadToEndAsync(cancellationToken));
         await process.WaitForExitAsync(cancellationToken);
-        Assert.That(process.ExitCode, Is.Zero, $"{string.Join(' ', arguments)}\n{texts[0]}{texts[1]}");
+        Assert.That(process.ExitCode, Is.EqualTo(exitCode), $"{string.Join(' ', arguments)}\n{texts[0]}{texts[1]}");
         return texts[0];
     }
 }
