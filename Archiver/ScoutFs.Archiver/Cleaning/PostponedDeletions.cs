@@ -12,7 +12,7 @@ namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>Finds deletions that must not be recorded before another change is archived. Not thread-safe.</summary>
 /// <remarks>
-/// <para>If an inode's name now belongs to one that is not recorded under it, a rebuild would have neither. Names that
+/// <para>If an inode's path now belongs to one that is not recorded under it, a rebuild would have neither. Names that
 /// differ only in case count as one, because a Windows node may have replaced the file.</para>
 /// <para>If an inode was moved out of a deleted tree and is still recorded in it, it would have no path.</para>
 /// </remarks>
@@ -24,7 +24,7 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore sto
     // The current names of changed inodes whose records have not been read.
     private readonly Dictionary<ulong, IReadOnlyList<LinkRecord>> _unread = [];
 
-    // Directories in which changed inodes are recorded under names that they no longer have.
+    // Directories in which the old name of a changed inode is recorded, or an old file with its path.
     private readonly HashSet<ulong> _left = [];
 
     // Directories that have existed since the last census.
@@ -129,6 +129,8 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore sto
                 _ = _pending.GetValueOrDefault(KeyOf(link))?.Remove(last.Ino);
         }
 
+        LinkRecord[] unrecorded = [.. _unread.Values.SelectMany(links => links).Where(IsPending)];
+        _left.UnionWith(await ReplacedDirectories.FindAsync(unrecorded, volume, catalogue, cancellationToken));
         _unread.Clear();
         while ((await ListDeletedAsync(_left, cancellationToken)).FindAll(_postponed.Add) is { Count: > 0 } level)
         {

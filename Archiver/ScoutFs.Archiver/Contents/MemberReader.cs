@@ -33,7 +33,7 @@ internal sealed class MemberReader(
     public async Task<ReadOnlyMemory<byte>> ReadAsync(CopyRecord copy, CancellationToken cancellationToken)
     {
         if (copy.Bytes > ContainerImage.MaxBytes)
-            throw Damaged(copy);
+            throw Damaged(copy, container);
         byte[] data = new byte[copy.Bytes];
         StoreException? missing = null;
         await foreach (var generation in ListGenerationsAsync(cancellationToken))
@@ -42,7 +42,7 @@ internal sealed class MemberReader(
             {
                 bool isFound = await FindAsync(generation, copy, data, cancellationToken);
                 _current = generation;
-                return isFound ? data : throw Damaged(copy);
+                return isFound ? data : throw Damaged(copy, generation.Key);
             }
             catch (StoreException exception) when (exception.IsMissing)
             {
@@ -50,7 +50,9 @@ internal sealed class MemberReader(
             }
         }
 
-        throw new StoreException($"The container {container} is missing in {containers.Name}.", true, missing);
+        string? merged = await containers.ReadForwardAsync(container, cancellationToken);
+        string name = merged is null ? container : $"{merged}, into which {container} was merged,";
+        throw new StoreException($"The container {name} is missing in {containers.Name}.", true, missing);
     }
 
     private IAsyncEnumerable<Generation> ListGenerationsAsync(CancellationToken cancellationToken)
@@ -125,8 +127,9 @@ internal sealed class MemberReader(
         .GroupBy(member => member.Sha256 ?? "", member => member.Offset)
         .ToDictionary(same => same.Key, same => same.Order().ToArray());
 
-    private DamagedCopyException Damaged(CopyRecord copy) =>
-        new($"The member at offset {copy.Offset} of {container} in {containers.Name} does not match its checksum.");
+    private DamagedCopyException Damaged(CopyRecord copy, string key) => new(
+        $"The member at offset {copy.Offset} of {container} in {containers.Name} does not match its checksum."
+        + (key == container ? "" : $" It is now stored in {key}."));
 
     private sealed record Generation(
         string Key, SharedLoad<Dictionary<string, ulong[]>> Index, SharedLoad<Dictionary<string, ulong[]>> Scan);

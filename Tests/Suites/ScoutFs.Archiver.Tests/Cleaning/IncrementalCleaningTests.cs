@@ -132,6 +132,23 @@ internal sealed class IncrementalCleaningTests
     }
 
     [Test]
+    public async Task Deletion_OfAReplacedDirectory_WaitsOnlyForFilesWithItsPaths([Values] bool hasSamePath)
+    {
+        var site = await BeginAsync("a", hasContainers: false);
+        InodeRecord[] tree = [SampleRecords.Directory(9000, 1, "d"), SampleRecords.File(3000, 9000)];
+        await CatalogueWriter.AppendAsync(site.Disks['a'], Fsid, tree, default, default);
+        site.Volume.Write(20, "d", []);
+        site.Volume.SetMode(20, tree[0].Mode);
+        site.Volume.TouchRoot();
+        await site.ArchiveAsync();
+        site.Write(21);
+        site.Volume.Rename(21, hasSamePath ? "file3000" : "other", directory: 20);
+        Assert.That((await CleanAsync(site, Day)).DeletedCount, Is.EqualTo(hasSamePath ? 0 : 2));
+        await site.ArchiveAsync();
+        Assert.That((await CleanAsync(site, Day)).DeletedCount, Is.EqualTo(hasSamePath ? 2 : 0));
+    }
+
+    [Test]
     public async Task Lease_OfARestoreWhoseFileStillBorrows_OutlivesTheCleaning()
     {
         var site = await BeginAsync("a", hasContainers: false);

@@ -14,6 +14,8 @@ internal sealed record SimulatedInode
 
     public required string Name { get; init; }
 
+    public ulong Directory { get; init; } = SimulatedVolume.RootIno;
+
     public ulong Seq { get; init; }
 
     public ulong Version { get; init; }

@@ -202,10 +202,10 @@ internal sealed class SimulatedVolume : IArchiveVolume
         }
     }
 
-    public void Rename(ulong ino, string name)
+    public void Rename(ulong ino, string name, ulong directory = RootIno)
     {
         lock (_mutex)
-            _inodes[ino] = Touch(_inodes[ino] with { Name = name });
+            _inodes[ino] = Touch(_inodes[ino] with { Name = name, Directory = directory });
     }
 
     public void Delete(ulong ino)
@@ -533,7 +533,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     {
         lock (_mutex)
         {
-            var link = new LinkRecord { Directory = RootIno, Name = RecordText.Encode(Get(ino).Name) };
+            var link = new LinkRecord { Directory = Get(ino).Directory, Name = RecordText.Encode(Get(ino).Name) };
             return Task.FromResult<IReadOnlyList<LinkRecord>>(ino == RootIno ? [] : [link]);
         }
     }
