@@ -303,6 +303,12 @@ internal struct FuseWriteIn
 
     public const uint KillSetId = 1 << 2;
 
+    /// <summary>O_DSYNC in <see cref="FileFlags"/>. The kernel also sets it for O_SYNC and the RWF flags.</summary>
+    public const uint SyncsData = 0x1000;
+
+    /// <summary>The bit that O_SYNC adds to that.</summary>
+    public const uint SyncsTimes = 0x100000;
+
     public ulong Handle;
     public ulong Offset;
     public uint Length;
