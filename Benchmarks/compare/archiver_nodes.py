@@ -44,7 +44,9 @@ async def configure(count: int, node: int) -> Direction:
     s3 = {"bucket": "rates", "prefix": f"nodes{count}", "endpoint": f"http://127.0.0.1:{port}"}
     volume = os.path.abspath(f"v{count}/{node}")
     with open(f"{node}.json", "w", encoding="utf-8") as file:
-        json.dump({"volume": volume, "store": {"s3": s3}, "archive": {"quietSeconds": 0}}, file)
+        # The first scrub would use the links during the measurement.
+        settings = {"archive": {"quietSeconds": 0}, "scrub": {"everyHours": 0}}
+        json.dump({"volume": volume, "store": {"s3": s3}, **settings}, file)
     return down
 
 
@@ -72,6 +74,12 @@ def write_files(top: str, count: int) -> None:
             file.write(os.urandom(1 << 20))
 
 
+async def count_tagged(path: str) -> int:
+    search = await asyncio.create_subprocess_exec(
+        SCOUTFS, "search-xattrs", "-p", path, "scoutfs.hide.srch.archiver", stdout=asyncio.subprocess.PIPE)
+    return len(set((await search.communicate())[0].splitlines()))
+
+
 async def measure(count: int, movers: list[asyncio.subprocess.Process]) -> dict[str, float]:
     nodes, top, seconds = range(1, count + 1), f"v{count}/1/in", {}
     links = [await configure(count, node) for node in nodes]
@@ -88,6 +96,8 @@ async def measure(count: int, movers: list[asyncio.subprocess.Process]) -> dict[
     # Each copy is read back. The release fails if a file has none.
     begin = time.monotonic()
     await asyncio.gather(wait_for_download(FILES), asyncio.to_thread(write_files, top, count))
+    while await count_tagged(top) < FILES:
+        await asyncio.sleep(0.5)
     seconds["archive"] = time.monotonic() - begin
     await asyncio.sleep(15)
     await stop(movers)
