@@ -22,7 +22,6 @@ namespace ScoutFs.Archiver.Sharing;
 internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, TimeProvider time)
 {
     private const string Kind = "copy";
-    private const int SlicesOfMover = 16;
 
     // Until the owner has measured its own rate.
     private const double AssumedSecondsPerByte = 1e-8;
@@ -48,17 +47,18 @@ internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, 
     public IReadOnlyList<List<InodeState>> Divide(IReadOnlyList<InodeState> files, int parallelCount)
     {
         int movers = Helpers().Count + 1;
-        double total = BytesOf(files), bytes = 0;
-        if (movers == 1 || total < 2 * SliceBytes)
+        double left = BytesOf(files), bytes = 0;
+        if (movers == 1 || left < 2 * SliceBytes)
             return [];
-        double wanted = Math.Max(SliceBytes, total / movers / SlicesOfMover);
         List<List<InodeState>> slices = [[]];
         foreach (var file in files)
         {
-            if (bytes >= wanted && slices[^1].Count >= Math.Min(parallelCount, files.Count / movers))
+            // Each takes half of a mover's share of the rest, so there are few, and all movers finish together.
+            if (bytes >= Math.Max(SliceBytes, left / movers / 2)
+                && slices[^1].Count >= Math.Min(parallelCount, files.Count / movers))
             {
                 slices.Add([]);
-                bytes = 0;
+                (left, bytes) = (left - bytes, 0);
             }
 
             slices[^1].Add(file);
