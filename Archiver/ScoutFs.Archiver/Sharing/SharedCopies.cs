@@ -27,7 +27,7 @@ internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, 
     private const double AssumedSecondsPerByte = 1e-8;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan MinPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromMinutes(1);
 
     // The passes that this process waits for.
     private readonly ConcurrentDictionary<string, bool> _offered = new(StringComparer.Ordinal);
@@ -86,7 +86,7 @@ internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, 
             var pass = await SharedPass.BeginAsync(store, fsid, Kind, work, time, cancellationToken);
             var (secondsPerByte, idleSince) = (AssumedSecondsPerByte, time.GetTimestamp());
             while (slices.Where((_, i) => pass.Slices[i] is not { IsDone: true }).Any(open =>
-                (time.GetElapsedTime(idleSince) - MinPatience).TotalSeconds < 2 * BytesOf(open) * secondsPerByte))
+                (time.GetElapsedTime(idleSince) - MinTimeout).TotalSeconds < 2 * BytesOf(open) * secondsPerByte))
             {
                 long start = time.GetTimestamp();
                 if (await TryWorkAsync(pass, offer, cancellationToken) is not { } number)
@@ -132,7 +132,7 @@ internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, 
                 if (await TryWorkAsync(pass, offer, cancellationToken) is not null)
                     return true;
             }
-            else if (offer?.Owner == name ? !_offered.ContainsKey(offer.Id) : pass.IdleTime > MinPatience)
+            else if (offer?.Owner == name ? !_offered.ContainsKey(offer.Id) : pass.IdleTime > MinTimeout)
             {
                 await pass.DeleteAsync(cancellationToken);
             }

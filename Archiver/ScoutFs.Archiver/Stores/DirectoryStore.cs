@@ -298,7 +298,7 @@ internal sealed class DirectoryStore : IObjectStore
         {
             throw new StoreException(
                 $"The archive is not in {_root} any more: {(found is null ? "no" : "a different")} archive was found "
-                + $"there. Mount its disk{(found is null ? "" : ", or upgrade scoutfs-archiver if it was converted")}.");
+                + $"there. Mount its disk{(found is null ? "" : ", or upgrade this program if it was converted")}.");
         }
 
         _mark = found;
