@@ -44,7 +44,7 @@ internal sealed partial class FuseOperations
         };
 
         // This reply waits for a commit, so the kernel's timeout would start later than the lease, and outlast it.
-        var reply = _syncsNames && source == DentrySource.Creation
+        var reply = source == DentrySource.Creation && _durable.SyncsNames
             ? new DentryReply(ino, InodeAccess.IsDirectory(item), DentrySource.Lookup, DentryReply.NeverQuiet)
             : new DentryReply(ino, InodeAccess.IsDirectory(item), source, request.ReceivedMs);
         return CachesDentries ? (ulong)_leases!.Grant(directory, name, reply) : 0;

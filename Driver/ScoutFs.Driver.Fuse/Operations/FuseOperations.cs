@@ -35,8 +35,7 @@ internal sealed partial class FuseOperations
 
     private readonly FileSystem _fs;
     private readonly FuseOptions _options;
-    private readonly bool _syncsNames;
-    private readonly bool _syncsAll;
+    private readonly DurableRequests _durable;
     private readonly FuseNotifier _notifier;
     private readonly FuseFileCaches _caches;
     private readonly DeferredWriteback _deferred;
@@ -71,7 +70,7 @@ internal sealed partial class FuseOperations
         _readaheadRetries = new ReadaheadRetries(time);
         _fs = fs;
         _options = options;
-        (_syncsNames, _syncsAll) = (options.SyncsNames, options.SyncsAll);
+        _durable = new DurableRequests(fs, options);
         _recalls = options.Recalls;
         _notifier = notifier;
         _callerFiles = new CallerFiles(device);
@@ -161,41 +160,9 @@ internal sealed partial class FuseOperations
     public bool OffersIoUring { get; set; }
 
     /// <summary>Handles a request and stores the reply in it.</summary>
-    public ValueTask HandleAsync(FuseRequest request) =>
-        MustSync(request) ? HandleDurablyAsync(request) : HandleOnceAsync(request);
-
-    // The kernel leaves the mount options sync and dirsync to the filesystem. With FOPEN_DIRECT_IO, it also sends no
-    // FSYNC after a synchronous write.
-    private bool MustSync(FuseRequest request) => request.Header.Opcode switch
-    {
-        FuseOpcode.Write => _options.IsShared && request.Arguments<FuseWriteIn>() is var write
-            && (write.WriteFlags & FuseWriteIn.HasOwner) != 0
-            && ((write.FileFlags & FuseWriteIn.SyncsData) != 0 || _syncsAll),
-        FuseOpcode.Create or FuseOpcode.MkNod or FuseOpcode.MkDir or FuseOpcode.Symlink or FuseOpcode.Link
-            or FuseOpcode.Unlink or FuseOpcode.RmDir or FuseOpcode.Rename or FuseOpcode.Rename2 => _syncsNames,
-        FuseOpcode.SetAttr or FuseOpcode.SetXattr or FuseOpcode.RemoveXattr or FuseOpcode.Fallocate => _syncsAll,
-        _ => false,
-    };
-
-    private async ValueTask HandleDurablyAsync(FuseRequest request)
-    {
-        await HandleOnceAsync(request);
-        if (request.Errno != 0)
-            return;
-
-        bool isOfData = request.Header.Opcode == FuseOpcode.Write && !_syncsAll
-            && (request.Arguments<FuseWriteIn>().FileFlags & FuseWriteIn.SyncsTimes) == 0;
-        var error = isOfData
-            ? await _fs.SyncDataAsync(request.Header.Node, request.Interrupted)
-            : await _fs.SyncFileAsync(request.Interrupted);
-
-        // The operation has taken effect, so a caller that is being killed need not wait for the commit. Any other
-        // must neither take it for durable nor repeat it, as it would after EINTR.
-        if (error == FsError.Cancelled)
-            error = FuseInterruptions.HasCancelingSignal(request) ? FsError.None : FsError.Io;
-        if (error != FsError.None)
-            request.Reply(error);
-    }
+    public ValueTask HandleAsync(FuseRequest request) => _durable.Includes(request)
+        ? _durable.CompleteAsync(request, HandleOnceAsync(request))
+        : HandleOnceAsync(request);
 
     private ValueTask HandleOnceAsync(FuseRequest request)
     {
