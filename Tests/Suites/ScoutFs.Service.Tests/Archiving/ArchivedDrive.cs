@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Files;
