@@ -35,7 +35,7 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore sto
     private ulong _group = ulong.MaxValue;
 
     /// <summary>Whether an inode that <see cref="InodeCensus"/> has just found deleted must keep its records
-    /// for now, or was in a directory that must.</summary>
+    /// in this cleaning, or was in a directory that must.</summary>
     public async Task<bool> ContainsAsync(InodeRecord deleted, CancellationToken cancellationToken)
     {
         // The changes must be at least as new as the census.

@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
 
@@ -59,6 +60,9 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     /// <summary>The current volume, as the archiver sees it.</summary>
     public IArchiveVolume Volume => _session.Volume;
 
+    /// <summary>The archive.</summary>
+    public IObjectStore Store => _session.Store;
+
     /// <summary>The archiver's warnings so far.</summary>
     public string Messages => string.Join('\n', _messages);
 
@@ -92,6 +96,23 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     {
         var cleaner = new CatalogueCleaner(Volume, _session.Store, _settings.Clean, TimeProvider.System);
         _ = await cleaner.CleanAsync(await _session.FindNumberAsync(None), isDry: false, null, None);
+    }
+
+    /// <summary><c>clean --full</c> without retention.</summary>
+    public async Task<CleanResult> PurgeAsync() =>
+        await new CatalogueCleaner(Volume, Store, _settings.Clean with { Keep = default }, TimeProvider.System)
+        {
+            IsFull = true,
+        }.CleanAsync(await _session.FindNumberAsync(None), isDry: false, null, None);
+
+    /// <summary><c>run</c> of a named archiver that shares the copying of even the smallest files.</summary>
+    public async Task RunSharingAsync(string name, IObjectStore store, CancellationToken stop)
+    {
+        using var session = await OpenAsync(isWindows: true);
+        var archive = _settings.Archive with { SmallFileSize = 0, SharedSliceSize = 1, ParallelCount = 1 };
+        using var mover = new Mover(
+            session.Volume, store, _settings with { Name = name, Archive = archive }, _report, TimeProvider.System);
+        await mover.RunAsync(stop);
     }
 
     /// <summary><c>release</c> of a file.</summary>
