@@ -56,6 +56,7 @@ public sealed class JsonAdminClient
             // An election, a fence device and a file server take their time.
             bool isFromMemory = method.Service.Name == nameof(NodeAdmin)
                 && method.Name is not (nameof(NodeAdmin.NodeAdminClient.MoveLeader)
+                    or nameof(NodeAdmin.NodeAdminClient.ChangeCluster)
                     or nameof(NodeAdmin.NodeAdminClient.CheckFencing)
                     or nameof(NodeAdmin.NodeAdminClient.CheckDirectory));
             yield return Formatter.Format(await _channel.CallAsync(

@@ -13,6 +13,7 @@ using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.SelfTest;
 using ScoutFs.Cli.Setup;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cli.Support;
 using ScoutFs.Devices;
 using ScoutFs.Platform.Windows;
 
@@ -115,6 +116,7 @@ internal static class Program
             .. ArchiveCommands.Create(),
             CertCommands.Create(),
             VolumeCommands.Create(),
+            SupportBundleCommand.Create(),
             TourCommand.Create(),
             CompletionCommand.Create(),
             SetupCommand.Create(),

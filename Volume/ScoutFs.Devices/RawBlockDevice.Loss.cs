@@ -1,10 +1,11 @@
 using System;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Threading.Tasks;
 
 namespace ScoutFs.Devices;
 
-/// <content>Devices that shrink or disappear while they are open.</content>
+/// <content>Devices that grow, shrink or disappear while they are open.</content>
 public sealed partial class RawBlockDevice
 {
     private volatile string? _loss;
@@ -22,11 +23,10 @@ public sealed partial class RawBlockDevice
     {
         if (_loss is not null)
             return _loss;
-        long sizeBytes = 0;
-        bool isKnown = OperatingSystem.IsWindows()
-            ? TryGetSizeOnWindows(_handle, out sizeBytes)
-            : (sizeBytes = LinuxNative.Seek(_handle, 0, LinuxNative.SeekEnd)) >= 0;
-        if (!isKnown)
+
+        // Read first, because the device may grow meanwhile.
+        long usedBytes = SizeBytes;
+        if (!TryMeasure(out long sizeBytes))
         {
             RecordError(Marshal.GetLastPInvokeError());
         }
@@ -35,7 +35,7 @@ public sealed partial class RawBlockDevice
             // Linux sets the capacity of a deleted disk to zero, and fails its requests with a plain EIO or ENOSPC.
             NoteRemoval("its size is now 0");
         }
-        else if (sizeBytes < SizeBytes)
+        else if (sizeBytes < usedBytes)
         {
             _loss = string.Create(
                 CultureInfo.InvariantCulture,
@@ -45,6 +45,12 @@ public sealed partial class RawBlockDevice
 
         return _loss;
     }
+
+    /// <inheritdoc/>
+    public ValueTask<long> MeasureAsync() => new(Task.Run(() => TryMeasure(out long bytes) ? RoundDown(bytes) : 0));
+
+    /// <inheritdoc/>
+    public void Extend(long sizeBytes) => SizeBytes = Math.Max(SizeBytes, sizeBytes);
 
     /// <summary>True for the Win32 errors with which a handle fails after its device was removed.</summary>
     internal static bool IsRemovalOnWindows(int error)
@@ -65,6 +71,10 @@ public sealed partial class RawBlockDevice
         OperatingSystem.IsWindows() ? failure.HResult & 0xffff : failure.HResult;
 
     private static string ErrorText(int error) => Marshal.GetPInvokeErrorMessage(error).Trim().TrimEnd('.');
+
+    private bool TryMeasure(out long sizeBytes) => OperatingSystem.IsWindows()
+        ? TryGetSizeOnWindows(_handle, out sizeBytes)
+        : (sizeBytes = LinuxNative.Seek(_handle, 0, LinuxNative.SeekEnd)) >= 0;
 
     private void RecordError(int error)
     {

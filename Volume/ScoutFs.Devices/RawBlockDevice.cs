@@ -68,7 +68,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     public string Name { get; }
 
     /// <inheritdoc/>
-    public long SizeBytes { get; }
+    public long SizeBytes { get; private set; }
 
     /// <inheritdoc/>
     public bool IsWritable { get; }

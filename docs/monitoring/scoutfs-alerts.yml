@@ -80,7 +80,7 @@ groups:
           description: Delete files or grow the volume. Releasing files does not help.
 
       - alert: ScoutFsCommitStuck
-        expr: scoutfs_commit_running_seconds > 60
+        expr: scoutfs_commit_running_seconds > 60 unless scoutfs_frozen == 1
         labels: { severity: critical }
         annotations:
           summary: A commit of {{ $labels.instance }} has been running for a minute.
@@ -150,3 +150,11 @@ groups:
         annotations:
           summary: A scrub on {{ $labels.instance }} found corrupt metadata.
           description: '"scoutfs scrub status" lists the blocks, the affected files and the next step.'
+
+      - alert: ScoutFsCertificateExpires
+        expr: (scoutfs_certificate_expiry_timestamp_seconds > 0) - time() < 30 * 86400
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of {{ $labels.instance }} expires within 30 days.
+          description: '"scoutfs status" shows why it was not renewed.'

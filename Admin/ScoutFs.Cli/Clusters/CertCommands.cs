@@ -19,7 +19,7 @@ internal static class CertCommands
 {
     // The CA is long-lived because replacing it means replacing every certificate in the cluster.
     private const ulong AuthorityDays = 30 * 365;
-    private const ulong NodeDays = 10 * 365;
+    private const ulong NodeDays = ClusterCertificates.NodeDays;
     private const ulong MaxDays = 100 * 365;
 
     /// <summary>How long a CA is valid by default.</summary>

@@ -17,7 +17,7 @@ internal static class ClusterCommands
     public static Command Create()
     {
         var group = new CliCommand(
-            "cluster", "Creates or joins a cluster, tests a host for it, lists its nodes, and moves its leader.")
+            "cluster", "Creates or joins a cluster, tests a host for it, lists its nodes, and changes it online.")
         {
             Examples =
             {
@@ -33,6 +33,8 @@ internal static class ClusterCommands
         group.Add(ClusterTestCommand.Create());
         group.Add(CreateSessions());
         group.Add(CreateMoveLeader());
+        foreach (var change in ClusterChangeCommands.Create())
+            group.Add(change);
         return group;
     }
 

@@ -137,8 +137,9 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         using var authority = secret?.LoadAuthority();
         if (authority is not null && !certificates.HasHostFiles(volume.Fsid, addresses, authority))
         {
+            string name = Dns.GetHostName().Split('.')[0];
             certificates.InstallHostFiles(
-                authority, Environment.MachineName, addresses, console.Time.GetUtcNow(), CertCommands.NodeValidity);
+                authority, name, addresses, console.Time.GetUtcNow(), CertCommands.NodeValidity);
         }
 
         await host.AddAsync(planned, cancellationToken);

@@ -21,6 +21,7 @@ internal static class NodeStatusText
         {
             NodeState.Starting => "starting",
             NodeState.Mounted when status.Cluster?.IsSuspended == true => "mounted but SUSPENDED",
+            NodeState.Mounted when status.IsFrozen => "mounted but FROZEN",
             NodeState.Mounted => "mounted",
             NodeState.Isolated => "ISOLATED from its volume",
             NodeState.Stopping => "unmounting",
@@ -62,6 +63,12 @@ internal static class NodeStatusText
                 : string.Create(CultureInfo.InvariantCulture, $"{RoleOf(cluster)}, term {cluster.Term}"));
             if (cluster.Leader.Length > 0)
                 yield return ("leader", cluster.Leader);
+            if (cluster.Slots.Count > 0)
+                yield return ("slots", string.Join(", ", cluster.Slots));
+            if (cluster.CertificateExpiresAtMs > 0)
+                yield return ("certificate", $"{cluster.CertificateName}, valid until {ExpiryOf(cluster):u}");
+            if (cluster.Revoked.Count > 0)
+                yield return ("revoked", string.Join(", ", cluster.Revoked));
             foreach (var session in cluster.Sessions)
                 yield return ("session", $"{SessionText.LineOf(session)}, for {Count(session.AgeSeconds)} s");
             yield return ("locks", $"{Count(cluster.Locks)} held, {Count(cluster.LockWaits)} operations waiting");
@@ -144,6 +151,7 @@ internal static class NodeStatusText
         writer.WriteString("mount_point", status.MountPoint);
         writer.WriteString("state", status.State.ToString().ToLowerInvariant());
         writer.WriteString("message", status.Message);
+        writer.WriteBoolean("is_frozen", status.IsFrozen);
         writer.WriteString("meta_device", status.MetaDevice);
         writer.WriteString("data_device", status.DataDevice);
         writer.WriteString("fsid", status.Fsid.ToString("x16", CultureInfo.InvariantCulture));
@@ -186,11 +194,19 @@ internal static class NodeStatusText
     {
         writer.WriteStartObject("kernel");
         writer.WriteString("fuse_protocol", kernel.FuseProtocol);
-        writer.WriteStartArray("limits");
-        foreach (string limit in kernel.Limits)
-            writer.WriteStringValue(limit);
-        writer.WriteEndArray();
+        Write(writer, "limits", kernel.Limits);
         writer.WriteEndObject();
+    }
+
+    private static DateTimeOffset ExpiryOf(ClusterStatus cluster) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(cluster.CertificateExpiresAtMs);
+
+    private static void Write(Utf8JsonWriter writer, string name, IEnumerable<string> texts)
+    {
+        writer.WriteStartArray(name);
+        foreach (string text in texts)
+            writer.WriteStringValue(text);
+        writer.WriteEndArray();
     }
 
     private static void Write(Utf8JsonWriter writer, ClusterStatus cluster)
@@ -208,10 +224,15 @@ internal static class NodeStatusText
         writer.WriteString("leader_fault", cluster.LeaderFault);
         writer.WriteString("share_modes", cluster.ShareModes);
         FileLockText.Write(writer, cluster);
-        writer.WriteStartArray("limits");
-        foreach (string limit in cluster.Limits)
-            writer.WriteStringValue(limit);
-        writer.WriteEndArray();
+        Write(writer, "limits", cluster.Limits);
+        Write(writer, "slots", cluster.Slots);
+        Write(writer, "revoked", cluster.Revoked);
+        if (cluster.CertificateExpiresAtMs > 0)
+        {
+            writer.WriteString("certificate_name", cluster.CertificateName);
+            writer.WriteString("certificate_expires_at", ExpiryOf(cluster));
+        }
+
         writer.WriteStartArray("fences");
         foreach (var fence in cluster.Fences)
         {

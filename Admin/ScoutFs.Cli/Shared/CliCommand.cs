@@ -27,7 +27,7 @@ internal sealed class CliCommand : Command
 
     /// <summary>Rejects arguments that are not valid UTF-8, because the command passes them through string APIs that
     /// would alter them.</summary>
-    public bool IsTextOnly { get; init; }
+    public bool IsTextOnly { get; set; }
 
     /// <summary>The command mirrors the syntax and error messages of Linux scoutfs(8).</summary>
     public bool IsOfLinux { get; init; }

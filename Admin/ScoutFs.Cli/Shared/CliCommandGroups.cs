@@ -39,7 +39,7 @@ internal static class CliCommandGroups
                 "disks", "mkfs", "check", "repair", "print", "volume", "change-quorum-config",
                 "change-format-version", "prepare-empty-data-device", "metadump",
             ]),
-        ("Other commands", ["tour", "completion", "setup"]),
+        ("Other commands", ["support-bundle", "tour", "completion", "setup"]),
     ];
 
     /// <summary>Writes each group's visible commands with the first sentence of their descriptions.</summary>

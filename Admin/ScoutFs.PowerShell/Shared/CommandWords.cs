@@ -22,6 +22,8 @@ public static class CommandWords
         Word(" Omit --forget\\.", ""),
         Word(Program + " cluster init\"?", "Initialize-ScoutFsCluster"),
         Word(Program + " cluster join\"?", "Join-ScoutFsCluster"),
+        Word(Program + " cluster thaw\"?", "Resume-ScoutFsVolume"),
+        Word(Program + " cluster renew\"?", "Update-ScoutFsCertificate"),
         Word("--token or --token-file", "-Token"),
         Word("--redfish", "-Redfish"),
         Word("--fence-program", "-FenceProgram"),

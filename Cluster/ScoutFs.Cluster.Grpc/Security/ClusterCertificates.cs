@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -11,6 +12,9 @@ namespace ScoutFs.Cluster.Grpc.Security;
 /// <remarks>Keys use the curve P-256. Each certificate includes its key; the caller disposes of it.</remarks>
 public static class ClusterCertificates
 {
+    /// <summary>The usual validity of a node certificate, in days.</summary>
+    public const int NodeDays = 10 * 365;
+
     private const string ServerPurpose = "1.3.6.1.5.5.7.3.1";
     private const string ClientPurpose = "1.3.6.1.5.5.7.3.2";
     private const int SerialBytes = 16;
@@ -79,6 +83,29 @@ public static class ClusterCertificates
             end > authorityEnd ? authorityEnd : end,
             CreateSerial());
         return certificate.CopyWithPrivateKey(key);
+    }
+
+    /// <summary>Signs the key, name and addresses of a node certificate again, also after it has expired.</summary>
+    /// <returns>The new certificate, without a key.</returns>
+    /// <exception cref="VolumeException">Another CA has signed it, or the CA expires no later.</exception>
+    public static X509Certificate2 Renew(X509Certificate2 authority, X509Certificate2 old, DateTimeOffset now)
+    {
+        using var chain = new X509Chain { ChainPolicy = ClusterCredentials.CreateChainPolicy(authority) };
+        chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+        if (!chain.Build(old) || chain.ChainElements.Count != 2)
+            throw new VolumeException(FsError.Invalid, $"The CA of the join token has not signed {old.Subject}.");
+        if (authority.NotAfter <= old.NotAfter)
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                $"The CA itself expires on {authority.NotAfter:yyyy-MM-dd}. See docs/how-to/set-up-tls.md.");
+        }
+
+        var request = new CertificateRequest(old.SubjectName, old.PublicKey, HashAlgorithmName.SHA256);
+        foreach (var extension in old.Extensions)
+            request.CertificateExtensions.Add(extension);
+        DateTimeOffset[] ends = [now.AddDays(NodeDays), authority.NotAfter];
+        return request.Create(authority, old.NotBefore, ends.Min(), CreateSerial());
     }
 
     /// <summary>The volume that a certificate is for; null: none.</summary>

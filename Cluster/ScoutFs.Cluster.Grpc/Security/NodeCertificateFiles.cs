@@ -1,4 +1,9 @@
+using System;
 using System.IO;
+using System.Security.Cryptography;
+using System.Text;
+using ScoutFs.Platform.Files;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;
@@ -34,5 +39,18 @@ public sealed record NodeCertificateFiles(string? Authority, string? Certificate
             : throw new VolumeException(
                 FsError.Invalid,
                 "TLS needs both -o cluster_ca=FILE and -o cluster_certificate=FILE.");
+    }
+
+    /// <summary>Atomically replaces the node's certificate with one for the same key.</summary>
+    /// <exception cref="VolumeException">The file also has the key.</exception>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    public void Replace(ReadOnlySpan<byte> certificate)
+    {
+        if (Key is null || !CertificateFiles.IsPemWithoutKey(Certificate!))
+            throw new VolumeException(FsError.Invalid, $"{Certificate} is not PEM with a separate key; replace it.");
+        string temporary = $"{Certificate}.{Environment.ProcessId}.new";
+        File.Delete(temporary);
+        PrivateFile.Create(temporary, [.. PemEncoding.WriteUtf8("CERTIFICATE"u8, certificate), (byte)'\n']);
+        DurableFiles.Rename(temporary, Certificate!);
     }
 }

@@ -111,7 +111,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     public LinkFeatures Features { get; init; } = LinkFeatures.All;
 
     /// <summary>The mount option <c>fence</c>, which all nodes must share; empty: not announced or checked.</summary>
-    public string Fence { get; init; } = "";
+    public string Fence { get; set; } = "";
 
     /// <summary>Receives an error message when a leader refuses this node for its <see cref="Fence"/>.</summary>
     public Action<string> FenceRefused { get; set; } = static _ => { };
@@ -121,6 +121,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
 
     /// <summary>Checks for another node whether this one could fence hosts; null: it makes no such checks.</summary>
     public Func<FenceCheckRequest, CancellationToken, Task<FenceCheckReply>>? FenceCheckHandler { get; set; }
+
+    /// <summary>The node's certificates; null without TLS.</summary>
+    public ClusterCredentials? Credentials => _credentials;
 
     /// <summary>The quorum slot of this node; null: none.</summary>
     public QuorumSlot? OwnSlot => _own;
@@ -309,6 +312,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _isClosed ? null : await _comparisons.SendAsync(to, challenge, cancellationToken);
 
     /// <inheritdoc/>
+    public bool MayReach(uint address) => _dialer.MayReach(new(0, address, 1));
+
+    /// <inheritdoc/>
     public bool CanProbe(ulong rid) => !_isClosed && Probes.Knows(rid);
 
     /// <inheritdoc/>
@@ -324,7 +330,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <summary>The error message about a node with another <see cref="Fence"/>.</summary>
     public string DescribeMismatch(string address, string fence) =>
         $"The node at {address} uses fence={fence}, but this node uses fence={Fence}. All nodes of a volume need the "
-        + "same setting. To change it, unmount the volume on all nodes first.";
+        + "same setting. To change it, run \"scoutfs cluster set-fence\" on a mounted node.";
 
     /// <inheritdoc/>
     public Task DrainAsync()

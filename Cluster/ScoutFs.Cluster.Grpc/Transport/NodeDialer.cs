@@ -57,8 +57,6 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
             KeepAlivePingTimeout = NetworkTiming.PingTimeout,
             ConnectCallback = ConnectAsync,
         };
-        if (credentials is not null)
-            handler.SslOptions = OptionsFor(to, credentials);
         string scheme = credentials is null ? "http" : "https";
         return GrpcChannel.ForAddress($"{scheme}://{PeerAddresses.EndPointOf(to)}", new GrpcChannelOptions
         {
@@ -68,9 +66,9 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
         });
     }
 
-    private static SslClientAuthenticationOptions OptionsFor(QuorumSlot to, ClusterCredentials credentials) =>
+    private static SslClientAuthenticationOptions OptionsFor(string address, ClusterCredentials credentials) =>
         credentials.CreateClientOptions((_, certificate, _, _) =>
-            credentials.FaultOf(certificate, to.AddressText) is not { } fault
+            credentials.FaultOf(certificate, address) is not { } fault
                 ? true
                 : throw new AuthenticationException(fault));
 
@@ -78,7 +76,24 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         var to = new IPEndPoint(IPAddress.Parse(context.DnsEndPoint.Host), context.DnsEndPoint.Port);
-        return await ConnectAsync(to, cancellationToken);
+        var plain = await ConnectAsync(to, cancellationToken);
+        if (credentials is null)
+            return plain;
+
+        // The handler's own handshake would keep using the certificate with which the channel was opened.
+        var options = OptionsFor(context.DnsEndPoint.Host, credentials);
+        (options.TargetHost, options.ApplicationProtocols) = (context.DnsEndPoint.Host, [SslApplicationProtocol.Http2]);
+        var secure = new SslStream(plain);
+        try
+        {
+            await secure.AuthenticateAsClientAsync(options, cancellationToken);
+            return secure;
+        }
+        catch
+        {
+            await secure.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>Connects, from the address of this node's slot.</summary>

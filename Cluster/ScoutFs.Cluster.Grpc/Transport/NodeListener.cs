@@ -107,6 +107,16 @@ internal sealed class NodeListener : IAsyncDisposable
             });
         });
         var app = builder.Build();
+
+        // A connection may be older than the revocation.
+        app.Use((context, next) =>
+        {
+            if (credentials?.Revoked is not { Names.Count: > 0 } revoked
+                || !revoked.Contains(RevokedHosts.NameOf(context.Connection.ClientCertificate!)))
+                return next(context);
+            context.Abort();
+            return Task.CompletedTask;
+        });
         app.UseRouting();
         app.MapGrpcService<PeersService>();
         return app;

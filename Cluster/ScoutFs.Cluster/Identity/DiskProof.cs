@@ -44,11 +44,13 @@ internal sealed class DiskProof : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _compared = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<string> _refusal = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task _watching = Task.CompletedTask;
 
-    // Guarded by _mutex: the values of _peers, which is empty if the network cannot compare disks.
+    // Guarded by _mutex: also the values of _peers, which is replaced as a whole, and is empty if the network cannot
+    // compare disks.
     private readonly Lock _mutex = new();
-    private readonly Dictionary<int, PeerDisks> _peers;
+    private volatile Dictionary<int, PeerDisks> _peers = [];
+    private Task _watching = Task.CompletedTask;
+    private Func<Task, Task>? _guard;
     private volatile bool _isMounted;
 
     /// <summary>Creates the proof of a node, which can respond to challenges immediately.</summary>
@@ -62,9 +64,6 @@ internal sealed class DiskProof : IDisposable
         _report = report;
         _meta = context.Meta.Open();
         _challenger = new DiskChallenger(_meta, context.SharedData.Open(), context.Super.Header.Fsid, context.Rid);
-        _peers = QuorumSlot.Of(context.Super.QuorumConfig)
-            .Where(other => other.Nr != slot && context.Network.ComparesDisks)
-            .ToDictionary(static other => other.Nr, static other => new PeerDisks(other));
     }
 
     /// <summary>Completes with an error message when the node must not mount.</summary>
@@ -80,18 +79,40 @@ internal sealed class DiskProof : IDisposable
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async ValueTask StartAsync(Func<Task, Task> guard, CancellationToken cancellationToken)
     {
-        if (_peers.Count == 0)
-            return;
-        _watching = Task.WhenAll(_peers.Values.Select(peer =>
-            guard(WatchAsync(peer, _context.Prng.Fork("disks " + peer.Slot.Nr)))));
-        await WaitForResultsAsync(StartTimeout, cancellationToken);
+        _guard = guard;
+        Watch(_peers.Values);
+        if (_peers.Count > 0)
+            await WaitForResultsAsync(StartTimeout, cancellationToken);
+    }
+
+    /// <summary>Forgets the slots that are gone, and compares the disks of new ones. Calls must not overlap.</summary>
+    public void OnSlotsChanging(SlotConfiguration next)
+    {
+        var old = _peers.Values;
+        _peers = next.Slots.Where(slot => slot.Nr != _slot && _context.Network.ComparesDisks).ToDictionary(
+            static slot => slot.Nr, slot => old.FirstOrDefault(peer => peer.Slot == slot) ?? new PeerDisks(slot));
+        Watch(_peers.Values.Except(old));
+    }
+
+    /// <summary>Makes the mount fail with a message; false if the node has mounted.</summary>
+    public bool TryRefuse(string message)
+    {
+        lock (_mutex)
+        {
+            if (_isMounted)
+                return false;
+            _ = _refusal.TrySetResult(message);
+            _ = _compared.TrySetResult();
+            return true;
+        }
     }
 
     /// <summary>Ends the comparisons; nothing is written once the task has completed.</summary>
     public Task StopAsync()
     {
         Cancel();
-        return _watching;
+        lock (_mutex)
+            return _watching;
     }
 
     /// <inheritdoc/>
@@ -228,7 +249,25 @@ internal sealed class DiskProof : IDisposable
     /// <param name="cancellationToken">Cancels the reads.</param>
     public async ValueTask CheckGreetingAsync(QuorumSlot? leader, CancellationToken cancellationToken)
     {
+        var slots = _context.Quorum.Current;
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(_meta, cancellationToken);
+        for (int attempt = 1; error is FsError.Io or FsError.Corrupt; attempt++)
+        {
+            if (attempt == MaxAttempts && TryRefuse($"The superblock of {_meta.Name} cannot be read. Check the disk."))
+                return;
+            _ = await _context.Time.DelayAsync(_context.Timing.Connect, cancellationToken);
+            (error, super, _) = await SmallBlocks.ReadSuperAsync(_meta, cancellationToken);
+        }
+
+        // This node takes part in all changes after its greeting, but may have missed one just before.
+        if (error == FsError.None)
+        {
+            _context.Quorum.Learn(slots, super);
+            if (super.TotalMetaBlocks > (ulong)_meta.SizeBytes / FormatConstants.LargeBlockBytes
+                || super.TotalDataBlocks > (ulong)_context.Data.SizeBytes / FormatConstants.SmallBlockBytes)
+                _ = TryRefuse("The volume has grown while this node was mounting. Rescan its disks, and mount again.");
+        }
+
         if (error == FsError.None && super.Header.Seq.Value == _context.Super.Header.Seq.Value
             && await RecordedClients.HasAsync(_meta, _context.Rid, cancellationToken) == false)
         {
@@ -264,10 +303,20 @@ internal sealed class DiskProof : IDisposable
         _ = await _compared.Task.OrCancelledAsync(either.Token);
     }
 
+    private void Watch(IEnumerable<PeerDisks> peers)
+    {
+        foreach (var peer in _guard is null ? [] : peers)
+        {
+            var watching = _guard!(WatchAsync(peer, _context.Prng.Fork("disks " + peer.Slot.Nr)));
+            lock (_mutex)
+                _watching = Task.WhenAll(_watching, watching);
+        }
+    }
+
     private async Task WatchAsync(PeerDisks peer, Prng prng)
     {
         using var records = _context.OpenRecords();
-        while (!_stop.IsCancellationRequested)
+        while (!_stop.IsCancellationRequested && _peers.ContainsValue(peer))
         {
             // A short interval follows a node that has just started, or a leader that the mount is waiting for.
             bool isThere = await CompareAsync(peer, records, prng);
@@ -401,20 +450,11 @@ internal sealed class DiskProof : IDisposable
             _report(verdict == DiskVerdict.Same, message);
     }
 
-    private void Refuse(VolumeDisks different, string node)
-    {
-        lock (_mutex)
-        {
-            if (_isMounted)
-                return;
-            _ = _refusal.TrySetResult(
-                $"The running node {node} does not use {NameOf(different)}: this node was given a copy (a clone or "
-                + "snapshot). This is not damage, and no file was changed. Mount with the disks that the running "
-                + "nodes use; compare their WWNs with \"scoutfs disks\" on each host. To move the volume to new disks "
-                + "or to read a snapshot, see docs/how-to/move-to-new-disks.md.");
-            _ = _compared.TrySetResult();
-        }
-    }
+    private void Refuse(VolumeDisks different, string node) => _ = TryRefuse(
+        $"The running node {node} does not use {NameOf(different)}: this node was given a copy (a clone or "
+        + "snapshot). This is not damage, and no file was changed. Mount with the disks that the running "
+        + "nodes use; compare their WWNs with \"scoutfs disks\" on each host. To move the volume to new disks "
+        + "or to read a snapshot, see docs/how-to/move-to-new-disks.md.");
 
     private string Describe(PeerDisks peer) => peer.Verdict switch
     {

@@ -62,9 +62,11 @@ public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
         for (bool isRunning = true; isRunning;)
         {
             isRunning = await time.DelayAsync(Interval, stopping);
+            _ = await leader.Commit.OtherWrites.EnterAsync(CancellationToken.None);
             ulong seq = leader.Super.Seq;
             if (seq != stamped && await TryStampAsync(rid, seq))
                 stamped = seq;
+            leader.Commit.OtherWrites.Leave();
         }
     }
 

@@ -13,35 +13,28 @@ internal static class DeviceSizes
     /// <summary>Adds the new blocks to the free extents. Idempotent.</summary>
     /// <returns>None; Invalid for a size below the current one or beyond the device; NoSpace; or a device
     /// error.</returns>
-    public static ValueTask<FsError> GrowAsync(
-        LeaderCommit commit,
-        IBlockDevice meta,
-        IBlockDevice data,
-        WireResize resize,
-        CancellationToken cancellationToken) =>
-        commit.RunAsync(
-            async transaction =>
-            {
-                ulong oldMeta = transaction.Super.TotalMetaBlocks;
-                ulong oldData = transaction.Super.TotalDataBlocks;
-                ulong newMeta = resize.TotalMetaBlocks == 0 ? oldMeta : resize.TotalMetaBlocks;
-                ulong newData = resize.TotalDataBlocks == 0 ? oldData : resize.TotalDataBlocks;
-                if (newMeta < oldMeta || newMeta > (ulong)meta.SizeBytes / FormatConstants.LargeBlockBytes
-                    || newData < oldData || newData > (ulong)data.SizeBytes / FormatConstants.SmallBlockBytes)
-                {
-                    return FsError.Invalid;
-                }
+    public static async ValueTask<FsError> GrowAsync(
+        LeaderTransaction transaction, IBlockDevice meta, IBlockDevice data, WireResize resize)
+    {
+        ulong oldMeta = transaction.Super.TotalMetaBlocks;
+        ulong oldData = transaction.Super.TotalDataBlocks;
+        ulong newMeta = resize.TotalMetaBlocks == 0 ? oldMeta : resize.TotalMetaBlocks;
+        ulong newData = resize.TotalDataBlocks == 0 ? oldData : resize.TotalDataBlocks;
+        if (newMeta < oldMeta || newMeta > (ulong)meta.SizeBytes / FormatConstants.LargeBlockBytes
+            || newData < oldData || newData > (ulong)data.SizeBytes / FormatConstants.SmallBlockBytes)
+        {
+            return FsError.Invalid;
+        }
 
-                if (newMeta == oldMeta && newData == oldData)
-                    return FsError.None;
-                var error = await transaction.OpenAsync();
-                if (error == FsError.None && newMeta > oldMeta)
-                    error = await GrowMetaAsync(transaction, oldMeta, newMeta);
-                if (error == FsError.None && newData > oldData)
-                    error = await GrowDataAsync(transaction, oldData, newData);
-                return error;
-            },
-            cancellationToken);
+        if (newMeta == oldMeta && newData == oldData)
+            return FsError.None;
+        var error = await transaction.OpenAsync();
+        if (error == FsError.None && newMeta > oldMeta)
+            error = await GrowMetaAsync(transaction, oldMeta, newMeta);
+        if (error == FsError.None && newData > oldData)
+            error = await GrowDataAsync(transaction, oldData, newData);
+        return error;
+    }
 
     private static async ValueTask<FsError> GrowMetaAsync(LeaderTransaction transaction, ulong before, ulong after)
     {

@@ -131,6 +131,13 @@ internal sealed class Discarder
         _isWaiting |= cancellationToken.IsCancellationRequested;
     }
 
+    /// <summary>Also tracks the space by which the device has grown.</summary>
+    public void UseDeviceSize()
+    {
+        Freed.Grow((ulong)(_device.SizeBytes / _blockBytes));
+        _lent.Grow((ulong)(_device.SizeBytes / _blockBytes));
+    }
+
     private async ValueTask DiscardTreesAsync(FreedRegions regions, CancellationToken cancellationToken)
     {
         while (!_isUnable && !cancellationToken.IsCancellationRequested && regions.TryTake(out var region))

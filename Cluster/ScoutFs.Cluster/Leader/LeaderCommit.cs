@@ -138,6 +138,12 @@ internal sealed class LeaderCommit : IDisposable
     /// <summary>Returns whether a kernel-module node may have a session with this leader or succeed it.</summary>
     public Func<bool> MayHaveLinux { get; set; } = static () => false;
 
+    /// <summary>Only read-only holders are admitted until this completes. Holder only.</summary>
+    public Task Pause { get; set; } = Task.CompletedTask;
+
+    /// <summary>Held for writes beside commits that a freeze must also stop.</summary>
+    public AsyncMutex OtherWrites { get; } = new();
+
     /// <summary>Records freed metadata blocks for discard; null: not tracked.</summary>
     public FreedRegions? FreedMeta { get; set; }
 
@@ -269,6 +275,14 @@ internal sealed class LeaderCommit : IDisposable
     public async ValueTask<FsError> EnterAsync(LeaderTransaction transaction, CancellationToken cancellationToken)
     {
         var error = await AcquireAsync(cancellationToken);
+        while (error == FsError.None && Pause is { IsCompleted: false } pause)
+        {
+            await ReleaseAsync();
+            error = await pause.OrCancelledAsync(cancellationToken);
+            if (error == FsError.None)
+                error = await AcquireAsync(cancellationToken);
+        }
+
         if (error != FsError.None)
             return error;
         if (_isFrozen)

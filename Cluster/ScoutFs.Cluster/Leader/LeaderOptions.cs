@@ -1,4 +1,6 @@
 using System;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Leader;
 
@@ -33,4 +35,10 @@ public sealed record LeaderOptions
 
     /// <summary>Retry interval of a failed farewell.</summary>
     public TimeSpan FarewellRetry { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Receives a key of each corrupt leaf that a log merge skips. Must not block.</summary>
+    public Action<ItemKey> CorruptLeaf { get; init; } = static _ => { };
+
+    /// <summary>The leader starts only if the superblock has these slots; null: with any.</summary>
+    internal SlotConfiguration? Electors { get; init; }
 }

@@ -149,6 +149,8 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         var (error, super, fault) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
         if (error != FsError.None)
             return (error, null, fault);
+        if (options.Electors?.IsIn(super) == false)
+            return (FsError.WouldBlock, null, default);
         if (super.TotalMetaBlocks > (ulong)meta.SizeBytes / FormatConstants.LargeBlockBytes
             || super.TotalDataBlocks > (ulong)data.SizeBytes / FormatConstants.SmallBlockBytes)
         {
@@ -351,7 +353,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     /// <inheritdoc/>
     public ValueTask<FsError> ResizeDevicesAsync(
         ulong rid, WireResize resize, CancellationToken cancellationToken) =>
-        DeviceSizes.GrowAsync(_commit, _meta, _data, resize, cancellationToken);
+        _commit.RunAsync(transaction => GrowAsync(transaction, resize), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<(FsError Error, WireStatFs Counts)> StatFsAsync(
@@ -361,6 +363,13 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     /// help.</summary>
     internal static bool IsDamage(FsError error) => error is FsError.Corrupt or FsError.Stale or FsError.Invalid
         or FsError.NotFound or FsError.Exists or FsError.OutOfRange;
+
+    /// <inheritdoc cref="DeviceSizes.GrowAsync"/>
+    internal ValueTask<FsError> GrowAsync(LeaderTransaction transaction, WireResize resize)
+    {
+        Array.ForEach(_discarding, static discarder => discarder.UseDeviceSize());
+        return DeviceSizes.GrowAsync(transaction, _meta, _data, resize);
+    }
 
     /// <summary>Registers a coordinator that takes part in reclaiming mounts. Call before serving requests.</summary>
     internal void AddJobs(ILeaderJobs jobs) => _clients.AddJobs(jobs);

@@ -57,10 +57,14 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     private readonly LeaderCommit _commit;
     private readonly LogTreeFreer _freeing;
     private readonly bool _mergesSparse;
+    private readonly Action<ItemKey> _corruptLeaf;
 
     // Owned by the holder. The second is the seq of a merge in which the leader failed to merge a part itself.
     private readonly MergeInputs _inputs = new();
     private ulong _failedSeq;
+
+    // Owned by the holder.
+    private readonly CarriedItems _carried = new();
 
     // Owned by the holder: its descents for sparse parts since it was admitted.
     private long _descents;
@@ -75,6 +79,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     public LogMergeCoordinator(LeaderCommit commit, LogTreeFreer freeing, LeaderOptions options)
     {
         _mergesSparse = options.MergesSparseParts;
+        _corruptLeaf = options.CorruptLeaf;
         _commit = commit;
         _freeing = freeing;
     }
@@ -195,6 +200,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     private async ValueTask<(FsError Error, Step Step, LogMergeRequest Request)> SweepAsync(
         LeaderTransaction transaction, ulong rid, LogMergeStatus status, bool mayMerge)
     {
+        _carried.Select(status.Seq);
         var (error, isFound, range) = await FindRangeAsync(transaction, status.NextRangeKey);
         if (error != FsError.None)
             return (error, Step.Done, default);
@@ -218,6 +224,8 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             error = await transaction.RemoveAsync(LeaderTree.LogMerge, RangeKey(range.Start));
         if (error != FsError.None || !hasItems)
             return (error, Step.Again, default);
+        if (await TrySkipLeafAsync(transaction, status.Seq, start, range.End) is { } skipped)
+            return (skipped, Step.Again, default);
         if (mayMerge && status.NrRequests + status.NrComplete == 0 && status.Seq != _failedSeq
             && transaction.Super.FsRoot.Height > 2 && transaction.FreeBlocks > 2 * transaction.ReservedBlocks)
         {
@@ -225,10 +233,26 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             if (error != FsError.None || remain is null)
                 return (error, Step.Merged, default);
             start = remain.Value;
+            if (await TrySkipLeafAsync(transaction, status.Seq, start, range.End) is { } skippedRest)
+                return (skippedRest, Step.Merged, default);
         }
 
         (error, var request) = await RequestAsync(transaction, rid, status, range, start);
         return (error, Step.Done, request);
+    }
+
+    // If the first leaf of a range is corrupt, requeues its keys and the rest separately. Otherwise returns null.
+    private async ValueTask<FsError?> TrySkipLeafAsync(
+        LeaderTransaction transaction, ulong inputSeq, ItemKey start, ItemKey end)
+    {
+        if (await transaction.Trees.FindCorruptLeafAsync(transaction.Super.FsRoot, start) is not { } last)
+            return null;
+        _corruptLeaf(start);
+        _carried.Add(new LogMergeRange { Start = start, End = last });
+        var error = await AddRangeAsync(transaction, inputSeq, start, last < end ? last : end);
+        return error == FsError.None && last < end
+            ? await AddRangeAsync(transaction, inputSeq, After(last), end)
+            : error;
     }
 
     // Merges the part of the range that is under one parent of leaves, and requeues the rest. If the part turns out not
@@ -306,7 +330,12 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         if (error != FsError.None)
             return error;
         if ((complete.Flags.Value & LogMergeComplete.FlagError) != 0)
+        {
+            // A cached copy would hide a corrupt leaf that the mount has met.
+            transaction.Cache.DropClean();
             return await UndoRequestAsync(transaction, request);
+        }
+
         bool hasRemain = (complete.Flags.Value & LogMergeComplete.FlagRemain) != 0;
         bool isPart = (request.Flags.Value & LogMergeRequest.FlagSubtree) != 0;
         bool fits = complete.Rid == rid
@@ -379,11 +408,12 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
 
         if (error != FsError.None)
             return (error, Step.Done);
-        (error, bool isFound, _) = await FindRangeAsync(transaction, ItemKey.Min);
+        var skipped = new List<LogMergeRange>();
+        (error, bool isFound, _) = await FindRangeAsync(transaction, ItemKey.Min, skipped);
         if (error != FsError.None)
             return (error, Step.Done);
         if (!isFound)
-            return await FinishAsync(transaction, status);
+            return _carried.HasOverflowed ? (FsError.None, Step.Done) : await FinishAsync(transaction, status, skipped);
         status.NextRangeKey = ItemKey.Min;
         status.NrComplete = 0;
         return (await transaction.ForceAsync(LeaderTree.LogMerge, StatusKey, status), Step.Again);
@@ -426,14 +456,18 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     }
 
     // The merge is complete: removes all inputs in one commit, because readers still consult them.
-    private static async ValueTask<(FsError Error, Step Step)> FinishAsync(
-        LeaderTransaction transaction, LogMergeStatus status)
+    private async ValueTask<(FsError Error, Step Step)> FinishAsync(
+        LeaderTransaction transaction, LogMergeStatus status, List<LogMergeRange> skipped)
     {
         var inputs = Inputs(transaction, status.Seq);
         bool isFresh = transaction.RemainingBlocks >= LeaderCommit.HoldBlocks - StepBlocks;
-        if (!isFresh && transaction.RemainingBlocks < inputs.Count + StepBlocks)
+        if (!isFresh && (skipped.Count > 0 || transaction.RemainingBlocks < inputs.Count + StepBlocks))
             return (FsError.None, Step.Restart);
         var error = await transaction.OpenAsync();
+        for (int i = 0; i < skipped.Count && error == FsError.None; i++)
+            error = await transaction.RemoveAsync(LeaderTree.LogMerge, RangeKey(skipped[i].Start));
+        if (error == FsError.None && skipped.Count > 0)
+            error = await _carried.StoreAsync(transaction, inputs, skipped);
         foreach (var log in inputs)
         {
             if (error == FsError.None && !log.ItemRoot.IsEmpty)
@@ -491,9 +525,9 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (transaction.ErrorOf(cursor, status), completes);
     }
 
-    // Finds the range with the lowest start at or after a key, by scanning all ranges.
-    private static async ValueTask<(FsError Error, bool IsFound, LogMergeRange Range)> FindRangeAsync(
-        LeaderTransaction transaction, ItemKey from)
+    // Finds the range with the lowest start at or after a key, by scanning all ranges. Skips corrupt leaves.
+    private async ValueTask<(FsError Error, bool IsFound, LogMergeRange Range)> FindRangeAsync(
+        LeaderTransaction transaction, ItemKey from, List<LogMergeRange>? skipped = null)
     {
         var best = default(LogMergeRange);
         bool isFound = false;
@@ -504,7 +538,11 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             if (cursor.Value.Length != Disk.SizeOf<LogMergeRange>())
                 return (transaction.FailItem(CorruptionSite.LogMergeRange, cursor), false, best);
             var range = Disk.Ref<LogMergeRange>(cursor.Value);
-            if (range.Start >= from && (!isFound || range.Start < best.Start))
+            if (_carried.Contains(range))
+            {
+                skipped?.Add(range);
+            }
+            else if (range.Start >= from && (!isFound || range.Start < best.Start))
             {
                 best = range;
                 isFound = true;

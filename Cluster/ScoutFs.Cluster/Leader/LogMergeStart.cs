@@ -116,7 +116,7 @@ internal sealed class LogMergeStart
     {
         foreach (var log in LeaderState.LastOfEach(transaction.Logs))
         {
-            if (log.IsFinalized || !transaction.Clients.ContainsKey(log.Rid))
+            if (log.IsFinalized ? log.Rid != LogTrees.CarriedRid : !transaction.Clients.ContainsKey(log.Rid))
                 return true;
         }
 
@@ -129,7 +129,7 @@ internal sealed class LogMergeStart
         int othersActive = 0;
         foreach (var log in LeaderState.LastOfEach(transaction.Logs))
         {
-            sawFinalized |= log.IsFinalized;
+            sawFinalized |= log.IsFinalized && log.Rid != LogTrees.CarriedRid;
             othersActive += !log.IsFinalized && log.Rid != rid ? 1 : 0;
         }
 

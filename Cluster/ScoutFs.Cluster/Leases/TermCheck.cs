@@ -26,6 +26,7 @@ internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership le
     private readonly IBlockDevice _meta = context.Meta.Open();
     private readonly (ulong WriteNr, long? At)[] _writes = new (ulong, long?)[FormatConstants.QuorumSlots];
     private QuorumSnapshot _snapshot = new([]);
+    private SlotConfiguration? _slots;
 
     // Write numbers only grow, so their sum changes with every write. The leader has answered all up to this sum.
     private ulong _answeredWrites;
@@ -92,6 +93,9 @@ internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership le
 
     private void Learn(QuorumSnapshot snapshot)
     {
+        // Sums over different slots cannot be compared.
+        if (context.Quorum.Current is var slots && slots != _slots)
+            (_slots, _answeredWrites) = (slots, 0);
         foreach (var (slot, block) in snapshot.Slots)
         {
             if (_writes[slot.Nr].WriteNr != block.WriteNr)

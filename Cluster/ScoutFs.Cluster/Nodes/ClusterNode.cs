@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Changes;
 using ScoutFs.Cluster.FileLocks;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
@@ -62,7 +63,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private bool _isDown;
 
     private ClusterNode(
-        NodeContext context, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, ClusterNodeOptions node)
+        NodeContext context,
+        IsolationSwitch cut,
+        IBlockDevice meta,
+        IBlockDevice data,
+        QuorumSlot? slot,
+        ClusterNodeOptions node)
     {
         var options = node.Mount;
         _context = context;
@@ -83,8 +89,6 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         };
         if (slot is { } own)
         {
-            if (QuorumSlot.Of(context.Super.QuorumConfig) is [var first, var second])
-                context.Witness = new DiskWitness(context, first == own ? second.Nr : first.Nr);
             _voter = new Voter(context, _leadership, _connector, own)
             {
                 MayCampaign = MayStandAsync,
@@ -113,7 +117,20 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         cut.Refused = Isolate;
         var messages = new MountMessageDispatcher(_mount);
         _channel.Attach(messages, messages);
+        Changes = new NodeChanges(_mount, _channel, meta, data, context.Time)
+        {
+            Context = context,
+            FindLeader = () => LeaderSlot,
+        };
+        context.Quorum.Changing = OnSlotsChanging;
+        OnSlotsChanging(context.Quorum.Current);
     }
+
+    /// <inheritdoc/>
+    public NodeChanges Changes { get; }
+
+    /// <summary>The quorum slots of the volume.</summary>
+    public IReadOnlyList<QuorumSlot> QuorumSlots => _context.Quorum.Current.Slots;
 
     /// <summary>The mount.</summary>
     public Mount Mount => _mount;
@@ -367,11 +384,11 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // The last majority unmounts together. If its leader failed midway, the rest needs this vote to elect another.
     private async ValueTask StayForOthersAsync()
     {
-        int votes = QuorumMember.VotesNeeded(_context.Slots);
         while (_voter is { Fault: FsError.None } && !_mount.Transaction.IsIsolated)
         {
+            _ = await _context.RefreshSlotsAsync(CancellationToken.None);
             if (await RecordedClients.CountAsync(_meta, CancellationToken.None) is var (all, members)
-                && (all == 0 || members >= votes))
+                && (all == 0 || members >= QuorumMember.VotesNeeded(_context.Slots)))
             {
                 return;
             }
@@ -419,6 +436,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             DataHealth = dataHealth,
             Pulse = new QuorumPulse(time),
             Super = super,
+            Quorum = new KnownSlots(super),
             Network = network,
             Fencing = fencing,
             Heard = new VoterLiveness(fencing, time),
@@ -435,7 +453,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         if (await FindForeignLeaderAsync(context, options.Slot, cancellationToken) is { Length: > 0 } foreign)
             return (FsError.VolumeInUse, null, foreign);
 
-        var node = new ClusterNode(context, cut, meta, own, options);
+        var node = new ClusterNode(context, cut, meta, data, own, options);
         node.FileLocks.IsStrict = options.RequiresClusterFileLocks;
         node.FileLocks.LimitationChanged = options.FileLocksLimited;
         options.Joining(node);
@@ -565,6 +583,19 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         return false;
     }
 
+    private void OnSlotsChanging(SlotConfiguration next)
+    {
+        _disks.OnSlotsChanging(next);
+        if (_slot is not { } own)
+            return;
+        int? other = next.Slots is [var first, var second] ? (first == own ? second : first).Nr : null;
+        if (other != _context.Witness?.Other)
+            _context.Witness = other is { } nr ? new DiskWitness(_context, nr) : null;
+        string gone = $"The volume no longer has this node's quorum slot ({own}). Mount again.";
+        if (!next.Slots.Contains(_context.Network.OwnSlot ?? own) && !_disks.TryRefuse(gone) && !_channel.IsExiting)
+            Isolate(gone);
+    }
+
     private void OnDamaged(string damage)
     {
         LeaderFault = _damage = damage;
@@ -575,6 +606,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private void OnConnected(QuorumLeader leader)
     {
         _renewer.OnConnectionChanged(isConnected: true);
+        Changes.OnLeader(leader.Term);
         if (leader.Slot.Nr == _slot?.Nr)
             return;
         _context.Fencing.OnFollowing();

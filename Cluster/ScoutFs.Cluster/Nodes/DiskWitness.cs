@@ -69,7 +69,8 @@ internal sealed class DiskWitness(NodeContext context, int other)
     /// <param name="start">Timestamp from before the read.</param>
     public void Observe(QuorumSnapshot snapshot, long start)
     {
-        var block = snapshot.Slots.First(slot => slot.Slot.Nr == other).Block;
+        if (snapshot.Slots.FirstOrDefault(slot => slot.Slot.Nr == other) is not ({ Port: > 0 }, var block))
+            return;
         lock (_mutex)
         {
             // A concurrent read may be overtaken.

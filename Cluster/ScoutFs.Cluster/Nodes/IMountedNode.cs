@@ -1,5 +1,6 @@
 using System;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Changes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -13,6 +14,9 @@ public interface IMountedNode : IAsyncDisposable
 
     /// <summary>The filesystem.</summary>
     FileSystem Fs { get; }
+
+    /// <summary>Changes of the running cluster.</summary>
+    NodeChanges Changes { get; }
 
     /// <summary>Term of the leader.</summary>
     ulong Term { get; }

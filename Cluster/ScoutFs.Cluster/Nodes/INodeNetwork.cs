@@ -21,6 +21,12 @@ public interface INodeNetwork : IAsyncDisposable
     /// none.</summary>
     IVoterThread? VoterThread => null;
 
+    /// <summary>The slot at which this node listens; null if it has none, or the network has no addresses.</summary>
+    QuorumSlot? OwnSlot => null;
+
+    /// <summary>Whether this node may call an IPv4 address.</summary>
+    bool MayReach(uint address) => true;
+
     /// <summary>Starts delivering incoming traffic to a node. Call once.</summary>
     void Open(INodeReceiver receiver);
 

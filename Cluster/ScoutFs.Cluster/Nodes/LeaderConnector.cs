@@ -31,7 +31,7 @@ internal sealed class LeaderConnector : IDisposable
     private readonly IBlockDevice _meta;
     private volatile TaskCompletionSource? _connected;
     private long? _lostAt;
-    private volatile int _leaderNr = -1;
+    private volatile StrongBox<QuorumSlot>? _leader;
     private volatile StrongBox<QuorumLeader>? _sought;
 
     /// <summary>Creates the connector for a mount's channel.</summary>
@@ -60,14 +60,14 @@ internal sealed class LeaderConnector : IDisposable
     public bool IsLinux => _channel.IsLedByLinux;
 
     /// <summary>Slot of the leader that the mount is connected to; null while disconnected. Thread-safe.</summary>
-    public QuorumSlot? Leader => _leaderNr is >= 0 and var nr ? _records.Slots.First(slot => slot.Nr == nr) : null;
+    public QuorumSlot? Leader => _leader?.Value;
 
     /// <summary>The user-mode leader that the quorum blocks name, while the mount is not connected to it; otherwise
     /// null. Thread-safe.</summary>
-    public QuorumLeader? Unreachable => _leaderNr < 0 ? _sought?.Value : null;
+    public QuorumLeader? Unreachable => _leader is null ? _sought?.Value : null;
 
     /// <summary>Whether the mount has had a user-mode leader and is now disconnected. Thread-safe.</summary>
-    public bool HasLostLeader => _leaderNr < 0 && _channel.Term != 0 && !IsLinux && !_channel.IsExiting;
+    public bool HasLostLeader => _leader is null && _channel.Term != 0 && !IsLinux && !_channel.IsExiting;
 
     /// <summary>Connects and reconnects until it is canceled or the mount is isolated.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -79,7 +79,7 @@ internal sealed class LeaderConnector : IDisposable
             {
                 long start = _context.Time.GetTimestamp();
                 await StayAsync(end, cancellationToken);
-                _leaderNr = -1;
+                _leader = null;
                 Disconnected();
                 bool wasShort = _context.Time.GetElapsedTime(start) < SuccessorPollInterval;
                 _lostAt = IsLinux && _channel.HasLostSession && wasShort ? _context.Time.GetTimestamp() : null;
@@ -108,6 +108,9 @@ internal sealed class LeaderConnector : IDisposable
     // Returns a task that completes when the connection closes; null if no connection was made.
     private async ValueTask<Task?> TryConnectAsync(CancellationToken cancellationToken)
     {
+        // Between its greeting and its farewell, the renewals of the mount's lease do this.
+        if (_channel.Term == 0 || _channel.IsExiting)
+            _ = await _context.RefreshSlotsAsync(cancellationToken);
         var (error, snapshot, _) = await _context.Heard.ReadAsync(_records, cancellationToken);
         if (error == FsError.Isolated)
             Fenced("This mount was fenced: the metadata device refuses this node.");
@@ -128,7 +131,7 @@ internal sealed class LeaderConnector : IDisposable
         error = await ConnectAsync(leader.Slot, leader.Term, cancellationToken);
         _context.Waiting(
             error == FsError.None ? "" : _disks.Explain($"The leader, in slot {leader.Slot}, does not answer."));
-        _leaderNr = error == FsError.None ? leader.Slot.Nr : -1;
+        _leader = error == FsError.None ? new(leader.Slot) : null;
         if (error != FsError.None)
             return null;
         Connected(leader);

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Changes;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
@@ -25,6 +26,12 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
 
     /// <summary>The leader.</summary>
     public LeaderServer Leader { get; set; } = null!;
+
+    /// <summary>Runs the changes that administrators request.</summary>
+    public LeaderChanges Changes { get; init; } = null!;
+
+    /// <inheritdoc/>
+    public bool RequiresAdmin => Changes.RequiresAdmin;
 
     /// <summary>Its sessions; null while it starts.</summary>
     public SessionTable? Sessions { get; set; }
@@ -56,6 +63,13 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
         bool isLeaving = (greeting.Flags & WireGreeting.FlagFarewell) != 0;
         return Leader.TryRecognise(rid) || isLeaving ? FsError.None : FsError.Isolated;
     }
+
+    /// <inheritdoc/>
+    public Task<AdminMessage> AdministerAsync(AdminMessage request) => Changes.RunAsync(request);
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> ResizeAsync(ulong rid, WireResize resize, CancellationToken cancellationToken) =>
+        Changes.ResizeAsync(rid, resize);
 
     /// <inheritdoc/>
     public void OnRenewal(ulong rid) => Renewed(rid);

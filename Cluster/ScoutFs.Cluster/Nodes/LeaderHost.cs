@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Changes;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Blocks;
@@ -24,6 +25,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     private volatile LeaderServer? _server;
     private volatile SessionTable? _sessions;
     private volatile string _damage = "";
+    private LeaderChanges? _changes;
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
@@ -46,6 +48,9 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     /// <summary>See <see cref="LeaderServer.MayHaveLinux"/>; null keeps its default.</summary>
     public Func<bool>? MayHaveLinux { get; init; }
 
+    /// <summary>The cluster node; null in standalone mode.</summary>
+    public NodeContext? Node { get; init; }
+
     /// <summary>The leader; null until it has started.</summary>
     public LeaderServer? Server => _server;
 
@@ -64,7 +69,8 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     public async ValueTask<FsError> StartAsync(
         IBlockDevice meta, IBlockDevice data, LeaderOptions options, Prng prng, CancellationToken cancellationToken)
     {
-        var handlers = new LeaderHandlers(Broken) { Greeted = Greeted, Renewed = Renewed };
+        _changes = new LeaderChanges(this, Node, term, time);
+        var handlers = new LeaderHandlers(Broken) { Greeted = Greeted, Renewed = Renewed, Changes = _changes };
         var (error, server, fault) = await LeaderServer.StartAsync(
             meta, data, term, prng, handlers, options, time, counters, cancellationToken);
         if (server is null)
@@ -148,6 +154,8 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
         Sessions?.Stop();
         if (Server is { } server)
             await server.StopAsync();
+        if (_changes is not null)
+            await _changes.StopAsync();
 
         // Work may register more work before it ends.
         while (ListRunningWork() is { Count: > 0 } work)

@@ -23,6 +23,8 @@ namespace ScoutFs.Cluster.Nodes;
 /// </remarks>
 internal sealed class LeaderTerm : IAsyncDisposable
 {
+    private const string SlotsChanged = "the quorum slots have changed since the election";
+
     private static readonly TimeSpan RivalPollInterval = TimeSpan.FromSeconds(1);
 
     private readonly NodeContext _context;
@@ -55,6 +57,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         _reclaimed = new ReclaimedSlots(context);
         _host = new LeaderHost(term, context.Time, context.Counters)
         {
+            Node = context,
             Broken = End,
             Damaged = damaged,
             Renewed = _leases.OnRenewed,
@@ -70,6 +73,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
     /// <summary>Returns whether a voter is presumed dead. Such a former leader cannot learn of its successor, so there
     /// is no point in waiting for it to step down.</summary>
     public Func<QuorumSlot, bool> IsSilent { get; init; } = static _ => false;
+
+    /// <summary>The slots whose votes were counted. The election is void unless the superblock still has them once the
+    /// former leaders have stopped.</summary>
+    public required SlotConfiguration Electors { get; init; }
 
     /// <summary>Runs the leader of this term.</summary>
     public LeaderHost Host => _host;
@@ -102,8 +109,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
             return fault;
         _leases.OnFormerLeaders(former, _quorumAtStart);
         var error = await _host.StartAsync(
-            _context.Meta.Open(), _context.Data, _context.Leader, _context.Prng.Fork("leader " + _term),
-            _host.Stopping);
+            _context.Meta.Open(), _context.Data, _context.Leader with { Electors = Electors },
+            _context.Prng.Fork("leader " + _term), _host.Stopping);
+        if (error == FsError.WouldBlock)
+            return SlotsChanged;
         if (Leader is not { } leader)
             return _host.Damage.Length > 0 ? _host.Damage : $"the leader cannot start: {FsErrorTable.TextOf(error)}";
         var stamps = new PairStamps(_context.Meta.Open(), _context.SharedData.Open(), _context.Super.Header.Fsid);
@@ -123,8 +132,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         _host.Track(_context.Admission.CheckForLinuxAsync(_host.Stopping).AsTask());
         _host.Track(AwaitMountsAsync(leader));
         _host.Track(WatchMountsAsync(leader));
-        if (_context.Witness is { } witness)
-            _host.Track(WatchRivalAsync(witness));
+        _host.Track(WatchRivalAsync());
         return "";
     }
 
@@ -156,6 +164,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
             return (await IncompatibleLeader.DescribeAsync(former[0], _context, CancellationToken.None), []);
         if (error != FsError.None)
             return ($"the quorum blocks cannot be read: {FsErrorTable.TextOf(error)}", []);
+        if (former.Count > 0 && await HaveSlotsChangedAsync())
+            return (SlotsChanged, []);
         _context.Counters.Add(Counter.QuorumFenceLeader, former.Count);
         bool[] areFenced = await Task.WhenAll(former.Select(leader => FenceAsync(
             new FenceRequest(leader.Rid, AddressOf(leader), FenceReason.FormerLeader), _context.Timing.LeaderFence)));
@@ -163,6 +173,13 @@ internal sealed class LeaderTerm : IAsyncDisposable
         return alive < 0
             ? ("", [.. former.Select(leader => leader.Rid)])
             : ($"the leader of term {former[alive].Term}, mount {former[alive].Rid:x16}, could not be fenced", []);
+    }
+
+    // This only avoids a needless fence. The leader's own read of the superblock decides.
+    private async ValueTask<bool> HaveSlotsChangedAsync()
+    {
+        _ = await _context.RefreshSlotsAsync(_host.Stopping);
+        return _context.Quorum.Current != Electors;
     }
 
     // Nodes that start together can elect several leaders. A running former leader learns of the new term and steps
@@ -314,12 +331,14 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // With two slots the other node can elect itself unheard, and then waits for this leader to step down. It may also
     // win the same term and crash before it abandons that. Mounts would follow its record forever, and only a later
     // term supersedes it.
-    private async Task WatchRivalAsync(DiskWitness witness)
+    private async Task WatchRivalAsync()
     {
         using var records = _context.OpenRecords();
         long? seenAt = null;
         while (await DelayAsync(RivalPollInterval))
         {
+            if (_context.Witness is not { } witness)
+                continue;
             long start = _context.Time.GetTimestamp();
             var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _host.Stopping);
             if (error != FsError.None)

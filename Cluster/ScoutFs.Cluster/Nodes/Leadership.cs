@@ -76,15 +76,15 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Starts a term after the node was elected.</summary>
-    public void Start(ulong term)
+    /// <summary>Starts a term after the node was elected by the voters of some slots.</summary>
+    public void Start(ulong term, SlotConfiguration slots)
     {
         LeaderTerm started;
         lock (_mutex)
         {
             Invariant.Require(_status == LeaderServerStatus.Down);
             _status = LeaderServerStatus.Starting;
-            _term = started = new LeaderTerm(_context, term, Damaged) { IsSilent = IsSilent };
+            _term = started = new LeaderTerm(_context, term, Damaged) { IsSilent = IsSilent, Electors = slots };
             started.Host.SetLogMergeWait(_logMergeWait);
         }
 

@@ -1,4 +1,6 @@
 using System;
+using System.Threading;
+using System.Threading.Tasks;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Leases;
 using ScoutFs.Cluster.Liveness;
@@ -43,8 +45,11 @@ internal sealed class NodeContext
     /// <summary>A superblock of the volume; use only its immutable fields.</summary>
     public required SuperBlock Super { get; init; }
 
+    /// <summary>The quorum slots.</summary>
+    public required KnownSlots Quorum { get; init; }
+
     /// <summary>Bit n: the volume has quorum slot n.</summary>
-    public ushort Slots => QuorumSlot.MaskOf(Super.QuorumConfig);
+    public ushort Slots => Quorum.Current.Mask;
 
     /// <summary>Transport to the other nodes.</summary>
     public required INodeNetwork Network { get; init; }
@@ -95,7 +100,17 @@ internal sealed class NodeContext
     public LeaseChallenge? Challenge { get => _challenge; set => _challenge = value; }
 
     /// <summary>Opens a separate accessor for the quorum blocks, so that readers never block the voter.</summary>
-    public QuorumRecords OpenRecords() => new(Meta.Open(), Super);
+    public QuorumRecords OpenRecords() => new(Meta.Open(), Super.Header.Fsid, Quorum);
+
+    /// <summary>Reads <see cref="Quorum"/> from the superblock.</summary>
+    public async ValueTask<FsError> RefreshSlotsAsync(CancellationToken cancellationToken)
+    {
+        var before = Quorum.Current;
+        var (error, super, _) = await SmallBlocks.ReadSuperAsync(Meta.Open(), cancellationToken);
+        if (error == FsError.None)
+            Quorum.Learn(before, super);
+        return error;
+    }
 }
 
 /// <summary>Timeouts and poll intervals of a cluster node.</summary>

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Changes;
 using ScoutFs.Cluster.Identity;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
@@ -66,6 +67,9 @@ public sealed class StandaloneNode : IMountedNode
 
     /// <summary>The filesystem.</summary>
     public FileSystem Fs => Mount.FileSystem;
+
+    /// <inheritdoc/>
+    public NodeChanges Changes { get; private set; } = null!;
 
     /// <summary>The term in which this node is the leader.</summary>
     public ulong Term => _claim.Term;
@@ -135,7 +139,11 @@ public sealed class StandaloneNode : IMountedNode
         (error, message) = await node.StartPartsAsync(
             shared, new IsolatableDevice(data, cut), super, slot, rid, options, time, prng, cancellationToken);
         if (error == FsError.None)
+        {
+            node.Changes = new NodeChanges(node.Mount, node._channel!, meta, data, time);
             return (FsError.None, node, "");
+        }
+
         await node.GiveUpAsync(time);
         return (error, null, message);
     }

@@ -55,6 +55,7 @@ internal sealed class Voter : IDisposable
     private readonly QuorumSlot[] _slots;
     private readonly QuorumEffects _effects = new();
     private readonly ITimer _timer;
+    private SlotConfiguration? _configuration;
     private volatile bool _hasBegun;
     private bool _hasYielded;
     private TimeSpan _lastSent;
@@ -88,8 +89,6 @@ internal sealed class Voter : IDisposable
         _records = context.OpenRecords();
         _linux = new LinuxSlots(context.OpenRecords(), context.Time);
         _slots = new QuorumSlot[FormatConstants.QuorumSlots];
-        foreach (var other in _records.Slots)
-            _slots[other.Nr] = other;
         _member = new QuorumMember(
             slot.Nr, context.Slots, context.Timing.Heartbeat, context.Prng.Fork("votes"), context.Counters);
         _timer = _thread.Time.CreateTimer(
@@ -224,6 +223,7 @@ internal sealed class Voter : IDisposable
             int? successor;
             lock (_mutex)
                 (isLeaving, successor, _successor) = (_isExiting, _successor, null);
+            isLeaving |= !TryFollowSlots();
             _member.IneligibleSlots = await FindUnwantedAsync(message);
             var (role, term) = (_member.Role, _member.Term);
             if (successor is { } next)
@@ -241,6 +241,21 @@ internal sealed class Voter : IDisposable
         }
 
         await _pulse;
+    }
+
+    // False: this node's slot was removed or readdressed.
+    private bool TryFollowSlots()
+    {
+        var current = _context.Quorum.Current;
+        if (current == _configuration)
+            return true;
+        if (!current.Slots.Contains(_slot))
+            return false;
+        _configuration = current;
+        foreach (var slot in current.Slots)
+            _slots[slot.Nr] = slot;
+        _member.Reconfigure(current.Mask);
+        return true;
     }
 
     // Every voter watches, also as a candidate: whichever wins need not wait for the former leader to step down.
@@ -514,7 +529,7 @@ internal sealed class Voter : IDisposable
             _member.Isolate();
     }
 
-    private void StartLeading(ulong term) => _thread.RunDetached(() => _leadership.Start(term));
+    private void StartLeading(ulong term) => _thread.RunDetached(() => _leadership.Start(term, _configuration!));
 
     private void StopLeading(int? successor)
     {

@@ -52,9 +52,8 @@ public sealed class QuorumMember
 
     private readonly Prng _prng;
     private readonly Counters _counters;
-    private readonly ushort _slots;
     private readonly int _slot;
-    private readonly int _votesNeeded;
+    private ushort _slots;
     private ushort _votes;
     private int _lostElections;
     private long _heartbeats;
@@ -81,7 +80,6 @@ public sealed class QuorumMember
         _slots = slots;
         _prng = prng;
         HeartbeatTimeout = heartbeatTimeout;
-        _votesNeeded = VotesNeeded(slots);
     }
 
     /// <summary>Heartbeat timeout; a change takes effect with the next heartbeat.</summary>
@@ -151,13 +149,13 @@ public sealed class QuorumMember
 
         // A stale message is not a timeout: a current heartbeat may be queued behind it.
         bool isSilent = message is null;
-        if (message is { } arrived && (arrived.Term < Term || arrived.From == _slot))
+        if (message is { } arrived && (arrived.Term < Term || (_slots & ~(1 << _slot) & (1 << arrived.From)) == 0))
             message = null;
         if (message is { } heard)
             Receive(heard, now, effects);
         else if (isSilent && Role != QuorumRole.Leader && now > Deadline)
             server = StandForElection(server, now, effects);
-        if (Role == QuorumRole.Candidate && BitOperations.PopCount(_votes) >= _votesNeeded)
+        if (Role == QuorumRole.Candidate && BitOperations.PopCount(_votes) >= VotesNeeded(_slots))
         {
             Lead(now, effects);
             server = LeaderServerStatus.Starting;
@@ -187,6 +185,14 @@ public sealed class QuorumMember
         _lostElections = 0;
         Follow();
         Deadline = now + NextElectionTimeout();
+    }
+
+    /// <summary>Applies a change of the slots. Votes that were cast before it no longer count.</summary>
+    public void Reconfigure(ushort slots)
+    {
+        _slots = slots;
+        if (Role == QuorumRole.Candidate)
+            Follow();
     }
 
     /// <summary>Stops waiting for the heartbeats of a leader whose process has exited.</summary>

@@ -18,6 +18,7 @@ public sealed class QuorumRecords : IDisposable
 {
     private readonly IBlockDevice _meta;
     private readonly ulong _fsid;
+    private readonly KnownSlots _known;
     private readonly BlockPool _pool = new(1);
     private readonly AsyncMutex _mutex = new();
 
@@ -25,18 +26,20 @@ public sealed class QuorumRecords : IDisposable
     /// <param name="meta">Metadata device; the caller keeps ownership.</param>
     /// <param name="super">The volume's superblock.</param>
     public QuorumRecords(IBlockDevice meta, in SuperBlock super)
+        : this(meta, super.Header.Fsid, new KnownSlots(super))
     {
-        _meta = meta;
-        _fsid = super.Header.Fsid;
-        Slots = QuorumSlot.Of(super.QuorumConfig);
     }
+
+    /// <summary>Creates an accessor that follows the changes of the slots.</summary>
+    internal QuorumRecords(IBlockDevice meta, ulong fsid, KnownSlots known) =>
+        (_meta, _fsid, _known) = (meta, fsid, known);
 
     /// <summary>The writer is a standalone mount: other nodes must neither wait for its heartbeats nor fence
     /// it.</summary>
     public bool IsStandalone { get; init; }
 
     /// <summary>Configured slots, ascending.</summary>
-    public IReadOnlyList<QuorumSlot> Slots { get; }
+    public IReadOnlyList<QuorumSlot> Slots => _known.Current.Slots;
 
     /// <summary>Reads and verifies a slot's block.</summary>
     /// <returns>None; Corrupt; or the device's error.</returns>
@@ -78,27 +81,22 @@ public sealed class QuorumRecords : IDisposable
         return (FsError.None, new QuorumSnapshot(slots));
     }
 
-    /// <summary>Reads the blocks of all configured slots with a single I/O request.</summary>
+    /// <summary>Reads the slots from the superblock, and their blocks, which follow it. That takes a single I/O request
+    /// unless the slots have changed.</summary>
     /// <returns>None; Corrupt; or the device's error.</returns>
     public async ValueTask<(FsError Error, QuorumSnapshot Snapshot)> ReadTogetherAsync(
         CancellationToken cancellationToken)
     {
-        const int blockBytes = FormatConstants.SmallBlockBytes;
         if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
             return (FsError.Cancelled, new QuorumSnapshot([]));
         var block = _pool.TryRent()!;
         try
         {
-            var all = block.Memory[..((Slots[^1].Nr + 1) * blockBytes)];
-            var error = await _meta.ReadAsync((long)BlknoOf(0) * blockBytes, all, cancellationToken);
             var slots = new List<(QuorumSlot Slot, QuorumBlock Block)>();
-            for (int i = 0; i < Slots.Count && error == FsError.None; i++)
-            {
-                var bytes = all.Span.Slice(Slots[i].Nr * blockBytes, blockBytes);
-                error = Verify(Slots[i].Nr, bytes);
-                slots.Add((Slots[i], Disk.Ref<QuorumBlock>(bytes)));
-            }
-
+            FsError error;
+            do
+                error = await ReadTogetherAsync(block.Memory, slots, cancellationToken);
+            while (error == FsError.Stale);
             return (error, new QuorumSnapshot(error == FsError.None ? slots : []));
         }
         finally
@@ -106,6 +104,22 @@ public sealed class QuorumRecords : IDisposable
             _pool.Return(block);
             _mutex.Leave();
         }
+    }
+
+    /// <summary>Durably erases the events of a slot that is not configured. Their terms may exceed that of the
+    /// leader.</summary>
+    public async ValueTask<FsError> ClearAsync(int slot)
+    {
+        Memory<byte> block = AlignedBuffer.Create(FormatConstants.SmallBlockBytes);
+        Disk.Ref<QuorumBlock>(block.Span).Header = new BlockHeader
+        {
+            Magic = (uint)BlockMagic.Quorum,
+            Fsid = _fsid,
+            Seq = 1,
+            Blkno = BlknoOf(slot),
+        };
+        var error = await SmallBlocks.WriteAsync(_meta, BlknoOf(slot), block, CancellationToken.None);
+        return error == FsError.None ? await _meta.FlushAsync(CancellationToken.None) : error;
     }
 
     /// <summary>Records an event durably.</summary>
@@ -171,6 +185,35 @@ public sealed class QuorumRecords : IDisposable
         Invariant.Require(slot is >= 0 and < FormatConstants.QuorumSlots);
         var error = await SmallBlocks.ReadAsync(_meta, BlknoOf(slot), into, cancellationToken);
         return error != FsError.None ? error : Verify(slot, into.Span[..FormatConstants.SmallBlockBytes]);
+    }
+
+    // Stale: the superblock has other slots.
+    private async ValueTask<FsError> ReadTogetherAsync(
+        Memory<byte> buffer, List<(QuorumSlot Slot, QuorumBlock Block)> into, CancellationToken cancellationToken)
+    {
+        const int blockBytes = FormatConstants.SmallBlockBytes;
+        const ulong first = FormatConstants.SuperBlkno;
+        var known = _known.Current;
+        var all = buffer[..((int)(BlknoOf(known.Slots[^1].Nr) + 1 - first) * blockBytes)];
+        var error = await _meta.ReadAsync((long)first * blockBytes, all, cancellationToken);
+        if (error != FsError.None)
+            return error;
+        if (SmallBlocks.Verify(all.Span[..blockBytes], BlockMagic.Super, first, _fsid).IsFound)
+            return FsError.Corrupt;
+        if (!known.IsIn(Disk.Ref<SuperBlock>(all.Span)))
+        {
+            _known.Learn(known, Disk.Ref<SuperBlock>(all.Span));
+            return FsError.Stale;
+        }
+
+        foreach (var slot in known.Slots)
+        {
+            var bytes = all.Span.Slice((int)(BlknoOf(slot.Nr) - first) * blockBytes, blockBytes);
+            error = error.Or(Verify(slot.Nr, bytes));
+            into.Add((slot, Disk.Ref<QuorumBlock>(bytes)));
+        }
+
+        return error;
     }
 
     private FsError Verify(int slot, ReadOnlySpan<byte> block) =>

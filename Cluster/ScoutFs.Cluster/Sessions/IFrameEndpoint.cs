@@ -43,8 +43,11 @@ public enum LinkFeatures : ulong
     /// <summary>The command for checkpoints.</summary>
     Checkpoints = 32,
 
+    /// <summary>The command for changes of a running cluster.</summary>
+    Admin = 64,
+
     /// <summary>All extensions that this release supports.</summary>
-    All = ShareModes | Notices | FileLocks | Checkpoints,
+    All = ShareModes | Notices | FileLocks | Checkpoints | Admin,
 }
 
 /// <summary>A connection as one of its ends sees it.</summary>

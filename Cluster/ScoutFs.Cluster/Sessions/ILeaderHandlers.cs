@@ -33,6 +33,16 @@ public interface ILeaderHandlers
     {
     }
 
+    /// <summary>Whether new mounts need <see cref="LinkFeatures.Admin"/> at the moment.</summary>
+    bool RequiresAdmin => false;
+
+    /// <summary>Serves the command Admin.</summary>
+    Task<AdminMessage> AdministerAsync(AdminMessage request) => Task.FromResult(AdminMessage.Unknown);
+
+    /// <summary>Serves the command ResizeDevices.</summary>
+    ValueTask<FsError> ResizeAsync(ulong rid, WireResize resize, CancellationToken cancellationToken) =>
+        Requests.ResizeDevicesAsync(rid, resize, cancellationToken);
+
     /// <summary>Serves all other requests.</summary>
     ILeaderRequests Requests { get; }
 

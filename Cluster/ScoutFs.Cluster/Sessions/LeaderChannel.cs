@@ -441,6 +441,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
             _session.Withdraw(WireCommand.Share);
             _session.Withdraw(WireCommand.ShareReport);
             Withdraw(WireCommand.Notice, FsError.Cancelled);
+            Withdraw(WireCommand.Admin, FsError.Cancelled);
             _hasCheckpoints = link.Features.HasFlag(LinkFeatures.Checkpoints);
             if (!_hasCheckpoints)
                 Withdraw(WireCommand.CheckpointLogTrees, FsError.Unsupported);
@@ -549,6 +550,9 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
                 return true;
             case WireCommand.Notice when payload.Length == Disk.SizeOf<WireNotice>():
                 _ = AckNoticeAsync(token, Disk.Ref<WireNotice>(payload));
+                return true;
+            case WireCommand.Admin:
+                _ = AnswerAdminAsync(token, AdminMessage.Read(payload));
                 return true;
             default:
                 _counters.Add(Counter.NetUnknownRequest);

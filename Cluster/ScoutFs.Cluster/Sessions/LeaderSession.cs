@@ -124,22 +124,25 @@ internal sealed class LeaderSession
     public void Abandon()
     {
         LeaderConnection? connection;
+        var abandoned = new List<object>();
         lock (_mutex)
         {
             connection = _connection;
             _connection = null;
-            _session.Abandon(new List<object>());
+            _session.Abandon(abandoned);
         }
 
+        foreach (object call in abandoned)
+            _ = ((PendingCall)call).TrySetResult(FsError.Cancelled);
         connection?.Close();
     }
 
     /// <summary>Queues a request to the mount.</summary>
-    public void Send(WireCommand command, ReadOnlySpan<byte> payload)
+    public void Send(WireCommand command, ReadOnlySpan<byte> payload, PendingCall? call = null)
     {
         lock (_mutex)
         {
-            _session.Request(command, payload, state: null);
+            _session.Request(command, payload, call);
             _connection?.NotifyFrames();
         }
     }
@@ -182,6 +185,8 @@ internal sealed class LeaderSession
             return connection.Features.HasFlag(LinkFeatures.FileLocks) && OnFileLock(received);
         if (received.Command == WireCommand.Notice)
             return connection.Features.HasFlag(LinkFeatures.Notices) && OnNotice(received);
+        if (received.Command == WireCommand.Admin)
+            return connection.Features.HasFlag(LinkFeatures.Admin) && OnAdmin(received);
         if (received.Command == WireCommand.CheckpointLogTrees && !received.IsResponse)
             return connection.Features.HasFlag(LinkFeatures.Checkpoints) && OnRequest(received);
         return received.IsResponse ? OnResponse(received) : OnRequest(received);
@@ -232,6 +237,33 @@ internal sealed class LeaderSession
         else
             _table.OnNotice(this, received.Id, Disk.Ref<WireNotice>(received.Payload));
         return true;
+    }
+
+    private bool OnAdmin(in ReceivedFrame received)
+    {
+        if (!received.IsResponse)
+        {
+            _ = AnswerAdminAsync(received.Id, AdminMessage.Read(received.Payload));
+        }
+        else if (received.State is PendingCall call)
+        {
+            call.Response = received.Payload.ToArray();
+            _ = call.TrySetResult(FsError.None);
+        }
+
+        return true;
+    }
+
+    private async Task AnswerAdminAsync(ulong id, AdminMessage request)
+    {
+        try
+        {
+            Respond(WireCommand.Admin, id, FsError.None, (await _table.Handlers.AdministerAsync(request)).ToPayload());
+        }
+        catch (Exception exception)
+        {
+            _table.Handlers.OnFault(exception);
+        }
     }
 
     private bool OnResponse(in ReceivedFrame received)
@@ -323,7 +355,7 @@ internal sealed class LeaderSession
                         Rid, Disk.Ref<VolumeOptions>(payload), stopping));
                     return true;
                 case WireCommand.ResizeDevices when IsExactly<WireResize>(received):
-                    _ = AnswerAsync(command, id, requests.ResizeDevicesAsync(
+                    _ = AnswerAsync(command, id, _table.Handlers.ResizeAsync(
                         Rid, Disk.Ref<WireResize>(payload), stopping));
                     return true;
                 case WireCommand.StatFs when payload.IsEmpty:

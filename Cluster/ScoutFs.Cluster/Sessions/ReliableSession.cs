@@ -132,7 +132,7 @@ public sealed class ReliableSession
             return false;
         bool isKnown = (WireCommand)header.Command
             is <= WireCommand.Farewell or WireCommand.Share or WireCommand.ShareReport or WireCommand.Notice
-            or WireCommand.FileLock or WireCommand.CheckpointLogTrees;
+            or WireCommand.FileLock or WireCommand.CheckpointLogTrees or WireCommand.Admin;
         if (!isKnown || (header.Flags & ~FrameHeader.FlagResponse) != 0)
             return false;
         if (header.Error > WireErrors.Greatest || (header.Error != 0 && (!isResponse || header.DataLen != 0)))

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
 using ScoutFs.Cluster.Grpc.Admin;
@@ -150,6 +151,10 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
         int? slot = request.HasSlot ? (int)Math.Min(request.Slot, int.MaxValue) : null;
         return RunAsync(() => node.MoveLeaderAsync(slot, context.CancellationToken));
     }
+
+    /// <inheritdoc/>
+    public override Task<ChangeReply> ChangeCluster(ClusterChange request, ServerCallContext context) =>
+        RunAsync(async () => new ChangeReply { Text = await node.ChangeAsync(request, context.CancellationToken) });
 
     /// <inheritdoc/>
     public override Task<ScrubStatus> Scrub(ScrubRequest request, ServerCallContext context) =>

@@ -7,9 +7,11 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Changes;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Blocks;
@@ -41,7 +43,10 @@ internal static class ClusterMount
         var slots = QuorumSlot.Of(super.QuorumConfig);
         int? slot = plan.Options.QuorumSlot ?? SlotOfMachine(slots);
         QuorumSlot? own = slots.Where(configured => configured.Nr == slot).Cast<QuorumSlot?>().FirstOrDefault();
-        var credentials = ReadCredentials(plan, super.Header.Fsid);
+        var credentials = CertificateUpkeep.FilesOf(plan, super.Header.Fsid).Load(super.Header.Fsid);
+        credentials?.Revoked = await RevokedHosts.ReadAsync(meta, cancellationToken);
+        if (credentials?.FaultOf(credentials.Certificate, address: null) is { } fault)
+            throw new VolumeException(FsError.AccessDenied, fault);
         var network = new GrpcNodeNetwork(own, super.Header.Fsid, credentials, log) { Fence = fence };
         try
         {
@@ -67,6 +72,7 @@ internal static class ClusterMount
         IFencing fencing,
         Action<string> waiting,
         Action<ClusterNode> joining,
+        LeaderOptions leader,
         TimeProvider time,
         Prng prng,
         ILogger log,
@@ -78,6 +84,7 @@ internal static class ClusterMount
             Slot = slot,
             MountPoint = plan.MountPoint,
             Mount = plan.Options.Engine,
+            Leader = leader,
             Waiting = waiting,
             Joining = joining,
             RequiresClusterFileLocks = plan.Options.FileLocks == FileLockScope.Cluster,
@@ -159,11 +166,6 @@ internal static class ClusterMount
                 break;
         }
     }
-
-    private static ClusterCredentials? ReadCredentials(MountConfiguration plan, ulong fsid) =>
-        new NodeCertificateFiles(plan.Options.AuthorityPath, plan.Options.CertificatePath, plan.Options.KeyPath)
-            .WithDefaults(CertificateFolder.OfVolume(plan.ConfigurationFile, fsid))
-            .Load(fsid);
 
     // If several slots match this host, as in a test setup, each node must specify its slot.
     private static int? SlotOfMachine(IReadOnlyList<QuorumSlot> slots)

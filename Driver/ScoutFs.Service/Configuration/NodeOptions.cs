@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Immutable;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.WinFsp;
@@ -76,6 +77,9 @@ internal sealed record NodeOptions
 
     /// <summary>A fence affects a whole host, and takes time.</summary>
     public bool FencesHosts => Fence is FenceKind.Program or FenceKind.Redfish;
+
+    /// <summary>How long the fence agent spares hosts that may be booting.</summary>
+    public TimeSpan FenceBootWait => TimeSpan.FromSeconds(FencesHosts ? FenceBootWaitSec : 0);
 
     /// <summary>Timeout for one attempt to fence a host.</summary>
     public int FenceTimeoutSec { get; init; } = 30;

@@ -40,6 +40,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     private readonly bool _areLocalImages;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
+    private volatile IFenceAgent[] _agents;
     private readonly CancellationTokenSource _stop = new();
 
     // Guarded by _mutex.
@@ -62,21 +63,21 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     {
         _records = records;
         _areLocalImages = areLocalImages;
-        Agent = agent;
+        _agents = [agent];
         Ledger = new FenceLedger(time);
         _time = time;
         _log = log;
     }
 
     /// <summary>Fences mounts of other hosts.</summary>
-    public IFenceAgent Agent { get; }
+    public IFenceAgent Agent => _agents[^1];
 
     /// <summary>Confirmations, vouches and signs of life.</summary>
     public FenceLedger Ledger { get; }
 
     /// <summary>How long after the first election the agent spares mounts that this node has never seen alive: after
     /// a power failure their hosts may still be booting.</summary>
-    public TimeSpan BootWait { get; init; }
+    public TimeSpan BootWait { get; set; }
 
     /// <summary>False: this host does not vouch for mounts of earlier boots, because it may be a clone.</summary>
     public bool TrustsHostIdentity { get; set; } = true;
@@ -227,11 +228,15 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         }
     }
 
+    /// <summary>Takes over another agent for all later attempts. The old one may still power a host on.</summary>
+    public void Replace(IFenceAgent agent) => _agents = [.. _agents, agent];
+
     /// <summary>Cancels all attempts.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await Agent.DisposeAsync();
+        foreach (var agent in _agents)
+            await agent.DisposeAsync();
         _stop.Dispose();
     }
 

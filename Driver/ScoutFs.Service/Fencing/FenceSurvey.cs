@@ -19,19 +19,19 @@ internal sealed class FenceSurvey
 {
     private const int MaxConcurrentChecks = 8;
 
-    private readonly IFenceAgent _agent;
+    private readonly FenceCoordinator _fences;
     private readonly GrpcNodeNetwork _network;
     private readonly IBlockDevice _meta;
     private readonly TimeSpan _timeout;
 
     /// <summary>Starts to answer other nodes.</summary>
-    /// <param name="agent">This node's agent; owned by the caller.</param>
+    /// <param name="fences">Has this node's agent.</param>
     /// <param name="network">The node's network; owned by the caller.</param>
     /// <param name="meta">Metadata device; only read.</param>
     /// <param name="timeout">The timeout of one check.</param>
-    public FenceSurvey(IFenceAgent agent, GrpcNodeNetwork network, IBlockDevice meta, TimeSpan timeout)
+    public FenceSurvey(FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, TimeSpan timeout)
     {
-        _agent = agent;
+        _fences = fences;
         _network = network;
         _meta = meta;
         _timeout = timeout;
@@ -91,7 +91,7 @@ internal sealed class FenceSurvey
         foreach (var batch in request.Targets.Chunk(MaxConcurrentChecks))
         {
             var checks = await Task.WhenAll(batch.Select(
-                target => _agent.CheckAsync(target.Rid, QuorumSlot.TextOf(target.Address), cancellationToken)));
+                target => _fences.Agent.CheckAsync(target.Rid, QuorumSlot.TextOf(target.Address), cancellationToken)));
             reply.Results.AddRange(
                 checks.Select(static check => new FenceCheckResult { Verdict = check.Verdict, Text = check.Text }));
         }

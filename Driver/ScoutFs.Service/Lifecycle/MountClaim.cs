@@ -10,15 +10,18 @@ using ScoutFs.Cluster.Grpc.Fencing.Redfish;
 using ScoutFs.Cluster.Grpc.KernelPeers;
 using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Hosts;
+using ScoutFs.Service.Changes;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Observability;
+using ScoutFs.Service.Scrub;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
@@ -57,6 +60,12 @@ internal sealed class MountClaim(
     /// <summary>Checks that the nodes could fence each other; null in standalone mode or before the start.</summary>
     public FenceSurvey? Survey { get; private set; }
 
+    /// <summary>Applies new certificates and settings; null in standalone mode or before the mount.</summary>
+    public NodeUpkeep? Upkeep { get; private set; }
+
+    /// <summary>The corrupt blocks that the node has met.</summary>
+    public CorruptionReport Corruption { get; } = new(log);
+
     private TimeSpan FenceTimeout => TimeSpan.FromSeconds(_options.FenceTimeoutSec);
 
     /// <summary>Claims the volume and mounts the engine.</summary>
@@ -71,18 +80,25 @@ internal sealed class MountClaim(
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         var proof = new DeadMountProof(records, meta, areLocalImages, time, OnRebootCheck);
         var (timedMeta, timedData) = (new TimedDevice(meta, DeviceTimes[0]), new TimedDevice(data, DeviceTimes[1]));
+        var leader = new LeaderOptions { CorruptLeaf = Corruption.OnCorruptItem };
         FsError error;
         IMountedNode? node;
         string message;
         if (_options.IsCluster)
         {
-            var agent = CreateAgent(meta, data);
-            var bootWait = TimeSpan.FromSeconds(_options.FencesHosts ? _options.FenceBootWaitSec : 0);
+            var agent = CreateAgent(_options, meta, data);
+            var bootWait = _options.FenceBootWait;
             _fences = new FenceCoordinator(records, areLocalImages, agent, time, log) { BootWait = bootWait };
             var (network, slot) = await PrepareToJoinAsync(meta, data, proof, _fences, cancellationToken);
             (error, node, message) = await ClusterMount.StartAsync(
-                plan, Rid, timedMeta, timedData, network, slot, _fences, state.SetMessage, OnJoining, time, prng, log,
-                cancellationToken);
+                plan, Rid, timedMeta, timedData, network, slot, _fences, state.SetMessage, OnJoining, leader, time,
+                prng, log, cancellationToken);
+            var method = new FenceMethod(plan, _fences, network, meta, log)
+            {
+                CreateAgent = options => CreateAgent(options, meta, data),
+            };
+            if (node is ClusterNode member)
+                Upkeep = new NodeUpkeep(plan, member, network, meta, time, log) { Fence = method };
         }
         else
         {
@@ -92,6 +108,7 @@ internal sealed class MountClaim(
                 Rid = Rid,
                 Slot = _options.QuorumSlot,
                 Mount = _options.Engine with { KeepsReadData = false },
+                Leader = leader,
                 StampsDisks = true,
                 AcceptsOlderDisk = RunningNodes.IsCopy,
                 Fencing = (holder, token) => IsDeadAsync(holder, proof, token),
@@ -126,8 +143,14 @@ internal sealed class MountClaim(
 
         Volatile.Write(ref _node, node);
         node.Mount.AddLoop(token => new SpaceMonitor(plan.Meta, plan.Data, log).RunAsync(node.Fs, time, token));
-        if (_fences is not null)
-            node.Mount.AddLoop(token => _fences.Agent.WatchAsync(node.Mount.Isolate, token));
+        node.Mount.CorruptItem = Corruption.OnCorruptItem;
+        node.Mount.AddLoop(token => Corruption.RunAsync(meta, time, token));
+        if (Upkeep is not null)
+        {
+            node.Mount.AddLoop(token => Upkeep.Fence.WatchAsync(node.Mount.Isolate, token));
+            node.Mount.AddLoop(Upkeep.RunAsync);
+        }
+
         _recovered.ForEach(records.Forget);
     }
 
@@ -209,7 +232,7 @@ internal sealed class MountClaim(
             await _exchange.JoinAsync(cancellationToken);
             var others = isTakenOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
             await fences.Agent.JoinAsync(others, cancellationToken);
-            Survey = new FenceSurvey(fences.Agent, network, meta, FenceTimeout);
+            Survey = new FenceSurvey(fences, network, meta, FenceTimeout);
             return (network, slot);
         }
         catch (Exception exception)
@@ -225,13 +248,13 @@ internal sealed class MountClaim(
         }
     }
 
-    private IFenceAgent CreateAgent(IBlockDevice meta, IBlockDevice data) => _options.Fence switch
+    private IFenceAgent CreateAgent(NodeOptions options, IBlockDevice meta, IBlockDevice data) => options.Fence switch
     {
         FenceKind.Scsi => ReservationFence.Open(meta, data, Rid, time, log),
         FenceKind.Program => new ProgramFence(
-            _options.FenceProgram!, FenceTimeout, time, log, Path.GetDirectoryName(plan.ConfigurationFile)),
+            options.FenceProgram!, FenceTimeout, time, log, Path.GetDirectoryName(plan.ConfigurationFile)),
         FenceKind.Redfish => new RedfishFence(
-            _options.RedfishFile ?? StateDirectory.DefaultRedfishFile(plan.ConfigurationFile),
+            options.RedfishFile ?? StateDirectory.DefaultRedfishFile(plan.ConfigurationFile),
             new RedfishPower(FenceTimeout, time),
             time,
             log),

@@ -8,10 +8,12 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 using ScoutFs.Service.Archive;
+using ScoutFs.Service.Changes;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Fencing;
@@ -36,6 +38,10 @@ internal sealed class VolumeNode : IAsyncDisposable
 {
     private const ulong MetaBlockBytes = FormatConstants.LargeBlockBytes;
     private const ulong DataBlockBytes = FormatConstants.SmallBlockBytes;
+    private const string Frozen = "The volume is frozen: changes wait until \"scoutfs cluster thaw\" or the timeout.";
+
+    // Longer than the leader waits for all steps of a change.
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(90);
 
     // Status is polled often and must return even when the leader is unresponsive.
     private static readonly TimeSpan SpaceTimeout = TimeSpan.FromSeconds(2);
@@ -56,6 +62,8 @@ internal sealed class VolumeNode : IAsyncDisposable
     private readonly CancellationTokenSource _forceLeaving = new();
     private DeviceMonitor? _watch;
     private RawBlockDevice[] _devices = [];
+    private IBlockDevice? _meta;
+    private int _unmountCount;
     private IFrontEnd? _frontEnd;
 
     /// <summary>Creates a node that has not started.</summary>
@@ -142,6 +150,9 @@ internal sealed class VolumeNode : IAsyncDisposable
             var pending = Fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
             if (state is NodeState.Starting or NodeState.Mounted && node?.Suspension is { Length: > 0 } suspension)
                 message = $"{message} {suspension}".TrimStart();
+            string? note = Mount?.IsFrozen == true ? Frozen : _claim.Upkeep?.Expiry ?? _claim.Corruption.Notice;
+            if (state == NodeState.Mounted && note is not null)
+                message = $"{message} {note}".TrimStart();
             if (pending is null || state == NodeState.Isolated)
                 return (state, message);
             return (state, $"Mount {pending.Request.Rid:x16} at {pending.Address} is unresponsive and must be fenced "
@@ -168,13 +179,18 @@ internal sealed class VolumeNode : IAsyncDisposable
     public FenceSurvey? Survey => _claim.Survey;
 
     /// <summary>The node's cluster status, read without I/O; null in standalone mode.</summary>
-    public ClusterStatus? ClusterStatus => Fences is { } fences
-        ? FileLockStatus.AddSummary(
-            ClusterStatusText.Of(
-                _claim.Node as ClusterNode, fences, _plan.MountPoint, _claim.JoiningNode, LinuxSpace?.Warning),
-            _claim.Node as ClusterNode,
-            _plan.Options)
-        : null;
+    public ClusterStatus? ClusterStatus
+    {
+        get
+        {
+            if (Fences is not { } fences)
+                return null;
+            var node = _claim.Node as ClusterNode;
+            var status = ClusterStatusText.Of(node, fences, _plan.MountPoint, _claim.JoiningNode, LinuxSpace?.Warning);
+            _claim.Upkeep?.Describe(status);
+            return FileLockStatus.AddSummary(status, node, _plan.Options);
+        }
+    }
 
     /// <summary>Number of operations that are blocked on offline data.</summary>
     public int WaitingCount => Mount?.FileSystem.ListWaiting(0, 0, int.MaxValue).Count ?? 0;
@@ -193,11 +209,13 @@ internal sealed class VolumeNode : IAsyncDisposable
         CancellationToken cancellationToken)
     {
         var linuxSpace = LinuxSpace = new LinuxSpaceMonitor(meta);
+        _meta = meta;
         _devices = [.. new[] { meta, data }.OfType<RawBlockDevice>()];
         try
         {
             await ClaimUnlessRemovedAsync(meta, data, cancellationToken);
             var node = _claim.Node!;
+            node.Changes.FindFreezeObstacle = FindFreezeObstacle;
             var store = new ScrubStore(ScrubDirectory, node.Fs.Fsid, _plan.Name, _log);
             Scrub = new ScrubJob(meta, data, store, _plan, _time, _log);
             node.Mount.AddLoop(Scrub.RunAsync);
@@ -260,11 +278,13 @@ internal sealed class VolumeNode : IAsyncDisposable
         {
             if (_watch!.Removal is null && !(_plan.Options.ExitsWhenIsolated && Mount!.Transaction.IsIsolated))
                 _log.ToldToEnd(_plan.MountPoint);
+            BeginUnmount();
             await _shutdown.DetachAsync(frontEnd, leaveNow.Token);
         }
 
         _state.Set(NodeState.Stopping, "Committing and unmounting.");
         _log.Leaving(_plan.MountPoint);
+        BeginUnmount();
         bool hasNoCalls = await _shutdown.CloseAsync(Calls);
         bool isClosed = await _shutdown.CloseAsync(frontEnd) && hasNoCalls;
         string failure = await _shutdown.ReleaseVolumeAsync(isClosed, leaveNow.Token);
@@ -286,7 +306,17 @@ internal sealed class VolumeNode : IAsyncDisposable
     {
         var frontEnd = Volatile.Read(ref _frontEnd)
             ?? throw new NodeException($"{_plan.MountPoint} is not mounted yet; try again when it is.");
-        await _shutdown.UnmountAsync(frontEnd, isForced, cancellationToken);
+        BeginUnmount();
+        try
+        {
+            await _shutdown.UnmountAsync(frontEnd, isForced, cancellationToken);
+        }
+        catch
+        {
+            _ = Interlocked.Decrement(ref _unmountCount);
+            throw;
+        }
+
         if (isForced)
             await _forceLeaving.CancelAsync();
         return await _ended.Task.WaitAsync(cancellationToken);
@@ -348,6 +378,19 @@ internal sealed class VolumeNode : IAsyncDisposable
         return reply;
     }
 
+    /// <inheritdoc cref="ChangeRequests.RunAsync"/>
+    public async Task<string> ChangeAsync(ClusterChange change, CancellationToken cancellationToken)
+    {
+        if (_state.Current.State != NodeState.Mounted)
+            throw new NodeException($"{_plan.MountPoint} is not in service. Check it with \"scoutfs status\".");
+        using var timeout = new CancellationTokenSource(ChangeTimeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        string result = await new ChangeRequests(_claim.Node!, _meta!, change).RunAsync(either.Token);
+        if (!change.IsDryRun)
+            _log.ClusterChanged(result);
+        return result;
+    }
+
     /// <summary>Returns the current status of the node.</summary>
     public async Task<NodeStatus> GetStatusAsync(CancellationToken cancellationToken)
     {
@@ -380,10 +423,13 @@ internal sealed class VolumeNode : IAsyncDisposable
         }
 
         status.Cluster = ClusterStatus;
+        status.IsFrozen = Mount?.IsFrozen ?? false;
         status.Scrub = Scrub?.Summary;
         (status.State, status.Message) = Condition;
         lock (_lock)
         {
+            if (_claim.Upkeep?.Fence.Options is { } fencing)
+                _options = _options with { Fence = fencing.Fence, FenceProgram = fencing.FenceProgram };
             foreach (var (name, value) in NodeOptionTable.List(_options))
                 status.Options[name] = value;
         }
@@ -461,6 +507,17 @@ internal sealed class VolumeNode : IAsyncDisposable
         if (_watch.Removal is { } late)
             Mount!.Isolate(late);
     }
+
+    // An unmount that times out would lose the dirty pages of mappings, which matter more than a snapshot.
+    private void BeginUnmount()
+    {
+        _ = Interlocked.Increment(ref _unmountCount);
+        _ = _claim.Node!.Changes.EndFreezeAsync();
+    }
+
+    private string? FindFreezeObstacle() => Volatile.Read(ref _unmountCount) > 0 ? "It is unmounting. Try again."
+        : _plan.Options.Windows.IsCached ? "It cannot commit what Windows has cached. Mount it without kernel_cache."
+        : null;
 
     private string DescribeDevices() => RawBlockDevice.ErrorsOf(_devices) + string.Concat(
         DeviceTimes.Zip([_plan.Meta, _plan.Data]).Where(static device => device.First.PendingCount > 0).Select(

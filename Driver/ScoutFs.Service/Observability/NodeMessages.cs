@@ -206,4 +206,10 @@ internal static partial class NodeMessages
 
     [LoggerMessage(4109, LogLevel.Warning, "{Device} is too small: no files can be created on this volume")]
     public static partial void TooSmall(this ILogger log, string device);
+
+    [LoggerMessage(2200, LogLevel.Information, "The cluster was changed: {Result}")]
+    public static partial void ClusterChanged(this ILogger log, string result);
+
+    [LoggerMessage(2201, LogLevel.Warning, "The node's certificate or settings need attention: {Fault}")]
+    public static partial void UpkeepFailed(this ILogger log, string fault);
 }

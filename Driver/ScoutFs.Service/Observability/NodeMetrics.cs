@@ -68,6 +68,12 @@ internal sealed class NodeMetrics : IDisposable
         OfCluster("lock_waits", "Operations that wait for a lock.", static cluster => (long)cluster.LockWaits);
         _ = _meter.CreateObservableGauge(
             "cluster_session_seconds", ReadSessions, description: "Age of each mount's session, on the leader's node.");
+        _ = _meter.CreateObservableGauge(
+            "certificate_expiry_timestamp_seconds",
+            () => (_node.ClusterStatus?.CertificateExpiresAtMs ?? 0) / 1000,
+            description: "Unix time at which the node's certificate or its CA expires; 0 without TLS.");
+        _ = _meter.CreateObservableGauge(
+            "frozen", () => _node.Mount?.IsFrozen == true ? 1L : 0L, description: "1 while the volume is frozen.");
         Count("fences", "Mounts that this node has fenced.", () => (ulong)(_node.Fences?.FencedCount ?? 0));
         _ = _meter.CreateObservableGauge(
             "fence_wait_seconds",

@@ -79,6 +79,12 @@ internal sealed class TimedDevice : IBlockDevice, IAllocatedRanges
         IAllocatedRanges.TryFind(_device, fromBytes, out startBytes, out endBytes);
 
     /// <inheritdoc/>
+    public ValueTask<long> MeasureAsync() => _device.MeasureAsync();
+
+    /// <inheritdoc/>
+    public void Extend(long sizeBytes) => _device.Extend(sizeBytes);
+
+    /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     // Arguments are evaluated in order, so the timer starts before a blocking device transfers anything.

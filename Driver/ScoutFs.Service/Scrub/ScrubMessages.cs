@@ -1,5 +1,6 @@
 using System;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Volume.Offline.Check;
 
 namespace ScoutFs.Service.Scrub;
 
@@ -30,4 +31,7 @@ internal static partial class ScrubMessages
     [LoggerMessage(6356, LogLevel.Warning,
         "Cannot {Action} the state of the scrub, so it starts over after a restart: {Reason}")]
     public static partial void ScrubStateLost(this ILogger log, string action, string reason);
+
+    [LoggerMessage(6357, LogLevel.Error, "A call or a log merge has met corrupt metadata: {Finding}")]
+    public static partial void CorruptionMet(this ILogger log, string finding);
 }

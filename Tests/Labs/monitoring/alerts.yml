@@ -358,3 +358,18 @@ tests:
             exp_annotations:
               summary: A scrub on bad found corrupt metadata.
               description: '"scoutfs scrub status" lists the blocks, the affected files and the next step.'
+
+  - interval: 1m
+    input_series:
+      - series: scoutfs_certificate_expiry_timestamp_seconds{job="scoutfs",instance="bad"}
+        values: "2500000x30"
+      - series: scoutfs_certificate_expiry_timestamp_seconds{job="scoutfs",instance="good"}
+        values: "0x20 2600000x10"
+    alert_rule_test:
+      - alertname: ScoutFsCertificateExpires
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: scoutfs, instance: bad }
+            exp_annotations:
+              summary: The certificate of bad expires within 30 days.
+              description: '"scoutfs status" shows why it was not renewed.'

@@ -6,7 +6,7 @@ namespace ScoutFs.Volume.Allocation;
 
 /// <summary>Tracks the regions of a device with freed blocks that may still occupy backing storage.</summary>
 /// <remarks>Uses three bits per region, regardless of how much is freed. Regions have 64 MiB, or more on devices above
-/// 64 TiB, so that the map never exceeds 384 KiB. Thread-safe.</remarks>
+/// 64 TiB, so that the map starts with at most 384 KiB. Thread-safe.</remarks>
 public sealed class FreedRegions
 {
     /// <summary>The size of a region in bytes, on all but very large devices.</summary>
@@ -18,13 +18,13 @@ public sealed class FreedRegions
     private const int MaxPerRun = 8;
 
     private readonly Lock _mutex = new();
-    private readonly ulong _totalBlocks;
+    private ulong _totalBlocks;
 
     // Guarded by _mutex. Regions with frees in the current period, with frees in the previous one, and ready to
     // discard.
-    private readonly ulong[] _fresh;
-    private readonly ulong[] _resting;
-    private readonly ulong[] _due;
+    private ulong[] _fresh;
+    private ulong[] _resting;
+    private ulong[] _due;
 
     // Guarded by _mutex. All words of _due before this index are zero.
     private int _firstDue;
@@ -58,6 +58,19 @@ public sealed class FreedRegions
         {
             for (ulong region = extent.Start / RegionBlocks; region <= last; region++)
                 _fresh[region / 64] |= 1UL << (int)(region % 64);
+        }
+    }
+
+    /// <summary>Adds regions of the same size for a device that has grown.</summary>
+    public void Grow(ulong totalBlocks)
+    {
+        lock (_mutex)
+        {
+            _totalBlocks = Math.Max(_totalBlocks, totalBlocks);
+            int words = (int)((_totalBlocks / RegionBlocks / 64) + 1);
+            Array.Resize(ref _fresh, words);
+            Array.Resize(ref _resting, words);
+            Array.Resize(ref _due, words);
         }
     }
 

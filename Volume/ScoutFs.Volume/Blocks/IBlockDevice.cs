@@ -27,7 +27,8 @@ public interface IBlockDevice : IAsyncDisposable
     /// <summary>The name that the user specified, for use in messages.</summary>
     string Name { get; }
 
-    /// <summary>Usable size in bytes, constant while open, a multiple of <see cref="AlignmentBytes"/>.</summary>
+    /// <summary>Usable size in bytes, a multiple of <see cref="AlignmentBytes"/>. Only <see cref="Extend"/> changes
+    /// it.</summary>
     long SizeBytes { get; }
 
     /// <summary>The I/O unit in bytes, always 4096. Devices with larger sectors are rejected at open.</summary>
@@ -49,6 +50,14 @@ public interface IBlockDevice : IAsyncDisposable
     /// while holding a lock or on a thread that others wait for, and use it only for the last request of a batch. A
     /// device without a cheaper synchronous path returns itself.</remarks>
     IBlockDevice Blocking => this;
+
+    /// <summary>Asks the OS how large the device is now, in bytes; 0 if that fails.</summary>
+    ValueTask<long> MeasureAsync() => new(SizeBytes);
+
+    /// <summary>Raises <see cref="SizeBytes"/> to a size that <see cref="MeasureAsync"/> has confirmed.</summary>
+    void Extend(long sizeBytes)
+    {
+    }
 
     /// <summary>Reads buffer.Length bytes at an offset.</summary>
     /// <returns>None, Io, OutOfRange, Misaligned or Cancelled.</returns>

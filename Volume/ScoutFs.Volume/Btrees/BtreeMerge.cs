@@ -76,9 +76,7 @@ public sealed class BtreeMerge : IDisposable
     {
         _counters.Add(Counter.BtreeMerge);
         _trees.MergeDescents = 0;
-        _inputs.Clear();
-        foreach (var input in inputs)
-            _inputs.Add(new Input(input, ItemKey.Min, _inputs.Count));
+        SetInputs(inputs);
         while (true)
         {
             var (error, windowEnd) = await ReadWindowAsync(start, end, cancellationToken);
@@ -105,11 +103,40 @@ public sealed class BtreeMerge : IDisposable
         }
     }
 
+    /// <summary>Adds the inputs' combined items of a range of keys to a log tree, including the deletions.</summary>
+    /// <param name="inputs">Roots of the finalized log trees.</param>
+    /// <param name="root">The log tree, which has no item in the range.</param>
+    /// <param name="range">The keys.</param>
+    /// <param name="adding">Receives each key.</param>
+    public async ValueTask<(FsError Error, BtreeRoot Root)> CopyAsync(
+        IEnumerable<BtreeRoot> inputs, BtreeRoot root, LogMergeRange range, Action<ItemKey> adding)
+    {
+        SetInputs(inputs);
+        for (var start = range.Start; ;)
+        {
+            var (error, end) = await ReadWindowAsync(start, range.End, CancellationToken.None);
+            if (error != FsError.None || !_window.Combine(end, _counters))
+                return (error.Or(FsError.Corrupt), root);
+            _window.ForEachKey(adding);
+            (error, root) = await _trees.ForceManyAsync(root, _window, CancellationToken.None);
+            if (error != FsError.None || end == range.End)
+                return (error, root);
+            start = end.Next();
+        }
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {
         _cursor.Dispose();
         _trees.Dispose();
+    }
+
+    private void SetInputs(IEnumerable<BtreeRoot> inputs)
+    {
+        _inputs.Clear();
+        foreach (var input in inputs)
+            _inputs.Add(new Input(input, ItemKey.Min, _inputs.Count));
     }
 
     // Fills the window with all items from start to the end that is returned.
@@ -247,6 +274,8 @@ public sealed class BtreeMerge : IDisposable
         }
 
         public void Advance() => _next++;
+
+        public void ForEachKey(Action<ItemKey> action) => _entries.ForEach(entry => action(entry.Key));
 
         private void Sort()
         {

@@ -64,8 +64,9 @@ public sealed partial class BtreeWriter
             var error = await PrepareAsync(root, key, Change.Insert, cancellationToken);
             if (error != FsError.None)
             {
+                // Keep what is merged. The leader skips the leaf when it assigns the rest.
                 ReleaseLeases();
-                return (error, root, false);
+                return IsCorruptLeaf(error) && MergeDescents > 1 ? (FsError.None, root, true) : (error, root, false);
             }
 
             if (SkipDeletionsOfNothing(root, source, key))
@@ -88,7 +89,7 @@ public sealed partial class BtreeWriter
                 continue;
 
             _ = TryPeekKey(source, out key);
-            error = await PrepareAsync(root, key, Change.Remove, cancellationToken);
+            error = await PrepareAsync(root, key, Change.Remove, cancellationToken, isFsRoot: true);
             if (error == FsError.None)
             {
                 _counters.Add(Counter.BtreeMergeDelete);

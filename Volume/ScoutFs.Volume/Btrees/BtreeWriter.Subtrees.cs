@@ -17,6 +17,22 @@ public sealed partial class BtreeWriter
 {
     private const int SubtreeHeight = 2;
 
+    // Where the last descent has ended.
+    private bool _isAtLeaf;
+    private bool _isAtSibling;
+    private ItemKey _leafEnd;
+
+    // A corrupt leaf of fs_root. Its neighbor stays underfilled instead of being joined with it.
+    private BlockRef _corruptSibling;
+
+    /// <summary>Returns the last key of the leaf that covers a key, if that leaf is corrupt and has a parent.</summary>
+    public async ValueTask<ItemKey?> FindCorruptLeafAsync(BtreeRoot root, ItemKey key)
+    {
+        var error = await PrepareAsync(root, key, Change.Insert, CancellationToken.None);
+        ReleaseLeases();
+        return IsCorruptLeaf(error) ? _leafEnd : null;
+    }
+
     /// <summary>Finds the level 1 block that covers a key and returns it as a subtree.</summary>
     /// <returns>None; Corrupt, Stale, Io, NoBuffers or Cancelled.</returns>
     public async ValueTask<(FsError Error, BtreeSubtree Subtree)> FindSubtreeAsync(
@@ -24,7 +40,7 @@ public sealed partial class BtreeWriter
     {
         if (root.Height <= SubtreeHeight)
             return (FsError.None, new BtreeSubtree(root, true, ItemKey.Min, ItemKey.Max));
-        var error = await PrepareAsync(root, key, Change.Insert, cancellationToken);
+        var error = OfParents(await PrepareAsync(root, key, Change.Insert, cancellationToken));
         var subtree = error == FsError.None ? FindPinnedSubtree(root, key) : default;
         ReleaseLeases();
         return (error, subtree);
@@ -44,7 +60,7 @@ public sealed partial class BtreeWriter
             return (FsError.None, subtree);
         if (subtree.Height != SubtreeHeight)
             return (FsError.Invalid, root);
-        var error = await PrepareAsync(root, key, Change.Insert, cancellationToken);
+        var error = OfParents(await PrepareAsync(root, key, Change.Insert, cancellationToken));
         if (error == FsError.None)
             ApplyReplace(ref root, key, subtree.Ref);
         ReleaseLeases();
@@ -64,12 +80,16 @@ public sealed partial class BtreeWriter
         if (error == FsError.None)
             _ = DescendToInsert(ref root, key, FormatConstants.MaxValueBytes, isRun: false, out _);
         if (error == FsError.None)
-            error = await PrepareAsync(root, key, Change.Remove, cancellationToken);
+            error = await PrepareAsync(root, key, Change.Remove, cancellationToken, isFsRoot: true);
         if (error == FsError.None)
             _ = DescendToRemove(ref root, key, keepsHeight: false);
         ReleaseLeases();
-        return (error, root);
+        return (OfParents(error), root);
     }
+
+    private bool IsCorruptLeaf(FsError error) => _isAtLeaf && error is FsError.Corrupt or FsError.Stale;
+
+    private FsError OfParents(FsError error) => IsCorruptLeaf(error) ? FsError.None : error;
 
     private BtreeSubtree FindPinnedSubtree(in BtreeRoot root, in ItemKey key)
     {

@@ -95,7 +95,7 @@ public sealed partial class BtreeWriter : IDisposable
     public void Dispose() => ReleaseLeases();
 
     private async ValueTask<FsError> PrepareAsync(
-        BtreeRoot root, ItemKey key, Change change, CancellationToken cancellationToken)
+        BtreeRoot root, ItemKey key, Change change, CancellationToken cancellationToken, bool isFsRoot = false)
     {
         while (true)
         {
@@ -106,7 +106,9 @@ public sealed partial class BtreeWriter : IDisposable
             _counters.Add(Counter.BtreeWalkRestart);
             var result = await _cache.LoadOrWaitAsync(needed, BlockMagic.Btree, cancellationToken);
             Fault = result.Corruption;
-            if (result.Error != FsError.None)
+            if (isFsRoot && _isAtSibling && IsCorruptLeaf(result.Error))
+                _corruptSibling = needed;
+            else if (result.Error != FsError.None)
                 return result.Error;
         }
     }
@@ -117,6 +119,7 @@ public sealed partial class BtreeWriter : IDisposable
         needed = default;
         _counters.Add(Counter.BtreeWalk);
         Array.Clear(_siblings);
+        (_isAtLeaf, _isAtSibling) = (false, false);
         if (root.Height > FormatConstants.MaxBtreeHeight || (root.Height == 0) != root.Ref.IsNone)
             return Fail(CorruptionSite.BtreeWriterRootShape, root.Ref.Blkno);
 
@@ -163,6 +166,7 @@ public sealed partial class BtreeWriter : IDisposable
                 start = block.Item(previous).Key.Next();
             end = block.Item(child).Key;
             blockRef = Child(block, child);
+            (_isAtLeaf, _leafEnd) = (level == 1, end);
             if (change == Change.Remove && !TryPinSibling(block, child, blockRef, level - 1, out needed))
                 return needed.IsNone ? Fail(CorruptionSite.BtreeWriterSibling, blockRef.Blkno) : FsError.None;
         }
@@ -190,8 +194,11 @@ public sealed partial class BtreeWriter : IDisposable
         if (sibling == 0)
             return true;
         var siblingRef = Child(parent, sibling);
+        if (siblingRef.Blkno == _corruptSibling.Blkno && siblingRef.Seq == _corruptSibling.Seq)
+            return true;
         if (!TryPin(siblingRef, out var bytes))
         {
+            _isAtSibling = true;
             needed = siblingRef;
             return false;
         }

@@ -20,6 +20,10 @@ public struct LogTrees
     /// <summary>Bit of <see cref="Flags"/>: nothing more will be written to this tree.</summary>
     public const ulong FlagFinalized = 1;
 
+    /// <summary>The rid of a tree with items that a merge could not store in a corrupt leaf. No mount has it. Unlike
+    /// those of other trees, its items may be older than items of fs_root.</summary>
+    public const ulong CarriedRid = 0xffff_ffff_ffff_fffe;
+
     /// <summary>Metadata blocks for the mount's transaction.</summary>
     [At(0)]
     public AllocListHead MetaAvail;

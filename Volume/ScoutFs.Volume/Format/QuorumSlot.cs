@@ -78,7 +78,7 @@ public readonly record struct QuorumSlot(int Nr, uint Address, ushort Port)
     }
 
     /// <summary>Builds the on-disk configuration from validated slots.</summary>
-    internal static QuorumConfig ConfigOf(IReadOnlyList<QuorumSlot> slots, ulong version)
+    public static QuorumConfig ConfigOf(IReadOnlyList<QuorumSlot> slots, ulong version)
     {
         var config = new QuorumConfig { Version = version };
         foreach (var slot in slots)

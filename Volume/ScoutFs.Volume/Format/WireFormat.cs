@@ -83,6 +83,9 @@ public enum WireCommand : byte
 
     /// <summary>Makes the state of the mount's open transaction durable, and leaves the transaction open.</summary>
     CheckpointLogTrees = 150,
+
+    /// <summary>Mount: requests a change of the running cluster. Leader: has a mount do its part of one.</summary>
+    Admin = 160,
 }
 
 /// <summary>Header of a frame. A payload of at most 1100 bytes follows.</summary>

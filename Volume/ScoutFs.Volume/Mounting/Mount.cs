@@ -112,7 +112,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         Runner.Quota = Quota;
         Runner.AccessTimes.Rule = options.AccessTimes;
         Runner.AccessTimes.IgnoresDirectories = options.IgnoresDirectoryAccess;
-        Runner.DataBlocks = (ulong)dependencies.DataDevice.SizeBytes / FormatConstants.SmallBlockBytes;
+        UseDeviceSizes();
         int spread = dependencies.Shares is null ? 0 : options.InoSpreadCount;
         InodeNumbers CreateNumbers() => new(_gate, dependencies.Leader, options.InoAllocPerLock)
         {
@@ -196,6 +196,12 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             $"Changes cannot be committed ({FsErrorTable.TextOf(error)}); retrying.",
         _ => "Changes are being committed.",
     };
+
+    /// <inheritdoc cref="OperationRunner.CorruptItem"/>
+    public Action<ItemKey>? CorruptItem { get => Runner.CorruptItem; set => Runner.CorruptItem = value; }
+
+    /// <summary>Whether changes wait for <see cref="Thaw"/>.</summary>
+    public bool IsFrozen => Runner.Thaw is not null;
 
     /// <summary>Called when the mount is isolated.</summary>
     public Action<string>? Isolated { get; set; }
@@ -298,6 +304,33 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <summary>Adds a background task that is stopped at unmount, before the final commit.</summary>
     /// <param name="loop">Must return soon after its token is canceled.</param>
     public void AddLoop(Func<CancellationToken, Task> loop) => _loops.Add(RunLoopAsync(loop));
+
+    /// <summary>Accepts block numbers up to the current sizes of the devices.</summary>
+    public void UseDeviceSizes()
+    {
+        _cache.Grow(ulong.MaxValue);
+        lock (_gate)
+            Runner.DataBlocks = (ulong)_dependencies.DataDevice.SizeBytes / FormatConstants.SmallBlockBytes;
+    }
+
+    /// <summary>Makes all changes wait until <see cref="Thaw"/>, and commits the earlier ones.</summary>
+    /// <returns>None or Isolated.</returns>
+    public ValueTask<FsError> FreezeAsync()
+    {
+        lock (_gate)
+            Runner.Thaw ??= Transaction.IsIsolated ? null : new PendingEvent();
+        return Transaction.CloseAsync(CancellationToken.None);
+    }
+
+    /// <summary>Lets changes continue.</summary>
+    public void Thaw()
+    {
+        lock (_gate)
+        {
+            Runner.Thaw?.Complete();
+            Runner.Thaw = null;
+        }
+    }
 
     /// <summary>Starts a commit at the leader's request.</summary>
     public void OnSyncLogTrees() => _ = Transaction.CommitOnRequestAsync();
@@ -483,6 +516,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         lock (_gate)
         {
             Locks.Isolate();
+            Thaw();
             Lease.Close();
             Data.Waiters.FailAll(FsError.Isolated);
             _buffers.Stop();

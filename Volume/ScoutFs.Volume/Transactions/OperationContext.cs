@@ -157,6 +157,12 @@ public sealed class OperationContext
     /// volume is low on metadata space.</param>
     public bool Hold(bool isAllocating)
     {
+        if (_runner.Thaw is { } thaw)
+        {
+            Need(thaw, releasesLocks: true);
+            return false;
+        }
+
         var result = _runner.Transaction.TryHold(isAllocating);
         _lacksCommit = result == HoldResult.Again;
         _commitCount = _runner.Transaction.CommitCount;

@@ -102,6 +102,12 @@ public sealed class OperationRunner
     /// <summary>Memory for clean items, in bytes.</summary>
     public long ItemBytes { get; }
 
+    /// <summary>Receives the key of each item that corruption has made unreadable. Must not block.</summary>
+    internal Action<ItemKey>? CorruptItem { get; set; }
+
+    /// <summary>What changes wait for while the volume is frozen; otherwise null. Guarded by the mount lock.</summary>
+    internal PendingEvent? Thaw { get; set; }
+
     /// <summary>Runs an operation.</summary>
     /// <param name="operation">The operation.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
@@ -294,7 +300,10 @@ public sealed class OperationRunner
 
         try
         {
-            return await FillWithAsync(tools.Reader, tools.Batch, clusterLock, key, cancellationToken);
+            var error = await FillWithAsync(tools.Reader, tools.Batch, clusterLock, key, cancellationToken);
+            if (error == FsError.Corrupt)
+                CorruptItem?.Invoke(key);
+            return error;
         }
         finally
         {

@@ -27,7 +27,13 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
     public string Name { get; }
 
     /// <inheritdoc/>
-    public long SizeBytes => _disk.SizeBytes;
+    public long SizeBytes => OpenedBytes ?? _disk.SizeBytes;
+
+    /// <summary>The size that the node uses, if the disk has grown since.</summary>
+    public long? OpenedBytes { get; set; }
+
+    /// <summary>The host has rescanned the disk, and sees all of it.</summary>
+    public bool IsRescanned { get; set; }
 
     /// <inheritdoc/>
     public bool IsWritable => !_disk.IsReadOnly;
@@ -163,6 +169,12 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
     /// <inheritdoc/>
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
         _disk.TryFindAllocated(fromBytes, out startBytes, out endBytes);
+
+    /// <inheritdoc/>
+    public ValueTask<long> MeasureAsync() => new(IsRescanned ? _disk.SizeBytes : SizeBytes);
+
+    /// <inheritdoc/>
+    public void Extend(long sizeBytes) => OpenedBytes = Math.Max(SizeBytes, sizeBytes);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -248,6 +248,9 @@ public sealed partial class SimPeer : INodeNetwork
     public bool IsLinux { get; init; }
 
     /// <inheritdoc/>
+    public QuorumSlot? OwnSlot => Slot;
+
+    /// <inheritdoc/>
     public bool HearsLinux => true;
 
     /// <inheritdoc/>

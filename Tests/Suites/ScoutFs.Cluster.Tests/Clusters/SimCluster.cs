@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
@@ -92,11 +93,13 @@ internal sealed class SimCluster : IFencing
     }
 
     /// <summary>Adds a machine that has not mounted yet.</summary>
-    public SimMember Join(int? slot)
+    public SimMember Join(int? slot) => JoinAt(slot is { } nr ? _slots[nr] : null);
+
+    /// <summary>The same at any address.</summary>
+    public SimMember JoinAt(QuorumSlot? slot)
     {
         string name = $"node {_members.Count}";
-        var member = new SimMember(
-            _meta.Open(name), _data.Open(name), Network.Join(slot is { } nr ? _slots[nr] : null));
+        var member = new SimMember(_meta.Open(name), _data.Open(name), Network.Join(slot));
         _members.Add(member);
         return member;
     }
@@ -249,6 +252,9 @@ internal sealed class SimMember(SimDiskView meta, SimDiskView data, SimPeer netw
             None);
         Assert.That(error.Or(await Node.Fs.SyncAsync(None)), Is.EqualTo(FsError.None));
     }
+
+    public Task<AdminMessage> ChangeAsync(AdminKind kind, ulong first = 0, ulong second = 0) =>
+        Node.Changes.RequestAsync(new(kind, first, second), None);
 
     public async Task<ulong> LookUpAsync(string name)
     {

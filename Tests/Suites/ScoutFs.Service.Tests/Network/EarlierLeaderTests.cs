@@ -87,6 +87,26 @@ internal sealed class EarlierLeaderTests
             (await locks.LockAsync(Whole(ino) with { Owner = owner }, waits: false, GrpcCluster.Token)).Result;
     }
 
+    [Test]
+    public async Task Changes_BesideAnEarlierRelease_AreRefusedAndNameIt()
+    {
+        await using var cluster = await GrpcCluster.CreateAsync(slots: 2);
+        GrpcMember[] nodes = [await cluster.MountAsync(0), await cluster.MountAsync(1, features: LinkFeatures.None)];
+        foreach (var (slot, name) in ((int, string)[])[(0, $"{nodes[1].Node.Rid:x16}"), (1, "The leader at 127.")])
+        {
+            await MoveLeaderAsync(slot, nodes);
+            foreach (var kind in (AdminKind[])[AdminKind.Grow, AdminKind.AddVoter, AdminKind.Freeze, AdminKind.GetName])
+            {
+                var reply = await nodes[0].Node.Changes.RequestAsync(new(kind, nodes[1].Node.Rid), GrpcCluster.Token);
+                Assert.That(reply.Text, Does.Contain(name).And.Contain("an earlier release"));
+            }
+
+            Assert.That(await nodes[0].Node.Fs.ResizeAsync(0, 0, GrpcCluster.Token), Is.EqualTo(FsError.None));
+        }
+
+        await cluster.UnmountAsync();
+    }
+
     // On a slow machine another one may win the election.
     private static async Task MoveLeaderAsync(int slot, params GrpcMember[] nodes)
     {

@@ -56,4 +56,14 @@ public sealed class FreedRegionsTests
 
         Assert.That(freed.TryTake(out _), Is.False);
     }
+
+    [Test]
+    public void Add_AfterTheDeviceHasGrown_TracksTheNewSpace()
+    {
+        var freed = new FreedRegions(BlockBytes, BlockBytes);
+        freed.Grow(200 * RegionBlocks);
+        freed.Add(new FreeExtent(199 * RegionBlocks, 1));
+        freed.Turn(isLast: true);
+        Assert.That((freed.TryTake(out var region), region.Start), Is.EqualTo((true, 199 * RegionBlocks)));
+    }
 }

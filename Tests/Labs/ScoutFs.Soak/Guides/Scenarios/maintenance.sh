@@ -20,8 +20,8 @@ manual how-to/configure-fencing "Set or change the method"
 manual how-to/manage-nodes "Change the quorum slots"
 manual how-to/configure-fencing "Fence with a program"
 [ ! -e "$LAB/node3/on" ]
-manual how-to/set-up-tls "Replace the token or exclude a host" 1
+manual how-to/set-up-tls "Replace the token" 1
 read_token
-manual how-to/set-up-tls "Replace the token or exclude a host" 2
+manual how-to/set-up-tls "Replace the token" 2
 await_mounts node1 node2
 on node2 "grep -qx kept /mnt/archive/file"

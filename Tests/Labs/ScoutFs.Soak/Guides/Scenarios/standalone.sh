@@ -25,8 +25,7 @@ manual how-to/monitor "Logs"
 
 manual how-to/grow-a-volume "Find the device that is full"
 truncate -s 128G "$LAB/data.img"
-manual how-to/grow-a-volume "Grow the device"
-manual how-to/grow-a-volume "Resize the volume"
+manual how-to/grow-a-volume "With kernel-module nodes or earlier releases"
 [ "$(status node1 total_data_bytes)" = $((128 << 30)) ]
 
 manual how-to/run-the-selftest "Test a volume"

@@ -95,6 +95,8 @@ internal sealed class LogHistory(SourceBlocks blocks, VolumeSurvey survey, Scrat
         // A log tree that the list does not have yet starts with a later transaction.
         if (floorSeq != ulong.MaxValue)
             MergedSeq = Math.Max(MergedSeq, floorSeq);
+        if (list.Logs.Any(static log => log.Rid == LogTrees.CarriedRid))
+            MergedSeq = 0;
         _reader = await RecordReader.OpenAsync(scratch, _uses);
     }
 

@@ -208,7 +208,7 @@ internal sealed class VolumeSurvey
     {
         var gaps = new TreeGaps
         {
-            FloorSeq = mayBeMerging ? 0 : _fs.MaxSeq,
+            FloorSeq = mayBeMerging || log.Rid == LogTrees.CarriedRid ? 0 : _fs.MaxSeq,
             MaxSeq = log.MaxItemSeq.Value == 0 ? ulong.MaxValue : log.MaxItemSeq.Value,
         };
         _logged.Add(await ReadItemTreeAsync(log.ItemRoot, gaps));

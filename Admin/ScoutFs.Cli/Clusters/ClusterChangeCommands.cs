@@ -1,0 +1,152 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using ScoutFs.AdminApi;
+using ScoutFs.Cli.Mounts;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
+
+namespace ScoutFs.Cli.Clusters;
+
+/// <summary>The commands of <c>cluster</c> that change a volume while it is mounted.</summary>
+internal static class ClusterChangeCommands
+{
+    private const string Address = "IPv4 address of the slot, optionally with :PORT.";
+    private const string UnmountFirst = "Unmount the volume on that node first, or wait until it is fenced.";
+
+    /// <summary>Creates the commands.</summary>
+    public static IEnumerable<CliCommand> Create() =>
+    [
+        CreateGrow(),
+        Complete(
+            new("add-voter", "Adds a quorum slot while the cluster runs.")
+            {
+                Examples = { new("cluster add-voter /mnt/archive 10.0.0.4", "With the port of the first slot") },
+                Notes = { "Then run \"cluster join\" on that host. If it has the volume mounted, restart its node." },
+            },
+            _ => new() { Kind = ChangeKind.AddVoter },
+            new Argument<string>("ADDRESS") { Description = Address }),
+        Complete(
+            new("remove-voter", "Removes a quorum slot while the cluster runs.")
+            {
+                Examples = { new("cluster remove-voter /mnt/archive 10.0.0.4", "After that host was retired") },
+                Notes = { UnmountFirst },
+            },
+            _ => new() { Kind = ChangeKind.RemoveVoter },
+            new Argument<string>("ADDRESS") { Description = Address }),
+        CreateMoveVoter(),
+        CreateFreeze(),
+        Complete(
+            new("thaw", "Ends a freeze.")
+            {
+                Examples = { new("cluster thaw /mnt/archive", "After the snapshots of both disks") },
+                Notes = { "It succeeds only if the freeze has lasted until now. Otherwise discard the snapshots." },
+            },
+            _ => new() { Kind = ChangeKind.Thaw }),
+        Complete(
+            new("renew", "Renews the certificates of all mounted nodes.")
+            {
+                Examples = { new("cluster renew --dry-run /mnt/archive", "Check that automatic renewal will work") },
+                Notes = { "One mounted host needs the join token, which the first host keeps." },
+            },
+            _ => new() { Kind = ChangeKind.Renew }),
+        CreateRevoke(),
+        Complete(
+            new("set-fence", "Changes the fence method on all nodes.")
+            {
+                Examples = { new("cluster set-fence /mnt/archive program", "Use /etc/scoutfs/fence from now on") },
+                Notes = { "First install the program or the Redfish file at its default path on every host." },
+            },
+            _ => new() { Kind = ChangeKind.SetFence },
+            new Argument<string>("METHOD") { Description = "The new method: confirm, program or redfish." }),
+    ];
+
+    private static CliCommand CreateGrow()
+    {
+        var meta = CliNumbers.SizeOption("SIZE", "--meta-size", "-m");
+        meta.Description = "New size of the metadata device.";
+        var data = CliNumbers.SizeOption("SIZE", "--data-size", "-d");
+        data.Description = "New size of the data device.";
+        return Complete(
+            new("grow", "Grows a volume into its enlarged devices, if every node sees their new sizes.")
+            {
+                Options = { meta, data },
+                Examples = { new("cluster grow /mnt/archive", "Use all of both devices") },
+                Notes = { "With only one size, the other device stays unchanged. A volume cannot shrink." },
+            },
+            parse => new() { Kind = ChangeKind.Grow, MetaBytes = Get(parse, meta), DataBytes = Get(parse, data) });
+
+        // A size of 0 must be refused, and not mean the whole device.
+        static ulong Get(ParseResult parse, Option<ulong?> size) => parse.GetValue(size) is { } bytes
+            ? Math.Max(bytes, 1)
+            : 0;
+    }
+
+    private static CliCommand CreateMoveVoter()
+    {
+        var to = new Argument<string>("NEW") { Description = "Its new address, optionally with :PORT." };
+        var command = Complete(
+            new("move-voter", "Gives a quorum slot another address while the cluster runs.")
+            {
+                Examples = { new("cluster move-voter /mnt/archive 10.0.0.3 10.0.0.4", "Keep the port") },
+                Notes = { UnmountFirst, "Then run \"cluster join\" on the host with the new address." },
+            },
+            parse => new() { Kind = ChangeKind.MoveVoter, NewAddress = parse.GetRequiredValue(to) },
+            new Argument<string>("ADDRESS") { Description = Address });
+        command.Add(to);
+        return command;
+    }
+
+    private static CliCommand CreateFreeze()
+    {
+        var timeout = CliNumbers.NumberOption("SECONDS", "--timeout");
+        timeout.Description = "Time after which the volume thaws by itself, 1 to 180. [default: 60]";
+        return Complete(
+            new("freeze", "Commits on all nodes and holds further changes, for a snapshot of both disks.")
+            {
+                Options = { timeout },
+                Examples = { new("cluster freeze /mnt/archive", "Then take the snapshots, and thaw") },
+            },
+            parse => parse.GetValue(timeout) is { } seconds
+                ? new() { Kind = ChangeKind.Freeze, TimeoutS = uint.CreateSaturating(seconds) }
+                : new() { Kind = ChangeKind.Freeze });
+    }
+
+    private static CliCommand CreateRevoke()
+    {
+        var undo = new Option<bool>("--undo") { Description = "Admit the host again." };
+        return Complete(
+            new("revoke", "Makes all nodes refuse the certificates of one host.")
+            {
+                Options = { undo },
+                Examples = { new("cluster revoke /mnt/archive node4", "After that host was retired") },
+                Notes = { UnmountFirst, "Also take the disks away from the host." },
+            },
+            parse => new() { Kind = ChangeKind.Revoke, IsUndo = parse.GetValue(undo) },
+            new Argument<string>("NAME") { Description = "Name in the host's certificate, as its status shows it." });
+    }
+
+    private static CliCommand Complete(
+        CliCommand command, Func<ParseResult, ClusterChange> read, Argument<string>? subject = null)
+    {
+        var directory = new Argument<string>("DIR") { Description = "Mount point of the volume on this host." };
+        var dry = new Option<bool>("--dry-run") { Description = "Check all nodes, and change nothing." };
+        command.IsTextOnly = true;
+        command.Add(dry);
+        command.Add(directory);
+        if (subject is not null)
+            command.Add(subject);
+        command.OnRun(async (parse, console, cancellationToken) =>
+        {
+            var change = read(parse);
+            change.IsDryRun = parse.GetValue(dry);
+            change.Subject = subject is null ? "" : parse.GetRequiredValue(subject);
+            using var node = await StatusCommand.ConnectAsync(
+                MountPointPath.Resolve(parse.GetRequiredValue(directory)), cancellationToken);
+            foreach (string line in (await node.ChangeClusterAsync(change, cancellationToken)).Text.Split('\n'))
+                console.Print(line);
+            return 0;
+        });
+        return command;
+    }
+}

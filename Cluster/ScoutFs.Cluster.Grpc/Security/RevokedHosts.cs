@@ -1,0 +1,40 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Grpc.Security;
+
+/// <summary>The names whose certificates the nodes of a volume refuse.</summary>
+/// <param name="Names">Host names, with or without a domain.</param>
+public sealed record RevokedHosts(IReadOnlyList<string> Names)
+{
+    /// <summary>The xattr of the root directory that has one name on each line.</summary>
+    public const string XattrName = "trusted.scoutfs.revoked";
+
+    /// <summary>Reads them as last committed, without a lock.</summary>
+    /// <exception cref="VolumeException">The volume cannot be read.</exception>
+    public static async Task<RevokedHosts> ReadAsync(IBlockDevice meta, CancellationToken cancellationToken) =>
+        new(Encoding.UTF8.GetString(await RootXattr.ReadAsync(meta, XattrName, cancellationToken) ?? [])
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+
+    /// <summary>The common name of a certificate's subject.</summary>
+    public static string NameOf(X509Certificate2 certificate) =>
+        certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
+
+    /// <summary>Whether the name in a certificate is revoked.</summary>
+    public bool Contains(string name)
+    {
+        // Windows hosts of earlier releases have joined with their NetBIOS names, which are cut off.
+        const int NetBiosLength = 15;
+        string start = name.Length == NetBiosLength && !name.Any(char.IsLower) ? name : $"{name}.";
+        return Names.Any(revoked => $"{revoked}.".StartsWith(start, StringComparison.OrdinalIgnoreCase));
+    }
+}

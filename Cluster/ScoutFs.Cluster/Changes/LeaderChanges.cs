@@ -1,0 +1,143 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Changes;
+
+/// <summary>Runs the changes that administrators request of a leader, one at a time. Thread-safe.</summary>
+/// <param name="host">The leader.</param>
+/// <param name="context">Its node; null in standalone mode.</param>
+/// <param name="term">Its term.</param>
+/// <param name="time">Clock.</param>
+internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong term, TimeProvider time)
+{
+    // Longer than a mount takes from its read of the superblock to its greeting.
+    private const long MountSeconds = 30;
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    private readonly AsyncMutex _mutex = new();
+    private VolumeFreeze? _freeze;
+    private long _requiresAdminUntil = long.MinValue;
+
+    /// <summary>Whether a new mount may have read slots or sizes that have changed since. The kernel module and earlier
+    /// releases would not notice that.</summary>
+    public bool RequiresAdmin => time.GetTimestamp() < Volatile.Read(ref _requiresAdminUntil);
+
+    /// <summary>Serves the command Admin.</summary>
+    public async Task<AdminMessage> RunAsync(AdminMessage request)
+    {
+        if (request.Kind >= AdminKind.ReloadSettings)
+            return await ForwardAsync(request);
+        var (error, text) = await RunAloneAsync(() => ChangeAsync(request));
+        return error == FsError.None ? AdminMessage.Done(text) : AdminMessage.Refusal(text);
+    }
+
+    /// <summary>Serves the command ResizeDevices. It waits for disconnected mounts. If one cannot take part, only the
+    /// sizes that the leader already uses are checked.</summary>
+    public async ValueTask<FsError> ResizeAsync(ulong rid, WireResize resize)
+    {
+        do
+        {
+            var all = new Participants(host, time);
+            if (all.HasEarlier)
+                return await all.Leader.ResizeDevicesAsync(rid, resize, host.Stopping);
+            var (error, _) = await RunAloneAsync(async () =>
+            {
+                await SettleAsync(all);
+                return await Growth.RunAsync(all, Growth.RequestOf(resize, all.Leader.Super), static () => { });
+            });
+            if (error != FsError.WouldBlock)
+                return error;
+        }
+        while (await time.DelayAsync(RetryInterval, host.Stopping));
+        return FsError.Cancelled;
+    }
+
+    /// <summary>Waits until no change can write any more, once the leader is stopping.</summary>
+    public async Task StopAsync()
+    {
+        _ = await _mutex.EnterAsync(CancellationToken.None);
+        await (_freeze?.Ended ?? Task.CompletedTask);
+    }
+
+    private async Task<AdminMessage> ForwardAsync(AdminMessage request)
+    {
+        try
+        {
+            return await new Participants(host, time).AskAsync(request.First, request);
+        }
+        catch (VolumeException exception)
+        {
+            return AdminMessage.Refusal(exception.Message);
+        }
+    }
+
+    private async Task<(FsError Error, string Text)> RunAloneAsync(Func<Task<string>> change)
+    {
+        if (!_mutex.TryEnter())
+            return (FsError.WouldBlock, "Another change of the cluster is in progress. Try again.");
+        try
+        {
+            return (FsError.None, await change());
+        }
+        catch (VolumeException exception)
+        {
+            return (exception.Error, exception.Message);
+        }
+        finally
+        {
+            _mutex.Leave();
+        }
+    }
+
+    private async Task<string> ChangeAsync(AdminMessage request)
+    {
+        var freeze = _freeze is { Ended.IsCompleted: false } ? _freeze : null;
+        if (request.Kind == AdminKind.Thaw && freeze is null)
+            throw Participants.Refusal("The volume is not frozen. A timeout, an unmount or a new leader thaws it.");
+        if (request.Kind == AdminKind.Thaw)
+            return request.IsDry ? freeze!.Notice : await freeze!.ThawAsync();
+        var all = new Participants(host, time);
+        all.RequireAll();
+        await SettleAsync(all);
+        return request.Kind switch
+        {
+            AdminKind.Grow => await Growth.RunAsync(all, request, RequireAdmin),
+            AdminKind.Freeze => await FreezeAsync(all, request),
+            AdminKind.AddVoter or AdminKind.RemoveVoter or AdminKind.MoveVoter => await ChangeVotersAsync(all, request),
+            _ => throw Participants.Refusal("The leader runs a release that lacks this operation; upgrade it."),
+        };
+    }
+
+    // Completes an earlier change whose commit has failed, so that the checks see what is on the disk.
+    private Task SettleAsync(Participants all) => _freeze is { Ended.IsCompleted: false }
+        ? throw new VolumeException(FsError.WouldBlock, $"{_freeze.Notice} Try again then.")
+        : all.CommitAsync(static _ => new(FsError.None));
+
+    private async Task<string> FreezeAsync(Participants all, AdminMessage request)
+    {
+        if (request.First is 0 or > NodeChanges.MaxFreezeSeconds)
+            throw Participants.Refusal($"The timeout must be 1 to {NodeChanges.MaxFreezeSeconds} seconds.");
+        _ = await all.AskAllAsync(new(AdminKind.HoldChanges) { IsDry = true });
+        if (request.IsDry)
+            return "All nodes can freeze the volume.";
+        _freeze = new VolumeFreeze(all, TimeSpan.FromSeconds((long)request.First), time);
+        await _freeze.BeginAsync(host.Stopping);
+        return _freeze.Notice;
+    }
+
+    private async Task<string> ChangeVotersAsync(Participants all, AdminMessage request)
+    {
+        var node = context ?? throw Participants.Refusal(
+            "The volume is mounted without -o cluster. Unmount it, and use \"scoutfs change-quorum-config\".");
+        return await new VoterChange(node, term, all) { Committing = RequireAdmin }.RunAsync(request);
+    }
+
+    private void RequireAdmin() =>
+        Volatile.Write(ref _requiresAdminUntil, time.GetTimestamp() + (MountSeconds * time.TimestampFrequency));
+}

@@ -1,0 +1,140 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Changes;
+
+/// <summary>Requests changes of the running cluster, and does this node's part of them. Thread-safe.</summary>
+public sealed class NodeChanges
+{
+    /// <summary>The longest freeze. Windows fails a call that has waited for 240 seconds.</summary>
+    public const int MaxFreezeSeconds = 180;
+
+    /// <summary>Ends a sentence about a node that lacks <see cref="LinkFeatures.Admin"/>.</summary>
+    internal const string CannotTakePart =
+        "runs the kernel module or an earlier release, and cannot take part. Upgrade or unmount it first.";
+
+    private readonly Mount _mount;
+    private readonly LeaderChannel _channel;
+    private readonly IBlockDevice _meta;
+    private readonly IBlockDevice _data;
+    private readonly TimeProvider _time;
+
+    // Guarded by _mutex, which is taken before the mount-wide lock.
+    private readonly Lock _mutex = new();
+    private (ITimer Timer, ulong Term)? _freeze;
+
+    /// <summary>Begins to serve the leader's requests. The devices are those that the node was given.</summary>
+    internal NodeChanges(Mount mount, LeaderChannel channel, IBlockDevice meta, IBlockDevice data, TimeProvider time)
+    {
+        (_mount, _channel, _meta, _data, _time) = (mount, channel, meta, data, time);
+        channel.AdminHandler = RespondAsync;
+    }
+
+    /// <summary>Serves the requests that the leader forwards. Must not block.</summary>
+    public Func<AdminMessage, Task<AdminMessage>> Forwarded { get; set; } =
+        static _ => Task.FromResult(AdminMessage.Refusal("It is still mounting. Try again."));
+
+    /// <summary>Returns why this node refuses a freeze; null if it does not.</summary>
+    public Func<string?> FindFreezeObstacle { get; set; } = static () => null;
+
+    /// <summary>The node; null in standalone mode.</summary>
+    internal NodeContext? Context { get; init; }
+
+    /// <summary>Returns the slot of the leader.</summary>
+    internal Func<QuorumSlot?> FindLeader { get; init; } = static () => null;
+
+    /// <summary>Sends a request to the leader. Cancellation ends only the wait.</summary>
+    public async Task<AdminMessage> RequestAsync(AdminMessage request, CancellationToken cancellationToken)
+    {
+        var response = await _channel.AdministerAsync(request, cancellationToken);
+        return response == AdminMessage.Unknown
+            ? AdminMessage.Refusal($"The leader at {FindLeader()?.AddressText} {CannotTakePart}")
+            : response;
+    }
+
+    /// <summary>Ends a freeze on all nodes, also one that is still beginning.</summary>
+    public async Task EndFreezeAsync()
+    {
+        while (_mount.IsFrozen && !(await RequestAsync(new(AdminKind.Thaw), CancellationToken.None)).IsDone)
+            await Task.Delay(TimeSpan.FromSeconds(1), _time);
+    }
+
+    /// <summary>Ends the freeze of an earlier leader.</summary>
+    internal void OnLeader(ulong term)
+    {
+        lock (_mutex)
+            _ = _freeze?.Term != term && TryThaw();
+    }
+
+    private async Task<AdminMessage> RespondAsync(AdminMessage request)
+    {
+        try
+        {
+            return request.Kind switch
+            {
+                AdminKind.MeasureDevices =>
+                    new(AdminKind.Done, (ulong)await _meta.MeasureAsync(), (ulong)await _data.MeasureAsync()),
+                AdminKind.ExtendDevices => Extend(request),
+                AdminKind.ReadSlots when Context is { } node => await ReadSlotsAsync(node, (uint)request.First),
+                AdminKind.HoldChanges when FindFreezeObstacle() is { } obstacle => AdminMessage.Refusal(obstacle),
+                AdminKind.HoldChanges when request.IsDry => AdminMessage.Done(),
+                AdminKind.HoldChanges => ResultOf("commit", await FreezeAsync(request.First)),
+                AdminKind.ResumeChanges => TryThaw() ? AdminMessage.Done() : AdminMessage.Refusal("It was not frozen."),
+                >= AdminKind.ReloadSettings => await Forwarded(request),
+                _ => AdminMessage.Unknown,
+            };
+        }
+        catch (Exception exception)
+        {
+            return AdminMessage.Refusal(exception.Message);
+        }
+    }
+
+    private static AdminMessage ResultOf(string action, FsError error) => error == FsError.None
+        ? AdminMessage.Done()
+        : AdminMessage.Refusal($"It cannot {action}: {FsErrorTable.TextOf(error)}.");
+
+    private static async Task<AdminMessage> ReadSlotsAsync(NodeContext node, uint address) =>
+        address == 0 || node.Network.MayReach(address)
+            ? ResultOf("read the superblock", await node.RefreshSlotsAsync(CancellationToken.None))
+            : AdminMessage.Refusal("It has no certificate, so it can only call loopback addresses.");
+
+    private AdminMessage Extend(AdminMessage sizes)
+    {
+        _meta.Extend((long)sizes.First);
+        _data.Extend((long)sizes.Second);
+        _mount.UseDeviceSizes();
+        return AdminMessage.Done();
+    }
+
+    private ValueTask<FsError> FreezeAsync(ulong seconds)
+    {
+        lock (_mutex)
+        {
+            _freeze?.Timer.Dispose();
+            var limit = TimeSpan.FromSeconds((long)seconds);
+            _freeze = (_time.CreateTimer(_ => TryThaw(), null, limit, Timeout.InfiniteTimeSpan), _channel.Term);
+            return _mount.FreezeAsync();
+        }
+    }
+
+    private bool TryThaw()
+    {
+        lock (_mutex)
+        {
+            if (_freeze is not var (timer, _))
+                return false;
+            timer.Dispose();
+            _freeze = null;
+            _mount.Thaw();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Changes;
+
+/// <summary>One freeze, during which neither the mounts nor the leader change the volume.</summary>
+internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvider time)
+{
+    private readonly TaskCompletionSource _thawed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _frozenAt;
+
+    /// <summary>Completes when the leader commits again, and has told the mounts to continue.</summary>
+    public Task Ended { get; private set; } = Task.CompletedTask;
+
+    /// <summary>A message that says when it ends by itself.</summary>
+    public string Notice => "The volume is frozen until \"scoutfs cluster thaw\", or for "
+        + $"{(long)Math.Ceiling((limit - time.GetElapsedTime(_frozenAt)).TotalSeconds)} more seconds.";
+
+    /// <summary>Freezes the volume, or leaves it thawed and refuses.</summary>
+    public async Task BeginAsync(CancellationToken stopping)
+    {
+        _ = await all.Leader.Commit.OtherWrites.EnterAsync(CancellationToken.None);
+        try
+        {
+            // A mount's own limit matters only if it loses the leader.
+            ulong seconds = (ulong)(limit + Participants.ResponseTimeout).TotalSeconds;
+            _ = await all.AskAllAsync(new(AdminKind.HoldChanges, seconds));
+            await all.CommitAsync(_ =>
+            {
+                all.Leader.Commit.Pause = _thawed.Task;
+                return new(FsError.None);
+            });
+        }
+        catch (VolumeException)
+        {
+            End();
+            throw;
+        }
+
+        _frozenAt = time.GetTimestamp();
+        Ended = WaitAsync(stopping);
+    }
+
+    /// <summary>Thaws the volume, and refuses unless every node has stayed frozen until now.</summary>
+    public async Task<string> ThawAsync()
+    {
+        var asking = all.AskAllAsync(new(AdminKind.ResumeChanges));
+        bool hasLasted = _thawed.TrySetResult();
+        await Ended;
+        _ = await asking;
+        return hasLasted
+            ? "The volume is thawed. It has not changed since it was frozen."
+            : throw Participants.Refusal("The freeze has timed out.");
+    }
+
+    private async Task WaitAsync(CancellationToken stopping)
+    {
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
+        _ = await _thawed.Task.OrCancelledAsync(either.Token);
+
+        // Whoever stops the leader may hold a lock.
+        await Task.Yield();
+        End();
+    }
+
+    private void End()
+    {
+        _ = _thawed.TrySetResult();
+        all.Leader.Commit.OtherWrites.Leave();
+        all.TellAll(new(AdminKind.ResumeChanges));
+    }
+}

@@ -1,0 +1,128 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Numerics;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Changes;
+
+/// <summary>Adds, removes or readdresses one quorum slot that no node uses (docs/internals/online-changes.md).
+/// </summary>
+internal sealed class VoterChange(NodeContext context, ulong term, Participants all)
+{
+    private readonly IReadOnlyList<QuorumSlot> _slots = QuorumSlot.Of(all.Leader.Super.QuorumConfig);
+
+    /// <summary>Called when all checks have passed.</summary>
+    public required Action Committing { get; init; }
+
+    /// <summary>Serves one of the three requests.</summary>
+    public async Task<string> RunAsync(AdminMessage request)
+    {
+        var (removed, added) = Plan(request);
+        var slots = _slots.Where(slot => slot != removed).Concat(added is { } one ? [one] : [])
+            .OrderBy(static slot => slot.Nr).ToList();
+        string list = string.Join(", ", slots);
+        if (removed == added)
+            return $"Nothing needs to change. The quorum slots are {list}.";
+        if (QuorumSlot.FaultOf(slots) is { } fault)
+            throw Participants.Refusal(fault);
+        var config = QuorumSlot.ConfigOf(slots, all.Leader.Super.QuorumConfig.Version + 1);
+        _ = await all.AskAllAsync(new(AdminKind.ReadSlots, added?.Address ?? 0));
+        using var records = context.OpenRecords();
+        int running = await CountRunningAsync(records, removed);
+        int needed = QuorumMember.VotesNeeded(QuorumSlot.MaskOf(config));
+        if (running < needed)
+        {
+            throw Participants.Refusal(
+                $"With {slots.Count} slots an election needs {needed} votes, but the running nodes have {running}. "
+                + "Start the nodes of the present slots first.");
+        }
+
+        if (request.IsDry)
+            return $"The quorum slots would be {list}.";
+        if (removed is null)
+            Require(await records.ClearAsync(added!.Value.Nr));
+        Committing();
+        await all.CommitAsync(async transaction =>
+        {
+            var error = await transaction.OpenAsync();
+            if (error == FsError.None)
+                transaction.Super.QuorumConfig = config;
+            return error;
+        });
+        all.TellAll(new(AdminKind.ReadSlots));
+        return $"The quorum slots are now {list}." + (added is { } vacant
+            ? $" Slot {vacant.Nr} has no vote until a node at {vacant.AddressText} joins or restarts."
+            : "");
+    }
+
+    private static void Require(FsError error)
+    {
+        if (error != FsError.None)
+            throw Participants.Refusal($"The leader cannot use the quorum blocks: {FsErrorTable.TextOf(error)}.");
+    }
+
+    private static QuorumSlot SlotAt(int nr, ulong endpoint, ushort usualPort) =>
+        new(nr, (uint)(endpoint >> 16), (endpoint & 0xffff) is > 0 and var port ? (ushort)port : usualPort);
+
+    private (QuorumSlot? Removed, QuorumSlot? Added) Plan(AdminMessage request)
+    {
+        var found = Find(request.First);
+        if (request.Kind == AdminKind.RemoveVoter)
+            return (found, null);
+        if (request.Kind == AdminKind.MoveVoter)
+        {
+            return found is { } old ? (old, SlotAt(old.Nr, request.Second, old.Port))
+                : Find(request.Second) is not null ? (null, null)
+                : throw Participants.Refusal($"No slot has that address. The slots are {string.Join(", ", _slots)}.");
+        }
+
+        int free = BitOperations.TrailingZeroCount(~QuorumSlot.MaskOf(all.Leader.Super.QuorumConfig));
+        return (null, found is null ? SlotAt(free, request.First, _slots[0].Port) : null);
+    }
+
+    private QuorumSlot? Find(ulong endpoint) =>
+        _slots.Where(slot => slot == SlotAt(slot.Nr, endpoint, slot.Port)).ToArray() switch
+        {
+            [] => null,
+            [var only] => only,
+            var several => throw Participants.Refusal($"The slots {string.Join(", ", several)} match. Give the port."),
+        };
+
+    private async Task<int> CountRunningAsync(QuorumRecords records, QuorumSlot? removed)
+    {
+        var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
+        Require(error);
+
+        // The removed slot may have the only other record that the leaders of earlier terms are fenced.
+        if (snapshot.FencedTerm != term || snapshot.HasElectedAfter(term))
+            throw Participants.Refusal("An election is in progress. Try again.");
+        var reclaimed = await SmallBlocks.ReadReclaimedAsync(
+            context.Meta.Open(), context.Super.Header.Fsid, CancellationToken.None);
+        int running = 0;
+        foreach (var (slot, block) in snapshot.Slots)
+        {
+            ulong rid = QuorumSnapshot.Event(block, QuorumEventKind.Begin).Rid;
+            bool isMounted = all.Mounts.ContainsKey(rid);
+            if (isMounted && slot == removed)
+                throw Participants.Refusal($"{all.NameOf(rid)} uses slot {slot.Nr}. Unmount the volume there first.");
+            if (!isMounted && QuorumLiveness.MayLive(block, term, reclaimed))
+            {
+                throw Participants.Refusal(
+                    $"The node of slot {slot} is mounting or unmounting. Try again. If it has crashed while it did "
+                    + "that, start it again, or run \"scoutfs cluster move-leader\" first.");
+            }
+
+            running += isMounted ? 1 : 0;
+        }
+
+        return running;
+    }
+}

@@ -1,0 +1,52 @@
+using System;
+using System.Buffers.Binary;
+using System.Text;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Cluster.Sessions;
+
+/// <summary>A request or response of the command Admin (docs/internals/online-changes.md).</summary>
+/// <param name="Kind">Gives the numbers and the text their meaning.</param>
+/// <param name="First">The first number.</param>
+/// <param name="Second">The second number.</param>
+/// <param name="Text">In most responses, a message for the administrator. What a frame cannot hold is cut off.</param>
+public sealed record AdminMessage(AdminKind Kind, ulong First = 0, ulong Second = 0, string Text = "")
+{
+    private const int HeaderBytes = 18;
+
+    /// <summary>The response to a kind that only a later release knows.</summary>
+    public static AdminMessage Unknown { get; } = Refusal("It runs a release that lacks this operation; upgrade it.");
+
+    /// <summary>The request is only checked.</summary>
+    public bool IsDry { get; init; }
+
+    /// <summary>Whether this is the response to a request that has succeeded.</summary>
+    public bool IsDone => Kind == AdminKind.Done;
+
+    /// <summary>Creates such a response.</summary>
+    public static AdminMessage Done(string text = "") => new(AdminKind.Done, Text: text);
+
+    /// <summary>Creates the response to any other request.</summary>
+    public static AdminMessage Refusal(string text) => new(AdminKind.Refused, Text: text);
+
+    /// <summary>Reads the payload of a frame.</summary>
+    internal static AdminMessage Read(ReadOnlySpan<byte> payload) => payload.Length < HeaderBytes
+        ? Unknown
+        : new(
+            (AdminKind)payload[16],
+            BinaryPrimitives.ReadUInt64LittleEndian(payload),
+            BinaryPrimitives.ReadUInt64LittleEndian(payload[8..]),
+            Encoding.UTF8.GetString(payload[HeaderBytes..]))
+        {
+            IsDry = payload[17] != 0,
+        };
+
+    /// <summary>Returns the payload of a frame.</summary>
+    internal ReadOnlySpan<byte> ToPayload()
+    {
+        byte[] payload = [.. new byte[16], (byte)Kind, IsDry ? (byte)1 : (byte)0, .. Encoding.UTF8.GetBytes(Text)];
+        BinaryPrimitives.WriteUInt64LittleEndian(payload, First);
+        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(8), Second);
+        return payload.AsSpan(0, Math.Min(payload.Length, FrameHeader.MaxPayloadBytes));
+    }
+}

@@ -1,0 +1,36 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Sessions;
+
+/// <content>Changes of a running cluster; see docs/internals/online-changes.md.</content>
+public sealed partial class LeaderChannel
+{
+    /// <summary>Serves the leader's requests. It is called in their order, and must neither block nor throw.</summary>
+    internal Func<AdminMessage, Task<AdminMessage>> AdminHandler { get; set; } =
+        static _ => Task.FromResult(AdminMessage.Unknown);
+
+    /// <summary>Sends a request to the current leader. Unlike other requests, it is not sent to a successor.</summary>
+    internal async Task<AdminMessage> AdministerAsync(AdminMessage request, CancellationToken cancellationToken)
+    {
+        PendingCall call;
+        lock (_mutex)
+        {
+            if (!_session.IsOpen || _link is not { } link)
+                return AdminMessage.Refusal("This node has no leader. Try again when \"scoutfs status\" shows one.");
+            if (!link.Features.HasFlag(LinkFeatures.Admin))
+                return AdminMessage.Unknown;
+            call = Submit(WireCommand.Admin, request.ToPayload());
+        }
+
+        return await CallAsync(call, cancellationToken) == FsError.None
+            ? AdminMessage.Read(call.Response)
+            : AdminMessage.Refusal("The leader has changed or does not answer, so the result is unknown. Try again.");
+    }
+
+    private async Task AnswerAdminAsync(ulong token, AdminMessage request) =>
+        Respond(WireCommand.Admin, token, (await AdminHandler(request)).ToPayload());
+}

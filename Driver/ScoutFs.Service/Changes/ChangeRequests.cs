@@ -1,0 +1,159 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Net;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Hosting;
+using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Service.Changes;
+
+/// <summary>Serves the admin API's ChangeCluster on the node where an administrator runs the command.</summary>
+/// <remarks>The leader runs the changes of the superblock, and the freeze. This node runs the others.</remarks>
+internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, ClusterChange change)
+{
+    private const uint DefaultFreezeSeconds = 60;
+
+    private ClusterNode Member => node as ClusterNode
+        ?? throw new NodeException("The volume is mounted without -o cluster, so it has no certificates or fencing.");
+
+    /// <summary>Makes the change, and returns a message about the result.</summary>
+    /// <exception cref="NodeException">It was refused or has failed.</exception>
+    public async Task<string> RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return change.Kind switch
+            {
+                ChangeKind.SetFence => await SetFenceAsync(cancellationToken),
+                ChangeKind.Revoke => await RevokeAsync(cancellationToken),
+                ChangeKind.Renew =>
+                    string.Join('\n', await AskAllAsync(new(AdminKind.RenewCertificate), cancellationToken)),
+                _ => await AskAsync(ForLeader(), cancellationToken),
+            };
+        }
+        catch (VolumeException exception)
+        {
+            throw new NodeException(exception.Message);
+        }
+        catch (NodeException exception) when (change is { Kind: ChangeKind.Thaw, IsDryRun: false })
+        {
+            throw new NodeException($"{exception.Message} Do not rely on a snapshot from this freeze.");
+        }
+    }
+
+    private static ulong EndpointOf(string text)
+    {
+        string[] parts = text.Split(':', 2);
+        ushort port = 0;
+        return QuorumSlot.TryParseAddress(parts[0], out uint address)
+            && (parts.Length == 1 || (ushort.TryParse(parts[1], CultureInfo.InvariantCulture, out port) && port > 0))
+            ? ((ulong)address << 16) | port
+            : throw new NodeException(
+                $"\"{text}\" is not an IPv4 address. Give one such as 10.0.0.4 or 10.0.0.4:5000.", ExitCodes.Usage);
+    }
+
+    private AdminMessage ForLeader() => change.Kind switch
+    {
+        ChangeKind.Grow => new(AdminKind.Grow, change.MetaBytes, change.DataBytes),
+        ChangeKind.AddVoter => new(AdminKind.AddVoter, EndpointOf(change.Subject)),
+        ChangeKind.RemoveVoter => new(AdminKind.RemoveVoter, EndpointOf(change.Subject)),
+        ChangeKind.MoveVoter => new(AdminKind.MoveVoter, EndpointOf(change.Subject), EndpointOf(change.NewAddress)),
+        ChangeKind.Freeze => new(AdminKind.Freeze, change.HasTimeoutS ? change.TimeoutS : DefaultFreezeSeconds),
+        ChangeKind.Thaw => new(AdminKind.Thaw),
+        _ => throw new NodeException("This node does not know that change. Upgrade it.", ExitCodes.Usage),
+    };
+
+    private async Task<string> AskAsync(AdminMessage request, CancellationToken cancellationToken)
+    {
+        var response = await node.Changes.RequestAsync(request with { IsDry = change.IsDryRun }, cancellationToken);
+        return response.IsDone ? response.Text : throw new NodeException(response.Text);
+    }
+
+    private async Task<string[]> AskAllAsync(AdminMessage request, CancellationToken cancellationToken) =>
+        await Task.WhenAll((await ClusterView.ListSessionsAsync(Member, cancellationToken)).Sessions
+            .Select(session => AskAsync(request with { First = session.Rid }, cancellationToken)));
+
+    private async Task<string> SetFenceAsync(CancellationToken cancellationToken)
+    {
+        string option = $"fence={change.Subject.ToLowerInvariant()}";
+        if (!Enum.GetNames<FenceKind>().Contains(change.Subject, StringComparer.OrdinalIgnoreCase))
+            throw new NodeException($"{option} is not valid. Use confirm, program or redfish.", ExitCodes.Usage);
+        _ = await AskAllAsync(new(AdminKind.CheckSettings, Text: await ReadChangedAsync()), cancellationToken);
+        if (change.IsDryRun)
+            return $"All mounted nodes can use {option}.";
+        await StoreAsync(ClusterSettings.XattrName, ReadChangedAsync, cancellationToken);
+        return $"All mounted nodes use {option}.";
+
+        async Task<string> ReadChangedAsync() => ClusterSettings.Of(
+            ClusterSettings.Split($"{await ClusterSettings.ReadAsync(meta, cancellationToken)}", option)).ToString();
+    }
+
+    private async Task<string> RevokeAsync(CancellationToken cancellationToken)
+    {
+        string name = change.Subject.Trim();
+        if (name.Length is 0 or > byte.MaxValue || name.Any(char.IsControl) || IPEndPoint.TryParse(name, out _))
+        {
+            throw new NodeException(
+                $"\"{name}\" is not a host name. Give the name in the host's certificate.", ExitCodes.Usage);
+        }
+
+        string others = await RequireUnmountedAsync();
+        if (!change.IsDryRun)
+        {
+            await StoreAsync(
+                RevokedHosts.XattrName, async () => string.Join('\n', await ReadChangedAsync()), cancellationToken);
+            others = await RequireUnmountedAsync();
+        }
+
+        return $"The revoked names {(change.IsDryRun ? "would be" : "are")}: "
+            + $"{string.Join(", ", (await ReadChangedAsync()).DefaultIfEmpty("none"))}. "
+            + $"The certificates of the mounted nodes have the names {others}.";
+
+        async Task<IEnumerable<string>> ReadChangedAsync() => (await RevokedHosts.ReadAsync(meta, cancellationToken))
+            .Names.Except([name], StringComparer.OrdinalIgnoreCase).Concat(change.IsUndo ? [] : [name]);
+
+        async Task<string> RequireUnmountedAsync()
+        {
+            string[] names = await AskAllAsync(new(AdminKind.GetName), cancellationToken);
+            return change.IsUndo || !names.Any(new RevokedHosts([name]).Contains)
+                ? string.Join(", ", names.Order(StringComparer.Ordinal))
+                : throw new NodeException(
+                    $"{name} has the volume mounted. Unmount it there, or disconnect the host so that it is fenced.");
+        }
+    }
+
+    private async Task StoreAsync(string xattr, Func<Task<string>> readChanged, CancellationToken cancellationToken)
+    {
+        if (node.Mount.IsFrozen)
+            throw new NodeException("The volume is frozen. Try again after \"scoutfs cluster thaw\".");
+        FsError error;
+        do
+        {
+            // The version keeps a concurrent change from being lost. The value is read from the last commit.
+            (error, var root) = await node.Fs.GetAttributesAsync(FormatConstants.RootIno, cancellationToken);
+            if ((error = error.Or(await node.Fs.SyncAsync(cancellationToken))) != FsError.None)
+                break;
+            var value = new XattrChange(Encoding.ASCII.GetBytes(xattr), Encoding.UTF8.GetBytes(await readChanged()));
+            (error, _) = await node.Fs.SetAttributesAsync(
+                FormatConstants.RootIno, new() { Xattrs = [value], Version = root.Version }, cancellationToken);
+        }
+        while (error == FsError.Stale);
+        if ((error = error.Or(await node.Fs.SyncAsync(cancellationToken))) != FsError.None)
+            throw new NodeException($"Cannot set {xattr} of the root directory: {FsErrorTable.TextOf(error)}.");
+        _ = await AskAllAsync(new(AdminKind.ReloadSettings), cancellationToken);
+    }
+}

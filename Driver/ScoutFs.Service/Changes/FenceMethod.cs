@@ -1,0 +1,109 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Grpc.Wire;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Hosting;
+using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Fencing;
+using ScoutFs.Service.Observability;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Service.Changes;
+
+/// <summary>Replaces the fence agent of a running node when the volume stores another method.</summary>
+/// <remarks>Any method proves that a mount is dead, so nodes may differ for a moment. SCSI reservations are the
+/// exception: they must exist before a node writes.</remarks>
+internal sealed class FenceMethod(
+    MountConfiguration plan, FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, ILogger log)
+{
+    private volatile TaskCompletionSource _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Creates the agent that options select.</summary>
+    public required Func<NodeOptions, IFenceAgent> CreateAgent { get; init; }
+
+    /// <summary>The options that have selected the current agent.</summary>
+    public NodeOptions Options { get; private set; } = plan.Options;
+
+    /// <summary>Fails unless this node could use stored settings, and could fence the other hosts with them.</summary>
+    public async Task CheckAsync(ClusterSettings settings, CancellationToken cancellationToken)
+    {
+        if (ClusterSettings.Of(ClusterSettings.Split(plan.OptionLists)).Fence is { } own && own != settings.Fence)
+        {
+            throw new NodeException(
+                $"Its own mount options have fence={own}, which overrides the volume's method. See "
+                + "docs/how-to/configure-fencing.md.");
+        }
+
+        if (FindChange(settings) is not { } options)
+            return;
+        await using var agent = CreateAgent(options);
+        await agent.JoinAsync([], cancellationToken);
+        if (network.OwnSlot is not { } slot
+            || (await StandaloneOwnership.InspectAsync(meta, cancellationToken)).Use is not { } use)
+            return;
+        var checks = await Task.WhenAll(FenceTargets.Of(use.Quorum.Slots.Select(static one => one.Slot), use.Holders)
+            .Where(host => host.Address != slot.Address)
+            .Select(host => agent.CheckAsync(host.Rid, QuorumSlot.TextOf(host.Address), cancellationToken)));
+        if (Array.FindAll(checks, static check => check.Verdict >= FenceVerdict.Failed) is [var failed, ..])
+            throw new NodeException(failed.Text);
+    }
+
+    /// <summary>Uses the method of stored settings. Calls must not overlap.</summary>
+    public async Task ApplyAsync(ClusterSettings settings, CancellationToken cancellationToken)
+    {
+        if (FindChange(settings) is not { } options)
+            return;
+        var agent = CreateAgent(options);
+        await agent.JoinAsync([], cancellationToken);
+        fences.Replace(agent);
+        (Options, fences.BootWait, network.Fence) = (options, options.FenceBootWait, agent.Name);
+        _ = _replaced.TrySetResult();
+        log.OptionChanged("fence", agent.Name);
+    }
+
+    /// <summary>Runs <see cref="IFenceAgent.WatchAsync"/> of each agent in turn.</summary>
+    public async Task WatchAsync(Action<string> isolate, CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            var replaced = _replaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var ending = EndAsync();
+            try
+            {
+                await fences.Agent.WatchAsync(isolate, end.Token);
+            }
+            catch (OperationCanceledException)
+            {
+                // The agent was replaced, or the node unmounts.
+            }
+
+            await ending;
+
+            async Task EndAsync()
+            {
+                if (await replaced.Task.OrCancelledAsync(cancellationToken) == FsError.None)
+                    await end.CancelAsync();
+            }
+        }
+    }
+
+    private NodeOptions? FindChange(ClusterSettings settings)
+    {
+        if (settings.Fence is null)
+            return null;
+        var options = StoredOptions.Merge(settings, plan.OptionLists, plan.ConfigurationFile);
+        if (options.Fence == Options.Fence)
+            return null;
+        return options.Fence != FenceKind.Scsi && Options.Fence != FenceKind.Scsi ? options : throw new NodeException(
+            "A change to or from fence=scsi needs a stop of all nodes. See docs/how-to/configure-fencing.md.");
+    }
+}

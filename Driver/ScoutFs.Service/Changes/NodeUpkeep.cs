@@ -1,0 +1,141 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Hosting;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Observability;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Service.Changes;
+
+/// <summary>Keeps a running cluster node up to date with its certificate files and with the settings that the volume
+/// stores, and serves the requests that the leader forwards. Thread-safe.</summary>
+/// <remarks>A command first stores a setting and then tells the nodes. They also poll, in case it crashes.</remarks>
+internal sealed class NodeUpkeep
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+
+    private readonly ClusterNode _node;
+    private readonly ClusterCredentials? _credentials;
+    private readonly CertificateUpkeep? _certificates;
+    private readonly IBlockDevice _meta;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private readonly AsyncMutex _mutex = new();
+    private volatile string[] _faults = [];
+
+    /// <summary>Creates the upkeep of a node that has mounted.</summary>
+    public NodeUpkeep(
+        MountConfiguration plan,
+        ClusterNode node,
+        GrpcNodeNetwork network,
+        IBlockDevice meta,
+        TimeProvider time,
+        ILogger log)
+    {
+        (_node, _credentials, _meta, _time, _log) = (node, network.Credentials, meta, time, log);
+        if (_credentials is not null)
+            _certificates = new CertificateUpkeep(plan, node, network, meta, time) { Changed = log.ClusterChanged };
+    }
+
+    /// <summary>The node's fence method.</summary>
+    public required FenceMethod Fence { get; init; }
+
+    /// <summary>A message if the certificate has expired; otherwise null.</summary>
+    public string? Expiry => _credentials?.ExpiresAt < _time.GetUtcNow() ? _credentials.Warning : null;
+
+    private CertificateUpkeep Certificates => _certificates ?? throw WithoutTls;
+
+    private static NodeException WithoutTls => new("It uses no certificate, because its addresses are on loopback.");
+
+    /// <summary>Adds the slots, the certificate and any faults to the node's status.</summary>
+    public void Describe(ClusterStatus status)
+    {
+        status.Slots.Add(_node.QuorumSlots.Select(static slot => slot.ToString()));
+        status.Limits.Add(_faults);
+        status.CertificateName = _credentials?.Name ?? "";
+        status.CertificateExpiresAtMs = _credentials?.ExpiresAt.ToUnixTimeMilliseconds() ?? 0;
+        status.Revoked.Add(_credentials?.Revoked.Names ?? []);
+    }
+
+    /// <summary>Runs until the node unmounts.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        _node.Changes.Forwarded = request => Task.Run(() => ServeAsync(request, stop), stop);
+        while (await _time.DelayAsync(Interval, stop) && _node.IsolationReason.Length == 0)
+        {
+            List<string> faults = [await TryAsync("The stored settings cannot be applied.", () => ReloadAsync(stop))];
+            if (_certificates is { } own)
+            {
+                faults.Add(await TryAsync("The certificate files cannot be used.", () => Task.Run(own.Reload, stop)));
+                faults.Add(await TryAsync("The certificate cannot be renewed.", () => own.RenewIfDueAsync(stop)));
+                faults.Add(_credentials!.Warning);
+            }
+
+            stop.ThrowIfCancellationRequested();
+            _ = faults.RemoveAll(string.IsNullOrEmpty);
+            foreach (string fault in faults.Except(_faults))
+                _log.UpkeepFailed(fault);
+            _faults = [.. faults];
+        }
+    }
+
+    // No fault of a file or setting may isolate the mount.
+    private static async Task<string> TryAsync(string failure, Func<Task> step)
+    {
+        try
+        {
+            await step();
+            return "";
+        }
+        catch (Exception exception)
+        {
+            return $"{failure} {exception.Message}";
+        }
+    }
+
+    private async Task<AdminMessage> ServeAsync(AdminMessage request, CancellationToken stop)
+    {
+        switch (request.Kind)
+        {
+            case AdminKind.ReloadSettings:
+                await ReloadAsync(stop);
+                return AdminMessage.Done();
+            case AdminKind.CheckSettings:
+                await Fence.CheckAsync(ClusterSettings.Of(ClusterSettings.Split(request.Text)), stop);
+                return AdminMessage.Done();
+            case AdminKind.SignCertificate:
+                return AdminMessage.Done(await Certificates.SignAsync(request.Text, stop));
+            case AdminKind.RenewCertificate:
+                return AdminMessage.Done(await Certificates.RenewAsync(request.IsDry, stop));
+            case AdminKind.GetName:
+                return AdminMessage.Done(_credentials?.Name ?? throw WithoutTls);
+            default:
+                return AdminMessage.Unknown;
+        }
+    }
+
+    private async Task ReloadAsync(CancellationToken stop)
+    {
+        _ = await _mutex.EnterAsync(CancellationToken.None);
+        try
+        {
+            _credentials?.Revoked = await RevokedHosts.ReadAsync(_meta, stop);
+            await Fence.ApplyAsync(await ClusterSettings.ReadAsync(_meta, stop), stop);
+        }
+        finally
+        {
+            _mutex.Leave();
+        }
+    }
+}

@@ -1,0 +1,73 @@
+# Years of changes to a cluster, while node1 and node2 write, node2 holds a file lock, and neither mounts again.
+boot node1 node2 node3 node4 node5
+tool=$SOURCES/Tests/Labs/ScoutFs.Soak/Guides/online.py
+on node1 "scoutfs cluster init --node 10.0.0.1,10.0.0.2 /dev/sdb /dev/sdc /mnt/archive" >/dev/null
+read_token
+join="scoutfs cluster join --token $token /dev/sdb /dev/sdc /mnt/archive"
+on node2 "$join --no-service" >/dev/null
+on node1 "$tool shorten $token $LAB/node2/etc/scoutfs/certs/*/node.crt 45"
+expiry=$((SECONDS + 46))
+on node2 "systemctl enable --now scoutfs@archive"
+rids=$(status node1 rid; status node2 rid)
+for name in node1 node2; do on $name "setsid $tool write $name >$LAB/$name/log/writer.log 2>&1 &"; done
+await node1 "test -e /mnt/archive/node2/0"
+
+truncate -s 128G "$LAB/meta.img" "$LAB/data.img"
+manual how-to/grow-a-volume "Resize the volume"
+[ "$(status node2 total_data_bytes) $(status node2 total_meta_bytes)" = "$((128 << 30)) $((128 << 30))" ]
+
+manual how-to/manage-nodes "Add a voter"
+for n in 4 5; do
+  on node2 "scoutfs cluster add-voter /mnt/archive 10.0.0.$n"
+  on node$n "$join" >/dev/null
+done
+await_status node2 '(.slots | length) == 5'
+
+# The handover makes new connections, after node2's first certificate has expired.
+while [ "$SECONDS" -lt "$expiry" ]; do sleep 1; done
+on node1 "scoutfs cluster move-leader --to 3 /mnt/archive || true"
+manual how-to/manage-nodes "Remove a voter"
+on node5 "systemctl stop scoutfs@archive"
+on node2 "scoutfs cluster remove-voter /mnt/archive 10.0.0.5"
+manual how-to/manage-nodes "Change a voter's address"
+await_status node4 '(.slots | length) == 3 and .role == "follower"'
+manual how-to/set-up-tls "Renew a certificate"
+
+on node1 "! scoutfs cluster revoke /mnt/archive node2"
+manual how-to/set-up-tls "Revoke a host"
+on node3 "{ scoutfs mount -o cluster /dev/sdb /dev/sdc /mnt/archive || true; } 2>&1 | grep revoked"
+on node3 "$tool connect 10.0.0.2"
+await node2 "grep 'node3 is revoked' /var/log/scoutfs/*.log"
+
+on node1 "! scoutfs cluster set-fence /mnt/archive program"
+manual tutorials/three-node-cluster "1. Write the fence program"
+for name in node2 node4; do cp -p "$LAB/node1/etc/scoutfs/fence" "$LAB/$name/etc/scoutfs"; done
+manual how-to/configure-fencing "Change the method online"
+[ "$(status node4 fence)" = program ]
+
+on node4 "echo unsynced >/mnt/archive/last"
+cat "$LAB"/node[12]/cwd/acknowledged >"$LAB/before"
+touch "$LAB/freeze"
+manual how-to/take-a-snapshot "Freeze and thaw" 1
+cp --sparse=always "$LAB/data.img" "$LAB/sde"
+sleep 6
+cp --sparse=always "$LAB/meta.img" "$LAB/sdd"
+manual how-to/take-a-snapshot "Freeze and thaw" 2
+touch "$LAB/thaw"
+on node5 "umount /dev/sdb /dev/sdc
+  for disk in sdd sde; do touch /dev/\$disk; mount --bind $LAB/\$disk /dev/\$disk; done"
+manual how-to/take-a-snapshot "Mount it on a backup host"
+on node5 "grep -qx unsynced /mnt/snapshot/last; $tool verify /mnt/snapshot $LAB/before"
+
+manual how-to/troubleshooting "Anything else"
+on node1 "python3 -m zipfile -e node1.zip bundle; jq -e . bundle/status.json */*/counters.json >/dev/null
+  grep -q 'is thawed' bundle/logs/*; ! grep -r -e $token -e 'PRIVATE KEY' bundle"
+
+on node1 "! flock -n /mnt/archive/node2/lock true"
+touch "$LAB/stop"
+for name in node1 node2; do
+  await $name "test -s /var/log/scoutfs/writer.log"
+  grep '^No call has failed' "$LAB/$name/log/writer.log"
+  on node4 "$tool verify /mnt/archive $LAB/$name/cwd/acknowledged"
+done
+[ "$(status node1 rid; status node2 rid)" = "$rids" ]

@@ -1,0 +1,127 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Cluster.Tests.Clusters;
+using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Simulation;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Tests.Changes;
+
+/// <summary>Growth, the freeze, and refusals of voter changes.</summary>
+internal sealed class OnlineChangeTests
+{
+    private const ulong NewAddress = 0x0a000009UL << 16;
+
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    [Test]
+    public void Grow_UntilEveryHostHasRescanned_IsRefused([Values] bool isResize)
+    {
+        var cluster = new SimCluster(1, slots: 1);
+        cluster.Run(async () =>
+        {
+            var (leader, other) = (cluster.Join(0), cluster.Join(null));
+            leader.Meta.OpenedBytes = other.Meta.OpenedBytes = 8L << 30;
+            leader.Data.OpenedBytes = other.Data.OpenedBytes = 16 << 20;
+            _ = await TestNode.FormatAsync(leader.Meta, leader.Data, [leader.Network.Slot!.Value], new Prng(1));
+            _ = await Task.WhenAll(cluster.StartAsync(leader, 0), cluster.StartAsync(other, null));
+            leader.Meta.IsRescanned = leader.Data.IsRescanned = other.Meta.IsRescanned = true;
+            Assert.That(await GrowAsync(), Is.False);
+            Assert.That((await leader.ChangeAsync(AdminKind.Grow)).Text, Does.Contain($"{other.Node.Rid:x16}) sees"));
+            other.Data.IsRescanned = true;
+            Assert.That(await GrowAsync() && await GrowAsync());
+
+            // More than the volume had.
+            byte[] bytes = [.. Enumerable.Repeat((byte)7, 1 << 20)], read = new byte[bytes.Length];
+            ulong ino = await other.CreateAsync("large");
+            for (ulong offset = 0; offset < 20 << 20; offset += 1 << 20)
+            {
+                _ = await other.Node.Fs.WriteAsync(ino, offset, bytes, false, false, None);
+                Assert.That(await leader.Node.Fs.ReadAsync(ino, offset, read, None) is (FsError.None, 1 << 20));
+                Assert.That(read.AsSpan().SequenceEqual(bytes));
+            }
+
+            Assert.That(other.Node.Mount.Cache.TotalMetaBlocks, Is.EqualTo(400_000));
+            await cluster.UnmountAsync();
+
+            async Task<bool> GrowAsync() => isResize
+                ? await other.Node.Fs.ResizeAsync(400_000, 3_000_000, None) == FsError.None
+                : (await other.ChangeAsync(AdminKind.Grow)).IsDone;
+        });
+    }
+
+    [Test]
+    public void Freeze_UnderWrites_StopsBothDisksUntilItEnds([Values("thaw", "timeout", "move", "kill")] string end)
+    {
+        Run(async (cluster, leader, follower) =>
+        {
+            ulong ino = await follower.CreateAsync("before");
+            Assert.That(await follower.WriteAsync(ino, 1), Is.EqualTo(FsError.None));
+            _ = await follower.Node.Fs.SetXattrAsync(1, "user.a"u8.ToArray(), new byte[] { 1 }, XattrMode.Any, None);
+            Assert.That((await leader.ChangeAsync(AdminKind.Freeze, end == "timeout" ? 40U : 180U)).IsDone);
+            Assert.That(await RootXattr.ReadAsync(cluster.OpenMeta(), "user.a", None), Is.EqualTo([1]));
+            var writes = new List<long>();
+            foreach (var disk in (SimDiskView[])[leader.Meta, leader.Data, follower.Meta, follower.Data])
+                disk.Writing = (offset, _) => writes.Add(offset / FormatConstants.SmallBlockBytes);
+            Task[] waiting = [follower.WriteAsync(ino, 2), follower.CreateAsync("during")];
+            await Task.Delay(TimeSpan.FromSeconds(30), cluster.Time);
+            Assert.That(await follower.LookUpAsync("before"), Is.EqualTo(ino));
+            Assert.That(writes, Is.All.InRange(17, 19), "Only quorum blocks change.");
+            Assert.That(waiting.Any(static task => task.IsCompleted), Is.False);
+            Assert.That((await follower.ChangeAsync(AdminKind.Grow)).Text, Does.Contain("frozen"));
+
+            if (end == "thaw")
+                Assert.That((await follower.ChangeAsync(AdminKind.Thaw)).IsDone);
+            else if (end == "move")
+                _ = await leader.Node.HandOverAsync(null, None);
+            else if (end == "kill")
+                leader.Kill();
+            await Task.WhenAll(waiting).WaitAsync(TimeSpan.FromSeconds(20), cluster.Time);
+            Assert.That((await follower.ChangeAsync(AdminKind.Thaw)).IsDone, Is.False);
+        });
+    }
+
+    [Test]
+    public void Voters_ThatRunOrAreNeeded_AreProtected() => Run(static async (_, leader, follower) =>
+    {
+        var reply = await leader.ChangeAsync(AdminKind.RemoveVoter, (ulong)follower.Network.Slot!.Value.Address << 16);
+        Assert.That(reply.Text, Does.Contain($"{follower.Node.Rid:x16}) uses slot"));
+        reply = await leader.Node.Changes.RequestAsync(new(AdminKind.AddVoter, 1 << 30) { IsDry = true }, None);
+        Assert.That(reply.IsDone);
+        foreach (ulong nr in (ulong[])[1, 1, 2, 3])
+            Assert.That((await follower.ChangeAsync(AdminKind.AddVoter, NewAddress + nr)).IsDone, Is.EqualTo(nr < 3));
+        Assert.That(follower.Node.QuorumSlots, Has.Count.EqualTo(5));
+        Assert.That((await leader.ChangeAsync(AdminKind.RemoveVoter, NewAddress)).Text, Does.Contain("Give the port"));
+    });
+
+    [Test]
+    public void AddVoter_WhoseBlockHasALaterLeader_ErasesThat() => Run(static async (cluster, leader, follower) =>
+    {
+        using var records = new QuorumRecords(cluster.OpenMeta(), leader.Node.Leader!.Super);
+        foreach (var kind in (QuorumEventKind[])[QuorumEventKind.Begin, QuorumEventKind.Elect, QuorumEventKind.Fence])
+            _ = await records.WriteAsync(3, 77, kind, 1000, default);
+        Assert.That((await follower.ChangeAsync(AdminKind.AddVoter, NewAddress)).IsDone);
+        Assert.That((await follower.Node.FindLeaderAsync(None))?.Rid, Is.EqualTo(leader.Node.Rid));
+    });
+
+    private static void Run(Func<SimCluster, SimMember, SimMember, Task> test)
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var all = await Task.WhenAll(Enumerable.Range(0, 3).Select(slot => cluster.MountAsync(slot)));
+            var isLeader = all.ToLookup(static member => member.Node.IsLeading);
+            await test(cluster, isLeader[true].Single(), isLeader[false].First());
+            await cluster.UnmountAsync();
+        });
+    }
+}

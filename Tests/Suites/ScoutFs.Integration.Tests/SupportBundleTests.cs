@@ -1,0 +1,15 @@
+using NUnit.Framework;
+using ScoutFs.Cli.Support;
+
+namespace ScoutFs.Integration.Tests;
+
+internal sealed class SupportBundleTests
+{
+    [TestCase("""{ "Password": "a \" hunter2", "kept": 1 }""")]
+    [TestCase("""{ "endpoint": "https://user:a/hunter2@kept" }""")]
+    [TestCase("AWS_SECRET_ACCESS_KEY=hunter2 kept")]
+    [TestCase("join --token hunter2 kept")]
+    [TestCase("Authorization: Bearer hunter2 kept")]
+    public void Redact_ASecret_RemovesOnlyThat(string text) =>
+        Assert.That(SupportBundle.Redact(text), Does.Not.Contain("hunter2").And.Contain("kept"));
+}
