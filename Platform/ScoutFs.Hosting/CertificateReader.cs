@@ -88,8 +88,13 @@ public static class CertificateReader
     }
 
     /// <summary>Whether a file is PEM and has no private key.</summary>
-    public static bool IsPemWithoutKey(string path) =>
-        TextOf(ReadBytes(path)) is { } pem && !pem.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
+    public static bool LacksKey(string path)
+    {
+        byte[] bytes = ReadBytes(path);
+        return TextOf(bytes) is { } pem
+            ? !pem.Contains("PRIVATE KEY-----", StringComparison.Ordinal)
+            : Guard(path, "certificate", () => X509Certificate2.GetCertContentType(bytes) == X509ContentType.Cert);
+    }
 
     /// <summary>Returns where an imported key is kept.</summary>
     /// <remarks>Schannel cannot use keys that exist only in this process's memory. A user's key store needs the

@@ -143,6 +143,8 @@ internal static class ClusterChangeCommands
             change.Subject = subject is null ? "" : parse.GetRequiredValue(subject);
             using var node = await StatusCommand.ConnectAsync(
                 MountPointPath.Resolve(parse.GetRequiredValue(directory)), cancellationToken);
+            await using var interrupted = cancellationToken.Register(() =>
+                console.Note("warning: the cluster may still make the change. Check \"scoutfs status\"."));
             foreach (string line in (await node.ChangeClusterAsync(change, cancellationToken)).Text.Split('\n'))
                 console.Print(line);
             return 0;

@@ -247,7 +247,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         if (slots.Count == 1)
         {
             Warn("quorum", slots[0].ToString(), "This is the only slot: the volume is unavailable while its node is "
-                + "down. Add slots with \"scoutfs change-quorum-config\".");
+                + "down. Add slots with \"scoutfs cluster add-voter\".");
         }
 
         if (!slots.Any(IsHere))

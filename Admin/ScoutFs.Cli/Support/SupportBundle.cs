@@ -88,7 +88,8 @@ internal sealed partial class SupportBundle : IDisposable
     }
 
     [GeneratedRegex(
-        """((?:passw(?:or)?d|secret\w*|token|access_?key\w*)"? *[:=] *|--(?:password|token) +|\b(?:Bearer|Basic) +)"""
+        """((?:pass(?:word|wd)?|secret\w*|token|access_?key\w*)(?:"\s*:\s*|"? *[:=] *)"""
+        + """|(?<!\S)(?:--password|--token|--user|-p|-u) +|\b(?:Bearer|Basic) +)"""
         + """(?:"(?:[^"\\\n]|\\.)*"|\S+)""",
         RegexOptions.IgnoreCase)]
     private static partial Regex Secret();

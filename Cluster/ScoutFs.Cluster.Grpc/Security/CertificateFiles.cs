@@ -22,8 +22,8 @@ internal static class CertificateFiles
     public static X509Certificate2 ReadWithKey(string path, string? keyPath, string? password, KeyUse use) =>
         Read(() => CertificateReader.ReadWithKey(path, keyPath, password, use));
 
-    /// <summary>Whether a file is PEM and has no private key.</summary>
-    public static bool IsPemWithoutKey(string path) => Read(() => CertificateReader.IsPemWithoutKey(path));
+    /// <summary>Whether a file is PEM or DER, and has no private key.</summary>
+    public static bool LacksKey(string path) => Read(() => CertificateReader.LacksKey(path));
 
     /// <summary>Runs checks of <see cref="TrustedPaths"/>, and reports a refusal like any other unusable file.
     /// </summary>

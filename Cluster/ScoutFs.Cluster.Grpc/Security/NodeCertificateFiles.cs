@@ -24,7 +24,7 @@ public sealed record NodeCertificateFiles(string? Authority, string? Certificate
         if (Key is not null || Certificate is null)
             return this;
         string beside = Path.ChangeExtension(Certificate, ".key");
-        return File.Exists(beside) && CertificateFiles.IsPemWithoutKey(Certificate) ? this with { Key = beside } : this;
+        return File.Exists(beside) && CertificateFiles.LacksKey(Certificate) ? this with { Key = beside } : this;
     }
 
     /// <summary>Reads and verifies the files.</summary>
@@ -44,13 +44,16 @@ public sealed record NodeCertificateFiles(string? Authority, string? Certificate
     /// <summary>Atomically replaces the node's certificate with one for the same key.</summary>
     /// <exception cref="VolumeException">The file also has the key.</exception>
     /// <exception cref="IOException">It cannot be written.</exception>
-    public void Replace(ReadOnlySpan<byte> certificate)
+    public void Replace(ReadOnlySpan<byte> certificate, bool isDry)
     {
-        if (Key is null || !CertificateFiles.IsPemWithoutKey(Certificate!))
-            throw new VolumeException(FsError.Invalid, $"{Certificate} is not PEM with a separate key; replace it.");
+        if (Key is null || !CertificateFiles.LacksKey(Certificate!))
+            throw new VolumeException(FsError.Invalid, $"{Certificate} has no separate key file; replace it by hand.");
         string temporary = $"{Certificate}.{Environment.ProcessId}.new";
         File.Delete(temporary);
         PrivateFile.Create(temporary, [.. PemEncoding.WriteUtf8("CERTIFICATE"u8, certificate), (byte)'\n']);
-        DurableFiles.Rename(temporary, Certificate!);
+        if (isDry)
+            File.Delete(temporary);
+        else
+            DurableFiles.Rename(temporary, Certificate!);
     }
 }

@@ -29,6 +29,8 @@ internal sealed class VoterChange(NodeContext context, ulong term, Participants 
         var slots = _slots.Where(slot => slot != removed).Concat(added is { } one ? [one] : [])
             .OrderBy(static slot => slot.Nr).ToList();
         string list = string.Join(", ", slots);
+        if (removed is null && request.Kind == AdminKind.RemoveVoter)
+            return $"Nothing needs to change, because no slot has that address and port. The quorum slots are {list}.";
         if (removed == added)
             return $"Nothing needs to change. The quorum slots are {list}.";
         if (QuorumSlot.FaultOf(slots) is { } fault)

@@ -45,5 +45,6 @@ internal static class MountPreflight
     public static (FsError Error, string Message) DescribeFailure(
         string name, FsError error, string damage, string detail) => damage.Length > 0
         ? (FsError.Corrupt, $"The volume on {name} cannot be mounted. {damage}")
-        : (error, $"The volume on {name} cannot be mounted: {FsErrorTable.TextOf(error)}. {detail}".TrimEnd());
+        : (error, $"The volume on {name} cannot be mounted: {FsErrorTable.TextOf(error)}. {detail}".TrimEnd()
+            + (error == FsError.Corrupt ? " Run \"scoutfs check\" to find the block, and \"scoutfs repair\"." : ""));
 }

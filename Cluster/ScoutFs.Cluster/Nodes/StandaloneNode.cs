@@ -219,7 +219,7 @@ public sealed class StandaloneNode : IMountedNode
         }
 
         if (error != FsError.VolumeInUse || use is null)
-            return $"The volume on {name} cannot be mounted: {FsErrorTable.TextOf(error)}.";
+            return MountPreflight.DescribeFailure(name, error, "", "").Message;
         string holders = string.Join("; ", use.Holders.Select(holder => holder.ToString()));
         return $"The volume on {name} is in use or was not cleanly unmounted. Held by: {holders}. Unmount it there. "
             + TakeOverAdvice;

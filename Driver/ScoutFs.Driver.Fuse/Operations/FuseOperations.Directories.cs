@@ -52,6 +52,10 @@ internal sealed partial class FuseOperations
         (var listed, used) = isPlus && !_options.IsShared
             ? await ListInodesAsync(request, wanted.Offset, lastPos, space, used)
             : await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
+
+        // A corrupt inode must not hide the entries after it.
+        if (listed == FsError.Corrupt && used == 0)
+            (listed, used) = await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
         if (used == 0)
             await EndListingAsync(request.Header.Node);
         if (listed != FsError.None && used == 0)

@@ -63,6 +63,12 @@ internal sealed class DirectoryLister(FileSystem fs, NameLookup names, FileStats
                 : await AddMatchesAsync(file, index, pattern, pos, reply, cancellationToken);
         }
 
+        if (pattern is null && status == StatusMap.Of(FsError.Corrupt))
+        {
+            pos = file.Listed is [.., var (_, last)] ? last + 1 : pos;
+            status = await AddMatchesAsync(file, index, "*", pos, reply, cancellationToken);
+        }
+
         // Return the entries found before an error. The next request reports the error.
         return status == NtStatus.Success || reply.Bytes > 0 ? reply.Bytes : status;
     }
@@ -164,10 +170,18 @@ internal sealed class DirectoryLister(FileSystem fs, NameLookup names, FileStats
                 // Removed after it was listed.
                 if (error == FsError.NotFound)
                     continue;
-                if (error != FsError.None)
-                    return StatusMap.Of(error);
-                var (status, isFull) = await AddAsync(
-                    file, name, entry.Pos, entry.Name, entry.Ino, item, reply, cancellationToken);
+                var (status, isFull) = error == FsError.None
+                    ? await AddAsync(file, name, entry.Pos, entry.Name, entry.Ino, item, reply, cancellationToken)
+                    : (StatusMap.Of(error), false);
+
+                // A corrupt inode stays listed, and fails to open. Otherwise a mirroring program would delete its copy.
+                if (status == StatusMap.Of(FsError.Corrupt))
+                {
+                    bool isDirectory = entry.Type == DirentType.Directory;
+                    var attributes = isDirectory ? WindowsAttributes.Directory : WindowsAttributes.Normal;
+                    (status, isFull) = Add(file, name, entry.Pos, new() { Attributes = attributes }, reply);
+                }
+
                 if (isFull || status != NtStatus.Success)
                     return status;
             }
@@ -188,12 +202,16 @@ internal sealed class DirectoryLister(FileSystem fs, NameLookup names, FileStats
         CancellationToken cancellationToken)
     {
         var (status, stat) = await _stats.DescribeAsync(ino, item, file.Ino, ownName[0] == '.', cancellationToken);
-        if (status != NtStatus.Success)
-            return (status, false);
+        return status == NtStatus.Success ? Add(file, name, pos, stat, reply) : (status, false);
+    }
+
+    private (NtStatus Status, bool IsFull) Add(
+        OpenFile file, string name, ulong pos, in FileStat stat, DirectoryReply reply)
+    {
         bool isFull = !reply.TryAdd(name, stat);
         if (!isFull)
             file.Listed.Add((_names.Upcase.Hash(name), pos));
-        return (status, isFull);
+        return (NtStatus.Success, isFull);
     }
 
     private async ValueTask<NtStatus> AddDotsAsync(

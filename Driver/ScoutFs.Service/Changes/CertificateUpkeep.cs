@@ -83,10 +83,8 @@ internal sealed class CertificateUpkeep(
             fault = signed.IsDone ? fault : signed.Text;
             if (signed is not { IsDone: true, Text.Length: > 0 })
                 continue;
-            if (isDry)
-                return $"{Validity} It can be renewed.";
-            Install(Convert.FromBase64String(signed.Text));
-            return Validity;
+            Install(Convert.FromBase64String(signed.Text), isDry);
+            return isDry ? $"{Validity} It can be renewed." : Validity;
         }
 
         throw new NodeException(fault);
@@ -104,7 +102,7 @@ internal sealed class CertificateUpkeep(
         return Convert.ToBase64String(renewed.RawData);
     }
 
-    private void Install(byte[] certificate)
+    private void Install(byte[] certificate, bool isDry)
     {
         using var renewed = X509CertificateLoader.LoadCertificate(certificate);
         lock (_mutex)
@@ -114,7 +112,7 @@ internal sealed class CertificateUpkeep(
             if (!renewed.GetPublicKey().SequenceEqual(_credentials.Certificate.GetPublicKey())
                 || renewed.NotAfter <= _credentials.Certificate.NotAfter)
                 return;
-            Files.Replace(certificate);
+            Files.Replace(certificate, isDry);
             Reload();
         }
     }

@@ -105,7 +105,8 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
     private async Task<string> RevokeAsync(CancellationToken cancellationToken)
     {
         string name = change.Subject.Trim();
-        if (name.Length is 0 or > byte.MaxValue || name.Any(char.IsControl) || IPEndPoint.TryParse(name, out _))
+        if (name.Length is 0 or > byte.MaxValue || IPEndPoint.TryParse(name, out _)
+            || name.Any(static one => char.IsControl(one) || one is ',' or ';' or '='))
         {
             throw new NodeException(
                 $"\"{name}\" is not a host name. Give the name in the host's certificate.", ExitCodes.Usage);

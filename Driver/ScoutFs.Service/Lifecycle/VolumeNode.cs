@@ -383,6 +383,8 @@ internal sealed class VolumeNode : IAsyncDisposable
     {
         if (_state.Current.State != NodeState.Mounted)
             throw new NodeException($"{_plan.MountPoint} is not in service. Check it with \"scoutfs status\".");
+        if (change.Kind == ChangeKind.Grow && Mounted is { FrontEnd.IsReadOnly: true })
+            throw new NodeException($"{_plan.MountPoint} is read-only. Grow the volume on a writable mount.");
         using var timeout = new CancellationTokenSource(ChangeTimeout, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         string result = await new ChangeRequests(_claim.Node!, _meta!, change).RunAsync(either.Token);

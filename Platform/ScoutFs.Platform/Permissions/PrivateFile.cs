@@ -11,7 +11,7 @@ public static class PrivateFile
     /// <exception cref="IOException">It exists, or cannot be written.</exception>
     public static void Create(string path, ReadOnlySpan<byte> contents)
     {
-        using var file = OperatingSystem.IsWindows()
+        var file = OperatingSystem.IsWindows()
             ? PrivateAcl.CreateFile(path)
             : new FileStream(path, new FileStreamOptions
             {
@@ -19,8 +19,19 @@ public static class PrivateFile
                 Access = FileAccess.Write,
                 UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             });
-        file.Write(contents);
-        file.Flush(flushToDisk: true);
+        try
+        {
+            using (file)
+            {
+                file.Write(contents);
+                file.Flush(flushToDisk: true);
+            }
+        }
+        catch (IOException)
+        {
+            File.Delete(path);
+            throw;
+        }
     }
 
     /// <summary>Checks that other accounts cannot read an existing file.</summary>

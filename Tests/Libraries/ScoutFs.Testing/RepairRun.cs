@@ -26,6 +26,12 @@ public sealed class RepairRun : IRepairObserver
     /// <summary>The files that were reported.</summary>
     public List<AffectedFile> Files { get; } = [];
 
+    /// <summary>The phases that reported progress.</summary>
+    public HashSet<string> Phases { get; } = [];
+
+    /// <summary>The phase in which the repair is cancelled; null for none.</summary>
+    public string? CancelledPhase { get; init; }
+
     /// <summary>The summary.</summary>
     public RepairReport Report { get; private set; } = null!;
 
@@ -69,4 +75,12 @@ public sealed class RepairRun : IRepairObserver
 
     /// <inheritdoc/>
     public void OnFile(AffectedFile file) => Files.Add(file);
+
+    /// <inheritdoc/>
+    public void OnProgress(string phase, long done, long total)
+    {
+        _ = Phases.Add(phase);
+        if (phase == CancelledPhase)
+            throw new OperationCanceledException();
+    }
 }

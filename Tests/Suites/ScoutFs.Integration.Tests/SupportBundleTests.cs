@@ -9,6 +9,8 @@ internal sealed class SupportBundleTests
     [TestCase("""{ "endpoint": "https://user:a/hunter2@kept" }""")]
     [TestCase("AWS_SECRET_ACCESS_KEY=hunter2 kept")]
     [TestCase("join --token hunter2 kept")]
+    [TestCase("+ ipmitool -P hunter2 kept; curl -u root:hunter2; PASS=hunter2")]
+    [TestCase("\"secretKey\":\r\n  \"hunter2\", kept")]
     [TestCase("Authorization: Bearer hunter2 kept")]
     public void Redact_ASecret_RemovesOnlyThat(string text) =>
         Assert.That(SupportBundle.Redact(text), Does.Not.Contain("hunter2").And.Contain("kept"));

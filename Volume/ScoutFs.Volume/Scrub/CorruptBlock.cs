@@ -28,7 +28,7 @@ public sealed record CorruptBlock(string Invariant, string Structure, ulong Blkn
     public string Impact => Inodes switch
     {
         (var first, ulong.MaxValue) => string.Create(
-            CultureInfo.InvariantCulture, $"Calls on inodes from {first} up may fail."),
+            CultureInfo.InvariantCulture, $"Calls on inodes from {first} up may fail. That includes all new files."),
         var (first, last) => string.Create(
             CultureInfo.InvariantCulture, $"Calls on inodes {first} to {last} may fail."),
         _ when HasFileItems => "The block holds indexes, totals, quota rules or orphans, but no files.",

@@ -50,6 +50,11 @@ class Array(Guest):
         forget = '' if keep_reservations else f'rm "$(cat {_CONFIGFS}/dbroot)"/pr/*'
         self.run(f'targetctl clear\n{forget}\nsleep 5; targetctl restore')
 
+    def enlarge(self):
+        """Adds half of their initial size to all LUNs. The nodes see it after a rescan."""
+        for lun in LUNS:
+            self.resize_disk(lun, self.files[lun].stat().st_size + _LUN_BYTES // 2)
+
     def keys(self, node):
         """Returns the (LUN, reservation key) pairs of a node's host, which must have them to write."""
         registrations = self.run(f'grep -H "" {_CONFIGFS}/core/*/lun*/pr/res_pr_registered_i_pts')

@@ -1,5 +1,6 @@
 """The emulated hardware: guests, their cables and their clock."""
 import ctypes
+import json
 import os
 import shlex
 import socket
@@ -137,6 +138,9 @@ class Guest:
     def resume(self):
         self._monitor('cont')
 
+    def resize_disk(self, index, size):
+        self._monitor('block_resize', device=f'virtio{index + 1}', size=size)
+
     def run(self, script, seconds=300):
         """Returns the output of a bash script that must succeed."""
         status, output = self.attempt(script, seconds)
@@ -170,10 +174,11 @@ class Guest:
     def _port(self, network):
         return f'{self.name}-{network}'
 
-    def _monitor(self, command):
+    def _monitor(self, command, **arguments):
+        request = json.dumps({'execute': command, 'arguments': arguments})
         with socket.socket(socket.AF_UNIX) as connection, connection.makefile('r') as responses:
             connection.connect(f'\0{self.name}')
-            connection.sendall(b'{"execute": "qmp_capabilities"} {"execute": "%s"}' % command.encode())
+            connection.sendall(b'{"execute": "qmp_capabilities"} ' + request.encode())
             results = (line for line in responses if line.startswith(('{"return"', '{"error"')))
             for result in (next(results), next(results)):
                 require(result.startswith('{"return"'), f'QEMU refused `{command}` for {self}: {result}')

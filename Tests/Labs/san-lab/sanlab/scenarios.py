@@ -205,6 +205,32 @@ def cloned_lun(cluster):
         node.run(f'systemctl start {UNIT}; systemctl start lab-writer', MOUNT_S)
 
 
+@scenario('grow', 'the array enlarges both LUNs; the volume grows online once both hosts have rescanned')
+def grow(cluster):
+    def rescan(node):
+        names = ' '.join(multipath_device(lun).rpartition('/')[2] for lun in (META, DATA))
+        node.run('for path in /sys/block/sd*; do echo 1 > $path/device/rescan; done\n'
+                 f'for name in {names}; do multipathd resize map $name; done')
+
+    leader, follower = cluster.roles()
+    command = f'scoutfs cluster grow {MOUNT_POINT}'
+    with cluster.undisturbed(cluster.nodes):
+        cluster.array.enlarge()
+        cluster.await_writes(cluster.nodes)
+        rescan(leader)
+        status, output = leader.attempt(command)
+        say(output)
+        require(status != 0 and str(follower) in output, f'The command did not ask for a rescan on {follower}.')
+        rescan(follower)
+        output = follower.run(command)
+        require(output.count('96.00 GB') == 2, f'The volume has not grown to both LUNs: {output}')
+
+        # More than the earlier size of the data LUN.
+        file = f'{MOUNT_POINT}/large'
+        follower.run(f'fallocate --length 70G {file}; echo end | dd of={file} bs=1M seek=71679 conv=notrunc,fsync')
+        leader.run(f'tail --bytes 1M {file} | grep --text end > /dev/null; rm {file}; sync {MOUNT_POINT}')
+
+
 @scenario('mapping', 'each kernel stores through a shared mapping, and the other one maps the result')
 def mapping(cluster):
     def on_mapping(node, statement):

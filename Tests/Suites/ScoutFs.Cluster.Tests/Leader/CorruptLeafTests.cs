@@ -43,7 +43,7 @@ internal sealed class CorruptLeafTests
             files.Add((directory, name, await CreateAsync(node.Fs, directory, name, FileMode.Regular)));
         }
 
-        await MergeAsync(node);
+        await FsLeaves.MergeAsync(node);
         ulong middle = files[(count / 2) + 300].Ino;
         ulong seq = (await node.Fs.GetAttributesAsync(middle, None)).Item.MetaSeq;
         var key = leaf == "inodes"
@@ -53,7 +53,7 @@ internal sealed class CorruptLeafTests
         // A change of the leaf's items is waiting for the next merge.
         Assert.That(await SetAsync(middle, 0), Is.EqualTo(FsError.None));
         await node.UnmountAsync();
-        await CorruptAsync(meta, key);
+        await FsLeaves.InvertAsync(meta, key);
 
         for (byte round = 1; round <= 3; round++)
         {
@@ -73,8 +73,8 @@ internal sealed class CorruptLeafTests
 
             _ = files.RemoveAll(file => gone.Contains(file.Ino));
             Assert.That(round > 1 || files.Count >= 0.99 * count, $"{files.Count} files are left.");
-            await MergeAsync(node);
-            await MergeAsync(node);
+            await FsLeaves.MergeAsync(node);
+            await FsLeaves.MergeAsync(node);
             Assert.That(node.Leader.Commit.Stable.Logs.Values.Count(log => log.Rid == LogTrees.CarriedRid) == 1);
             await TestContext.Out.WriteLineAsync($"Round {round}: {files.Count} of {count} files.");
             await node.UnmountAsync();
@@ -83,13 +83,13 @@ internal sealed class CorruptLeafTests
         // As if the fault had been in the path to the disk: nothing that was carried may be lost.
         var target = new MemoryBlockDevice("target", meta.SizeBytes);
         if (leaf == "index end")
-            await CorruptAsync(meta, key);
+            await FsLeaves.InvertAsync(meta, key);
         else
             _ = await VolumeRepair.RunAsync(meta, data, target, new() { Seed = 1, Now = DateTimeOffset.UtcNow }, None);
         meta = leaf == "index end" ? meta : target;
         await MountedFixture.CheckAsync(meta, data);
         node = await TestNode.StartAsync(meta, data, 9);
-        await MergeAsync(node);
+        await FsLeaves.MergeAsync(node);
         Assert.That(node.Leader.Commit.Stable.Logs.Values.Any(log => log.Rid == LogTrees.CarriedRid), Is.False);
         foreach (var (directory, name, ino) in files)
         {
@@ -107,32 +107,4 @@ internal sealed class CorruptLeafTests
 
     private static async Task<ulong> CreateAsync(FileSystem fs, ulong directory, byte[] name, uint mode) =>
         (await fs.CreateAsync(directory, name, mode, 0, default, new Creator(0, 0, fs.Now), None)).Ino;
-
-    // Inverts the leaf, so a second call restores it.
-    private static async Task CorruptAsync(IBlockDevice meta, ItemKey key)
-    {
-        using var volume = await OfflineVolume.OpenAsync(meta, null, 4 << 20, None);
-        using var cursor = new BtreeCursor(volume.Cache);
-        cursor.SetRoot(volume.Super.FsRoot);
-        ulong blkno = await cursor.SeekAsync(key, None) == BtreeStatus.Found
-            ? cursor.LeafBlkno
-            : (await CorruptPath.FindAsync(meta, key, None))!.Blkno;
-        Memory<byte> block = AlignedBuffer.Create(FormatConstants.LargeBlockBytes);
-        _ = await meta.ReadAsync((long)blkno * block.Length, block, None);
-        for (int i = 0; i < block.Length; i++)
-            block.Span[i] ^= 0xff;
-        _ = await meta.WriteAsync((long)blkno * block.Length, block, None);
-    }
-
-    private static async Task MergeAsync(TestNode node)
-    {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(TestSize.Of(60, 600)));
-        node.ForceMerge();
-        do
-        {
-            Assert.That(await node.Mount.Transaction.CommitAsync(None), Is.EqualTo(FsError.None));
-            await Task.Delay(50, timeout.Token);
-        }
-        while (node.Leader.MergeStart.ForceFinalize || !node.Leader.Super.LogMerge.IsEmpty);
-    }
 }

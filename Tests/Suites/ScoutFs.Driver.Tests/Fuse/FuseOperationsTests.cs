@@ -254,29 +254,24 @@ internal sealed class FuseOperationsTests : MountedFixture
     {
         for (int i = 0; i < 40; i++)
             _ = await CreateAsync($"name{i}");
-        var opcode = isPlus ? FuseOpcode.ReadDirPlus : FuseOpcode.ReadDir;
-        var names = new List<string>();
-        ulong offset = 0;
-        while (true)
-        {
-            Assert.That(await AskAsync(opcode, Root, new FuseReadIn { Offset = offset, Length = 900 }), Is.Zero);
-            if (_request.ReplyBytes == 0)
-                break;
-            for (int at = 0; at < _request.ReplyBytes;)
-            {
-                if (isPlus)
-                    at += Unsafe.SizeOf<FuseEntryOut>();
-                var entry = _request.Read<FuseDirent>(at);
-                at += Unsafe.SizeOf<FuseDirent>();
-                names.Add(Encoding.UTF8.GetString(_request.ReplyPayload.Slice(at, (int)entry.NameBytes)));
-                at += ((int)entry.NameBytes + 7) & ~7;
-                offset = entry.NextOffset;
-            }
-        }
-
+        var names = await ListAllAsync(isPlus);
         Assert.That(names, Has.Count.EqualTo(42));
         Assert.That(names, Is.Unique);
         Assert.That(names[..2], Is.EqualTo(new[] { ".", ".." }));
+    }
+
+    [Test]
+    public async Task Listing_WithACorruptLeaf_HasEveryNameOnce()
+    {
+        var (meta, data) = await TestNode.FormatAsync();
+        await FsLeaves.FillAndCorruptAsync(meta, data, 1500);
+        await using var node = await TestNode.StartAsync(meta, data);
+        _operations = new FuseOperations(node.Fs, new() { MountPoint = "/nowhere" }, new FuseNotifier(null), "");
+        var init = new FuseInitIn { Major = 7, Minor = 45, Flags = AllFlags, Flags2 = AllFlags };
+        Assert.That(await AskAsync(FuseOpcode.Init, 0, init), Is.Zero);
+
+        Assert.That(await ListAllAsync(isPlus: true), Has.Count.EqualTo(1502).And.Unique);
+        Assert.That(await AskAsync<byte>(FuseOpcode.Lookup, Root, 0, "750\0"u8), Is.EqualTo(5), "EIO");
     }
 
     // An entry's offset is the position of the next entry, unless the reply ends before that entry.
@@ -417,5 +412,30 @@ internal sealed class FuseOperationsTests : MountedFixture
         await _operations.HandleAsync(request);
         request.End();
         return request.Errno;
+    }
+
+    private async Task<List<string>> ListAllAsync(bool isPlus)
+    {
+        var opcode = isPlus ? FuseOpcode.ReadDirPlus : FuseOpcode.ReadDir;
+        var names = new List<string>();
+        ulong offset = 0;
+        while (true)
+        {
+            Assert.That(await AskAsync(opcode, Root, new FuseReadIn { Offset = offset, Length = 900 }), Is.Zero);
+            if (_request.ReplyBytes == 0)
+                break;
+            for (int at = 0; at < _request.ReplyBytes;)
+            {
+                if (isPlus)
+                    at += Unsafe.SizeOf<FuseEntryOut>();
+                var entry = _request.Read<FuseDirent>(at);
+                at += Unsafe.SizeOf<FuseDirent>();
+                names.Add(Encoding.UTF8.GetString(_request.ReplyPayload.Slice(at, (int)entry.NameBytes)));
+                at += ((int)entry.NameBytes + 7) & ~7;
+                offset = entry.NextOffset;
+            }
+        }
+
+        return names;
     }
 }

@@ -25,13 +25,14 @@ internal sealed class ServedDrive(TestService service, DriveFiles files) : IAsyn
     public DriveFiles Files => files;
 
     /// <summary>Makes and mounts a volume. The seed determines its fsid.</summary>
-    public static async Task<ServedDrive> MountAsync(ulong seed)
+    public static async Task<ServedDrive> MountAsync(ulong seed, Func<IBlockDevice, IBlockDevice, Task>? prepare = null)
     {
         var (meta, data) = (new MemoryBlockDevice("meta", DeviceBytes), new MemoryBlockDevice("data", DeviceBytes));
         var request = new FormatRequest { Slots = [new QuorumSlot(0, 0x7f000001, 4000)], AllowSmall = true };
         var plan = FormatPlan.Create(
             DataVolumeAcl.ApplyTo(request, null), DeviceBytes, DeviceBytes, new Prng(seed), DateTimeOffset.UnixEpoch);
         await Formatter.FormatAsync(meta, data, plan, default);
+        await (prepare?.Invoke(meta, data) ?? Task.CompletedTask);
         var service = await TestService.ListenAsync(volume: (meta, data));
         DriveFiles? files = null;
         await service.MountAsync(data, async fs =>

@@ -1,4 +1,6 @@
 using System;
+using System.Collections.Generic;
+using System.Linq;
 using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
@@ -154,16 +156,12 @@ internal sealed class RepairDevices
         }
     }
 
-    /// <summary>Makes the target unmountable before its blocks are written.</summary>
+    /// <summary>Makes the target unmountable before its blocks are written, keeping a checkpoint if given.</summary>
     /// <exception cref="VolumeException">It is another path to one of the volume's devices, or a node has written to
     /// them. The target is then unchanged.</exception>
-    public async ValueTask ClaimTargetAsync(ulong firstSeq)
+    public async ValueTask ClaimTargetAsync(ulong firstSeq, CheckpointRef checkpoint)
     {
-        _block.Span.Clear();
-        Disk.Ref<BlockHeader>(_block.Span) =
-            HeaderOf(UnfinishedMagic, FormatConstants.SuperBlkno) with { Seq = firstSeq };
-        await WriteAsync(Target!, FormatConstants.SuperBlkno);
-        await FlushAsync(Target!);
+        await MarkTargetAsync(firstSeq, checkpoint);
 
         // Only a write tells an empty device from another path to one whose head is erased. Canceling must not skip
         // the undoing.
@@ -177,6 +175,26 @@ internal sealed class RepairDevices
         _context.Require(error, Target, "write");
         await FlushAsync(Target);
         throw IsUnfinished(metaHead) || IsUnfinished(dataHead) ? OwnDevice() : Changed(isMetaChanged ? Meta : Data);
+    }
+
+    /// <summary>The checkpoint that the target had when it was opened; default if none.</summary>
+    public CheckpointRef TargetCheckpoint => SmallBlocks.Verify(
+        _targetHead.AsSpan(0, SmallBytes), (BlockMagic)UnfinishedMagic, FormatConstants.SuperBlkno, 0).IsFound
+        ? default
+        : Disk.Ref<CheckpointRef>(_targetHead.AsSpan(), Disk.SizeOf<BlockHeader>());
+
+    /// <summary>The super and quorum blocks of both devices of the volume, which any mount changes.</summary>
+    public IEnumerable<byte> Heads => _metaHead.Concat(_dataHead);
+
+    /// <summary>Durably writes the placeholder of the target.</summary>
+    public async ValueTask MarkTargetAsync(ulong firstSeq, CheckpointRef checkpoint)
+    {
+        _block.Span.Clear();
+        Disk.Ref<BlockHeader>(_block.Span) =
+            HeaderOf(UnfinishedMagic, FormatConstants.SuperBlkno) with { Seq = firstSeq };
+        Disk.Ref<CheckpointRef>(_block.Span, Disk.SizeOf<BlockHeader>()) = checkpoint;
+        await WriteAsync(Target!, FormatConstants.SuperBlkno);
+        await FlushAsync(Target!);
     }
 
     /// <summary>Throws if a node has written to the corrupt device since it was opened.</summary>

@@ -6,7 +6,6 @@ using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline.Repair.Rebuild;
 using ScoutFs.Volume.Offline.Repair.Sorting;
 using ScoutFs.Volume.Offline.Repair.Source;
 using ScoutFs.Volume.Offline.Repair.Target;
@@ -18,9 +17,8 @@ namespace ScoutFs.Volume.Offline.Repair;
 /// </summary>
 public static class VolumeRepair
 {
-    // Skipped so that no seq or inode number is used again that only lost blocks knew of.
+    // Skipped so that no seq is used again that only lost blocks knew of.
     private const ulong SkippedSeqs = 1 << 24;
-    private const ulong SkippedInos = 1 << 26;
 
     // A greater seq is corrupt, and would not fit in the uuid.
     private const ulong MaxSeq = 1UL << 55;
@@ -55,28 +53,23 @@ public static class VolumeRepair
         blocks.RequireSpace(TreeWriter.BlocksFor(source.Survey.MinItemBytes));
         ulong seq = Math.Min(Math.Max(source.MaxSeq, devices.TargetSeq), MaxSeq) + SkippedSeqs;
         var super = NewSuper(context, devices, seq - (seq % RepairUuid.SeqUnit));
+        var checkpoints = options.Scratch is null && isWritten
+            ? new RepairCheckpoints(
+                context, devices, scratch, RepairCheckpoints.DigestOf(options, devices, source, damage), super.Seq)
+            : null;
         if (isWritten)
-            await devices.ClaimTargetAsync(super.Seq);
+            await devices.ClaimTargetAsync(super.Seq, checkpoints?.Earlier ?? default);
 
         // A finished target is the volume's device, which another host may mount at any time.
-        if (options.Scratch is null && isWritten)
+        if (checkpoints is not null)
             scratch.MoveTo(target!, blocks.ScratchOffsetOf);
         else
             scratch.OpenDevice();
-        var records = new RebuildRecords(scratch);
-        var salvage = NewSalvage();
-        await salvage.RunAsync();
-
-        // One of the leaves that were taken for current is not, and nothing says which.
-        if (salvage.HasContradiction && source.Search?.FoundLeaves > 0)
-        {
-            records.Dispose();
-            records = new RebuildRecords(scratch);
-            source = await SourceVolume.OpenAsync(context, devices, scratch, adoptsLeaves: false);
-            await NewSalvage().RunAsync();
-        }
-
-        (super, long items) = await RebuildAsync(context, devices, source, damage, records, blocks, super);
+        var steps = new RepairSteps(context, devices, scratch, source, damage);
+        (super, long items) = await steps.RunAsync(super, blocks, checkpoints);
+        source = steps.Source;
+        if (checkpoints is not null)
+            await checkpoints.ForgetAsync();
         await blocks.DiscardScratchAsync();
         blocks.RequireSpace(blocks.UsedBlocks);
         super = await AllocatorWriter.WriteMetaAsync(blocks, super);
@@ -111,7 +104,7 @@ public static class VolumeRepair
             KernelMetaBlocksNeeded = blocks.UsedBlocks + MetaReserve.LinuxFreeBlocksOf(mounts: 1),
             WasScanned = source.Search is not null || source.Survey.IsGuessed,
             AreRootsGuessed = source.Survey.IsGuessed,
-            NewestChange = records.NewestChange,
+            NewestChange = steps.Records.NewestChange,
             FilesByDamage = context.FilesByDamage,
             Gaps = context.Gaps,
             Notes = context.Notes,
@@ -129,15 +122,6 @@ public static class VolumeRepair
         }
 
         return report;
-
-        // Without the current super block, the volume may have had any size.
-        InodeSalvage NewSalvage() => new(
-            context,
-            source,
-            records,
-            super.FormatVersion,
-            damage,
-            source.Survey.IsGuessed ? DataDamage.MaxBlocks : devices.Super.TotalDataBlocks);
     }
 
     /// <summary>Reads a whole metadata device, and lists the volumes of which it has blocks.</summary>
@@ -156,45 +140,6 @@ public static class VolumeRepair
         meta.Header.Fsid == data.Header.Fsid && meta.FormatVersion == data.FormatVersion
         && !RepairUuid.AreEqual(meta.Uuid, data.Uuid)
         && (RepairUuid.IsRepaired(meta.Uuid) || RepairUuid.IsRepaired(data.Uuid));
-
-    private static async ValueTask<(SuperBlock Super, long Items)> RebuildAsync(
-        RepairContext context,
-        RepairDevices devices,
-        SourceVolume source,
-        DataDamage damage,
-        RebuildRecords records,
-        TargetBlocks blocks,
-        SuperBlock super)
-    {
-        var scratch = records.Scratch;
-        var sweep = new DataSweep(context, records);
-        ulong deviceBlocks = (ulong)(devices.Data.SizeBytes / FormatConstants.SmallBlockBytes);
-        await sweep.RunAsync(source, damage, super.TotalDataBlocks, deviceBlocks);
-
-        ulong nextIno = RebuildRecords.IsValidIno(super.NextIno) ? super.NextIno.Value : 0;
-        if (source.Survey.IsGuessed || nextIno <= records.MaxIno)
-            nextIno = NextGroupOf(Math.Max(nextIno, records.MaxIno) + SkippedInos);
-        var names = new NameTree(context, records);
-        using (var byTarget = new RecordSorter(scratch))
-        {
-            await new EntrySalvage(context, records, source.Survey.Gaps, names).RunAsync(byTarget);
-            await names.BuildAsync(byTarget, nextIno);
-        }
-
-        var fsRoot = new TreeWriter(blocks, scratch, super.Seq);
-        var inodes = new InodeWriter(context, records, names, fsRoot, super.Seq, super.FormatVersion)
-        {
-            IsDataUnverified = damage.IsUnverified,
-        };
-        await inodes.RunAsync();
-        super.FsRoot = await fsRoot.FinishAsync();
-        super.SrchRoot = await new SrchWriter(blocks, scratch).WriteAsync(inodes.SrchEntries);
-        super.DataAlloc = await AllocatorWriter.WriteDataAsync(blocks, scratch, sweep.FreeItems, sweep.FreeBlocks);
-        super.TotalDataBlocks = sweep.TotalBlocks;
-        super.InodeCount = (ulong)inodes.Inodes;
-        super.NextIno = names.HasLostAndFound ? NextGroupOf(nextIno) : nextIno;
-        return (super, fsRoot.Items);
-    }
 
     private static void DescribeSource(RepairContext context, RepairDevices devices, SourceVolume source)
     {
@@ -219,8 +164,6 @@ public static class VolumeRepair
             + "written after it was taken, later changes are lost, and files that are not listed may hold the data of "
             + "other files. In that case, repair the original before you mount.");
     }
-
-    private static ulong NextGroupOf(ulong ino) => (ino | (FormatConstants.LockGroupSize - 1)) + 1;
 
     // Everything but the trees and what they determine.
     private static SuperBlock NewSuper(RepairContext context, RepairDevices devices, ulong seq)

@@ -99,6 +99,13 @@ internal sealed class DataSweep(RepairContext context, RebuildRecords records)
         Use(TotalBlocks, TotalBlocks);
     }
 
+    /// <summary>Saves or loads the result of <see cref="RunAsync"/>.</summary>
+    public ValueTask TransferAsync(SavedState state)
+    {
+        (FreeBlocks, TotalBlocks) = (state.Transfer(FreeBlocks), state.Transfer(TotalBlocks));
+        return FreeItems.TransferAsync(state);
+    }
+
     private void AddFreeClaims(BtreeBlock leaf, ulong dataBlocks)
     {
         for (int at = leaf.First(); at != 0 && leaf.Item(at).Key.Zone == KeyZone.FreeByLocation; at = leaf.Next(at))

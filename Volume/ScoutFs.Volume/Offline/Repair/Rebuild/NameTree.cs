@@ -95,6 +95,15 @@ internal sealed class NameTree(RepairContext context, RebuildRecords records)
         return [.. names.SelectMany(static part => part.Prepend((byte)'/'))];
     }
 
+    /// <summary>Saves or loads the result of <see cref="BuildAsync"/>.</summary>
+    public ValueTask TransferAsync(SavedState state)
+    {
+        _detached.UnionWith(state.TransferAll(_detached));
+        _lostAndFoundIno = state.Transfer(_lostAndFoundIno);
+        _lostAndFoundName = state.TransferAll(_lostAndFoundName);
+        return _parents.TransferAsync(state);
+    }
+
     private static ulong ParentOf(ReadOnlySpan<byte> record) => record.IsEmpty ? 0 : Disk.Ref<ulong>(record);
 
     private static byte[] NameOfNameless(ulong ino) =>

@@ -1,4 +1,5 @@
 using System;
+using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Repair.Sorting;
 
@@ -57,6 +58,9 @@ internal sealed class RebuildRecords(ScratchSpace scratch) : IDisposable
     /// <summary>The latest ctime that was seen.</summary>
     public DateTimeOffset? NewestChange { get; set; }
 
+    private RecordSorter[] Sorters =>
+        [Inodes, InventedDirectories, Facts, Attached, EntryItems, Links, Claims, Extents, Indexes];
+
     /// <summary>Whether an inode can have a number. Greater ones would leave no numbers for new inodes.</summary>
     public static bool IsValidIno(ulong ino) => ino is > 0 and < 1UL << 62;
 
@@ -64,9 +68,17 @@ internal sealed class RebuildRecords(ScratchSpace scratch) : IDisposable
     public void See(ulong ino) => MaxIno = Math.Max(MaxIno, ino);
 
     /// <summary>Gives back the scratch space of all sorters.</summary>
-    public void Dispose() => Array.ForEach(
-        [Inodes, InventedDirectories, Facts, Attached, EntryItems, Links, Claims, Extents, Indexes],
-        static sorter => sorter.Dispose());
+    public void Dispose() => Array.ForEach(Sorters, static sorter => sorter.Dispose());
+
+    /// <summary>Saves or loads everything.</summary>
+    public async ValueTask TransferAsync(SavedState state)
+    {
+        MaxIno = state.Transfer(MaxIno);
+        long newestSec = state.Transfer(NewestChange?.ToUnixTimeSeconds() ?? 0);
+        NewestChange = newestSec > 0 ? DateTimeOffset.FromUnixTimeSeconds(newestSec) : null;
+        foreach (var sorter in Sorters)
+            await sorter.TransferAsync(state);
+    }
 
     /// <summary>Adds a fact about an inode.</summary>
     public void AddFact(ulong ino, in InodeFact fact) => Facts.AddStruct(new ItemKey(KeyZone.Fs, ino, FactType), fact);

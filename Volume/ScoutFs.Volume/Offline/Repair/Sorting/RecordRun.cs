@@ -13,7 +13,7 @@ internal sealed class RecordRun(ScratchSpace scratch)
     /// <summary>The offset of a chunk's first record.</summary>
     public const int FirstOffset = ScratchSpace.ChecksumBytes + sizeof(int);
 
-    private readonly List<int> _slots = [];
+    private List<int> _slots = [];
     private Memory<byte> _chunk;
     private int _end = FirstOffset;
 
@@ -47,6 +47,14 @@ internal sealed class RecordRun(ScratchSpace scratch)
         _slots.Add(await scratch.WriteAsync(_chunk));
         scratch.Return(_chunk);
         (_chunk, _end) = (default, FirstOffset);
+    }
+
+    /// <summary>Saves or loads a run that is flushed.</summary>
+    public async ValueTask TransferAsync(SavedState state)
+    {
+        for (int i = 0; i < _slots.Count; i++)
+            state.Slots.Add(_slots[i] = await scratch.PinAsync(_slots[i]));
+        _slots = [.. state.TransferAll(_slots)];
     }
 
     /// <summary>Gives back all chunks.</summary>

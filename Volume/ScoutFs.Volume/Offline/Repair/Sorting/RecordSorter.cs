@@ -62,6 +62,21 @@ internal sealed class RecordSorter(ScratchSpace scratch) : IDisposable
         return _runs;
     }
 
+    /// <summary>Saves the records, or loads them into an empty sorter. More may be added afterward.</summary>
+    public async ValueTask TransferAsync(SavedState state)
+    {
+        // A later merge could not reuse the space of its pinned inputs.
+        _ = await FinishAsync();
+        _lastSpilled = new SortKey(ItemKey.Max, 0);
+        Count = state.Transfer(Count);
+        for (int i = 0, count = state.Transfer(_runs.Count); i < count; i++)
+        {
+            if (!state.IsSaving)
+                _runs.Add(new RecordRun(scratch));
+            await _runs[i].TransferAsync(state);
+        }
+    }
+
     /// <summary>Gives back the scratch space.</summary>
     public void Dispose()
     {

@@ -12,7 +12,7 @@ internal sealed class RecordTable(ScratchSpace scratch)
     private const int CachedChunks = 64;
 
     private readonly RecordRun _run = new(scratch);
-    private readonly List<ItemKey> _firstKeys = [];
+    private List<ItemKey> _firstKeys = [];
     private readonly (int Index, Memory<byte> Chunk)[] _cache = new (int, Memory<byte>)[CachedChunks];
 
     /// <summary>Appends a record whose key is greater than all before.</summary>
@@ -29,6 +29,13 @@ internal sealed class RecordTable(ScratchSpace scratch)
     {
         await _run.FlushAsync();
         return await RecordReader.OpenAsync(scratch, new List<RecordRun> { _run });
+    }
+
+    /// <summary>Saves or loads a table that is finished or empty.</summary>
+    public ValueTask TransferAsync(SavedState state)
+    {
+        _firstKeys = [.. state.TransferAll(_firstKeys)];
+        return _run.TransferAsync(state);
     }
 
     /// <summary>Finds a record.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections;
 using System.Collections.Generic;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
@@ -31,6 +32,10 @@ internal sealed class ScratchSpace
     private readonly Stack<int> _freeOnDevice = new();
     private readonly Stack<Memory<byte>> _buffers = new();
     private readonly Stack<SortKey[]> _keyArrays = new();
+
+    // The chunks that a checkpoint needs, and those of them that nothing else does.
+    private readonly BitArray _pinned = new(0);
+    private readonly Stack<int> _freeAfterCheckpoint = new();
     private IBlockDevice? _device;
     private Func<long, long>? _offsetOf;
 
@@ -110,6 +115,49 @@ internal sealed class ScratchSpace
             return slot;
         }
 
+        return await WriteToDeviceAsync(chunk);
+    }
+
+    /// <summary>Keeps a chunk on the device, even if it is freed, until <see cref="OnCheckpoint"/>.</summary>
+    /// <returns>Its new slot.</returns>
+    public async ValueTask<int> PinAsync(int slot)
+    {
+        if (slot < _memorySlots)
+        {
+            _freeInMemory.Push(slot);
+            slot = await WriteToDeviceAsync(_inMemory[slot]);
+        }
+
+        _pinned.Length = Math.Max(_pinned.Length, _memorySlots + DeviceChunks);
+        _pinned[slot] = true;
+        return slot;
+    }
+
+    /// <summary>Frees the chunks that only the previous checkpoint needed.</summary>
+    public void OnCheckpoint()
+    {
+        while (_freeAfterCheckpoint.TryPop(out int slot))
+        {
+            _pinned[slot] = false;
+            _freeOnDevice.Push(slot);
+        }
+    }
+
+    /// <summary>Takes over the pinned chunks of an earlier run, right after <see cref="MoveTo"/>.</summary>
+    public void Adopt(IEnumerable<int> slots, int deviceChunks)
+    {
+        (DeviceChunks, _pinned.Length) = (deviceChunks, _memorySlots + deviceChunks);
+        foreach (int slot in slots)
+            _pinned[slot] = true;
+        for (int slot = _pinned.Length - 1; slot >= _memorySlots; slot--)
+        {
+            if (!_pinned[slot])
+                _freeOnDevice.Push(slot);
+        }
+    }
+
+    private async ValueTask<int> WriteToDeviceAsync(Memory<byte> chunk)
+    {
         OpenDevice();
         if (_device is null)
         {
@@ -117,7 +165,7 @@ internal sealed class ScratchSpace
                 FsError.NoSpace, "The metadata does not fit in memory. Give the repair scratch space or more memory.");
         }
 
-        if (!_freeOnDevice.TryPop(out slot))
+        if (!_freeOnDevice.TryPop(out int slot))
             slot = checked(_memorySlots + DeviceChunks++);
         Disk.Ref<Le32>(chunk.Span) = ChecksumOf(chunk.Span, slot);
         _context.Require(
@@ -142,7 +190,9 @@ internal sealed class ScratchSpace
     }
 
     /// <summary>Makes a slot available again.</summary>
-    public void Free(int slot) => (slot < _memorySlots ? _freeInMemory : _freeOnDevice).Push(slot);
+    public void Free(int slot) => (slot < _memorySlots ? _freeInMemory
+        : slot < _pinned.Length && _pinned[slot] ? _freeAfterCheckpoint
+        : _freeOnDevice).Push(slot);
 
     private static uint ChecksumOf(ReadOnlySpan<byte> chunk, int slot) =>
         Crc32C.Compute(chunk[ChecksumBytes..]) ^ (uint)slot;

@@ -59,6 +59,9 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
     /// <summary>The fsid of another volume of which a valid block was met; null if none was.</summary>
     public ulong? OtherFsid { get; private set; }
 
+    /// <summary>A digest of the valid blocks that were read, whatever their order.</summary>
+    public ulong Digest { get; private set; }
+
     /// <summary>Whether a block that was lost has turned up at another location.</summary>
     public bool HasFoundMissing => _missing.Any(_misplaced.ContainsKey);
 
@@ -189,6 +192,8 @@ internal sealed class SourceBlocks(RepairContext context, IBlockDevice device, u
 
         if (header.Blkno != location && _misplaced.Count < MaxMisplaced)
             _ = _misplaced.TryAdd((header.Blkno, header.Seq), location);
+        var identity = new UInt128(location, ((ulong)state << 32) | header.Crc.Value);
+        Digest += Fnv1a.Hash64(Disk.Bytes(in identity));
         return state;
     }
 }
