@@ -1,7 +1,6 @@
 using System;
 using System.IO;
 using System.Security.Cryptography;
-using System.Text;
 using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;

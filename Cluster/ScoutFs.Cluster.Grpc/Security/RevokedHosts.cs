@@ -7,7 +7,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;

@@ -8,7 +8,6 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Nodes;
-using ScoutFs.Cluster.Sessions;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;

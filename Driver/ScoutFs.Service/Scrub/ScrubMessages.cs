@@ -1,6 +1,5 @@
 using System;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Volume.Offline.Check;
 
 namespace ScoutFs.Service.Scrub;
 

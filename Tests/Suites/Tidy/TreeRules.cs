@@ -50,6 +50,7 @@ public static class TreeRules
         ["Mounts"] = "mounted volumes of this machine",
         ["Archive"] = "files of a mount as archive agents see them",
         ["Clusters"] = "nodes of a volume",
+        ["Support"] = "the state of this host, for a bug report",
         ["SelfTest"] = "a mounted volume as applications see it",
         ["Setup"] = "the machine, for installers",
         ["Bridge"] = "all of it, for cmdlets",

@@ -214,6 +214,82 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Add-ScoutFsVoter</command:name>
+      <maml:description>
+        <maml:para>Adds a quorum slot while the cluster runs.</maml:para>
+      </maml:description>
+      <command:verb>Add</command:verb>
+      <command:noun>ScoutFsVoter</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Adds a quorum slot while the cluster runs.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Add-ScoutFsVoter</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Address</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Address</maml:name>
+        <maml:description>
+          <maml:para>IPv4 address of the slot, optionally with :PORT.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Then run Join-ScoutFsCluster on that host</maml:title>
+        <dev:code>Add-ScoutFsVoter 10.0.0.4</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Approve-ScoutFsFile</command:name>
       <maml:description>
         <maml:para>Accepts files that a repair has marked as damaged, as they are.</maml:para>
@@ -853,6 +929,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Expand-ScoutFsVolume</command:name>
+      <maml:description>
+        <maml:para>Grows a volume into its enlarged devices, if every node sees their new sizes.</maml:para>
+      </maml:description>
+      <command:verb>Expand</command:verb>
+      <command:noun>ScoutFsVolume</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Grows a volume into its enlarged devices, if every node sees their new sizes.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Expand-ScoutFsVolume</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>MetaSize</maml:name>
+          <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DataSize</maml:name>
+          <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DataSize</maml:name>
+        <maml:description>
+          <maml:para>New size of the data device, in bytes.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">UInt64</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>MetaSize</maml:name>
+        <maml:description>
+          <maml:para>New size of the metadata device, in bytes.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">UInt64</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Use all of both disks</maml:title>
+        <dev:code>Expand-ScoutFsVolume</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Export-ScoutFsDiagnostic</command:name>
       <maml:description>
         <maml:para>Writes diagnostics of a mounted volume to a JSON file: state, options, unresponsive nodes, space, allocators and all counters.</maml:para>
@@ -1093,6 +1256,71 @@
       <command:example>
         <maml:title>Example 1: Save the rules before changing them</maml:title>
         <dev:code>Export-ScoutFsQuotaRule rules.txt</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Export-ScoutFsSupportBundle</command:name>
+      <maml:description>
+        <maml:para>Collects this host's status, versions, configuration, logs and disk state in one file.</maml:para>
+      </maml:description>
+      <command:verb>Export</command:verb>
+      <command:noun>ScoutFsSupportBundle</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Collects this host's status, versions, configuration, logs and disk state in one file.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Export-ScoutFsSupportBundle</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>ZIP file to create; it must not exist.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.IO.FileInfo</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: In an elevated session, on each host</maml:title>
+        <dev:code>Export-ScoutFsSupportBundle node1.zip</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -4577,6 +4805,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Move-ScoutFsVoter</command:name>
+      <maml:description>
+        <maml:para>Gives a quorum slot another address while the cluster runs.</maml:para>
+      </maml:description>
+      <command:verb>Move</command:verb>
+      <command:noun>ScoutFsVoter</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Gives a quorum slot another address while the cluster runs.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Move-ScoutFsVoter</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Address</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>To</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Address</maml:name>
+        <maml:description>
+          <maml:para>IPv4 address of the slot, optionally with :PORT.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>To</maml:name>
+        <maml:description>
+          <maml:para>Its new address, optionally with :PORT.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: After the host at 10.0.0.3 has unmounted</maml:title>
+        <dev:code>Move-ScoutFsVoter 10.0.0.3 10.0.0.4</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>New-ScoutFsAuthority</command:name>
       <maml:description>
         <maml:para>Creates the certificate authority (CA) of a volume, which signs its node certificates.</maml:para>
@@ -5132,6 +5447,82 @@
       <command:example>
         <maml:title>Example 1: All rules of a priority</maml:title>
         <dev:code>Get-ScoutFsQuotaRule | Where-Object Priority -eq 7 | Remove-ScoutFsQuotaRule</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Remove-ScoutFsVoter</command:name>
+      <maml:description>
+        <maml:para>Removes a quorum slot while the cluster runs.</maml:para>
+      </maml:description>
+      <command:verb>Remove</command:verb>
+      <command:noun>ScoutFsVoter</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Removes a quorum slot while the cluster runs.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsVoter</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Address</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Address</maml:name>
+        <maml:description>
+          <maml:para>IPv4 address of the slot, optionally with :PORT.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: After that host has unmounted</maml:title>
+        <dev:code>Remove-ScoutFsVoter 10.0.0.4</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -5760,6 +6151,232 @@
       <command:example>
         <maml:title>Example 1: Continue at half of the full speed</maml:title>
         <dev:code>Resume-ScoutFsScrub -Volume S: -LoadPercent 50</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Resume-ScoutFsVolume</command:name>
+      <maml:description>
+        <maml:para>Ends a freeze.</maml:para>
+      </maml:description>
+      <command:verb>Resume</command:verb>
+      <command:noun>ScoutFsVolume</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Ends a freeze.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Resume-ScoutFsVolume</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Fail unless the freeze has lasted until now</maml:title>
+        <dev:code>Resume-ScoutFsVolume -ErrorAction Stop</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Revoke-ScoutFsCertificate</command:name>
+      <maml:description>
+        <maml:para>Makes all nodes refuse the certificates of one host.</maml:para>
+      </maml:description>
+      <command:verb>Revoke</command:verb>
+      <command:noun>ScoutFsCertificate</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Makes all nodes refuse the certificates of one host.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Revoke-ScoutFsCertificate</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Name</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Undo</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>Name in the host's certificate.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Undo</maml:name>
+        <maml:description>
+          <maml:para>Admit the host again.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: After that host has unmounted</maml:title>
+        <dev:code>Revoke-ScoutFsCertificate node4</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Set-ScoutFsFenceMethod</command:name>
+      <maml:description>
+        <maml:para>Changes the fence method on all nodes.</maml:para>
+      </maml:description>
+      <command:verb>Set</command:verb>
+      <command:noun>ScoutFsFenceMethod</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Changes the fence method on all nodes.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Set-ScoutFsFenceMethod</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Method</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Method</maml:name>
+        <maml:description>
+          <maml:para>The new method: confirm, program or redfish.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: After installing redfish.json on every host</maml:title>
+        <dev:code>Set-ScoutFsFenceMethod redfish</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -6814,6 +7431,82 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Suspend-ScoutFsVolume</command:name>
+      <maml:description>
+        <maml:para>Commits on all nodes and holds further changes, for a snapshot of both disks.</maml:para>
+      </maml:description>
+      <command:verb>Suspend</command:verb>
+      <command:noun>ScoutFsVolume</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Commits on all nodes and holds further changes, for a snapshot of both disks.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Suspend-ScoutFsVolume</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>TimeoutSec</maml:name>
+          <command:parameterValue required="true">Int32</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>TimeoutSec</maml:name>
+        <maml:description>
+          <maml:para>Seconds after which the volume thaws by itself. Default: 60.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">Int32</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Then take the snapshots, and run Resume-ScoutFsVolume</maml:title>
+        <dev:code>Suspend-ScoutFsVolume</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Test-ScoutFsCluster</command:name>
       <maml:description>
         <maml:para>Checks whether this host can join the cluster of a volume.</maml:para>
@@ -6998,6 +7691,71 @@
       <command:example>
         <maml:title>Example 2: List the findings for a mounted volume</maml:title>
         <dev:code>(Get-ScoutFsVolume S: | Test-ScoutFsVolume).Findings</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Update-ScoutFsCertificate</command:name>
+      <maml:description>
+        <maml:para>Renews the certificates of all mounted nodes.</maml:para>
+      </maml:description>
+      <command:verb>Update</command:verb>
+      <command:noun>ScoutFsCertificate</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Renews the certificates of all mounted nodes.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Update-ScoutFsCertificate</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.String</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Check that automatic renewal will work</maml:title>
+        <dev:code>Update-ScoutFsCertificate -WhatIf</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

@@ -247,11 +247,11 @@ internal static class PlantedFaults
                 Merge,
                 """
                         if (!isFound)
-                            return await FinishAsync(transaction, status);
+                            return _carried.HasOverflowed
                 """,
                 """
                         if (!isFound || PLANTED)
-                            return await FinishAsync(transaction, status);
+                            return _carried.HasOverflowed
                 """)),
         new(
             "H-23",

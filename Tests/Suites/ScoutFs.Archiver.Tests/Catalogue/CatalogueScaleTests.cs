@@ -59,7 +59,7 @@ internal sealed class CatalogueScaleTests
 
     // Applies the merge policy to the sizes of runs. A merge reads, writes and reads back each byte. The files change
     // at random, so only a merge of all runs drops lines.
-    private static long MergedBytesPerDay(IReadOnlyList<long> sizes)
+    private static long MergedBytesPerDay(List<long> sizes)
     {
         const int Days = 40_000, BatchesOfDay = 8;
         const long BytesOfDay = 2 * 1000 * BytesOfFile;

@@ -9,7 +9,6 @@ using ScoutFs.Cluster.Sessions;
 using ScoutFs.Cluster.Tests.Clusters;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Changes;

@@ -5,18 +5,14 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Leader;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Offline.Repair;
 using ScoutFs.Volume.Primitives;
-using ScoutFs.Volume.Scrub;
 
 namespace ScoutFs.Cluster.Tests.Leader;
 

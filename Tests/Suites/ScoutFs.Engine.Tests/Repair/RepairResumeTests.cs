@@ -50,7 +50,7 @@ public sealed class RepairResumeTests
         foreach (string phase in new[] { "checking names", "resuming the interrupted repair", "writing indexes" })
             await InterruptAsync(volume, target, phase);
 
-        var run = await FinishAsync(volume, target, Options);
+        var run = await FinishAsync(volume, target, Options, interruptions: 3);
 
         Assert.That(run.Phases.Intersect(Steps[..^1]), Is.Empty);
     }
@@ -81,10 +81,13 @@ public sealed class RepairResumeTests
             new RepairRun { Target = target, CancelledPhase = phase }.RunAsync(volume.Meta, volume.Data, Options));
 
     private static async Task<RepairRun> FinishAsync(
-        VolumeEditor volume, MemoryBlockDevice target, RepairOptions options)
+        VolumeEditor volume, MemoryBlockDevice target, RepairOptions options, int interruptions = 1)
     {
-        var copy = volume.Fork();
-        var expected = await new RepairRun().RunAsync(copy.Meta, copy.Data, options);
+        // Each attempt raises the seq that changed inodes get. These end before their first checkpoint.
+        var (copy, expected) = (volume.Fork(), new RepairRun());
+        for (int i = 0; i < interruptions; i++)
+            await InterruptAsync(copy, expected.Target, Steps[0]);
+        _ = await expected.RunAsync(copy.Meta, copy.Data, options);
         var run = await new RepairRun { Target = target }.RunAsync(volume.Meta, volume.Data, options);
         Assert.That(run.Lines, Is.Not.Empty.And.EqualTo(expected.Lines));
         Assert.That(run.Report.Notes, Is.EquivalentTo(expected.Report.Notes));

@@ -1,3 +1,4 @@
+using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Security;
 
 namespace ScoutFs.Service.Tests.Network;
