@@ -112,7 +112,16 @@ internal sealed class ModuleTests
                 // These are for a volume that nobody has mounted.
                 if (cmdlet.Noun == "ScoutFsIdMap" || cmdlet.Name == "Repair-ScoutFsVolume")
                     here = here.Replace("$meta $data", "$idleMeta $idleData", StringComparison.Ordinal);
-                _ = _shell.Run($"& {{ $WhatIfPreference = {isTried}; {here} }}");
+                string script = $"& {{ $WhatIfPreference = {isTried}; {here} }}";
+
+                // These ask the node even with -WhatIf, and it is neither in a cluster nor frozen.
+                if (cmdlet.Noun is "ScoutFsVoter" or "ScoutFsFenceMethod"
+                    || cmdlet.Name is "Update-ScoutFsCertificate" or "Revoke-ScoutFsCertificate")
+                    Assert.That(_shell.RunFailing(script).ToString(), Does.Contain("without -o cluster"));
+                else if (cmdlet.Name == "Resume-ScoutFsVolume")
+                    _ = _shell.Run($"Suspend-ScoutFsVolume; {script}; Resume-ScoutFsVolume");
+                else
+                    _ = _shell.Run(script);
             }
         }
     }
