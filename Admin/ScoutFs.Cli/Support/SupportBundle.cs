@@ -88,7 +88,7 @@ internal sealed partial class SupportBundle : IDisposable
     }
 
     [GeneratedRegex(
-        """((?:pass(?:word|wd)?|secret\w*|token|access_?key\w*)(?:"\s*:\s*|"? *[:=] *)"""
+        """((?:pass(?:word|wd)?|secret\w*|token|access_?key\w*)(?:"\s*:\s*(?=")| *[:=] *)"""
         + """|(?<!\S)(?:--password|--token|--user|-p|-u) +|\b(?:Bearer|Basic) +)"""
         + """(?:"(?:[^"\\\n]|\\.)*"|\S+)""",
         RegexOptions.IgnoreCase)]

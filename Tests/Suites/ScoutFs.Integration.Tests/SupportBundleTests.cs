@@ -14,4 +14,7 @@ internal sealed class SupportBundleTests
     [TestCase("Authorization: Bearer hunter2 kept")]
     public void Redact_ASecret_RemovesOnlyThat(string text) =>
         Assert.That(SupportBundle.Redact(text), Does.Not.Contain("hunter2").And.Contain("kept"));
+
+    [TestCase("""{"pass":5,"token":0,"other":1}""")]
+    public void Redact_Counters_KeepsThem(string text) => Assert.That(SupportBundle.Redact(text), Is.EqualTo(text));
 }
