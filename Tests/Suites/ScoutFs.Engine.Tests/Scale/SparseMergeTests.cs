@@ -93,7 +93,7 @@ public sealed class SparseMergeTests
                 }
             }));
             Assert.That(leader.Mount.Counters[Counter.BtreeStaleRead], Is.Positive, "the leader read a corrupt leaf");
-            Assert.That(leader.Mount.Counters[Counter.LogMergeComplete], Is.Zero);
+            Assert.That(leader.Mount.Counters[Counter.LogMergeComplete], Is.Positive, "the merge has ended");
         });
     }
 
