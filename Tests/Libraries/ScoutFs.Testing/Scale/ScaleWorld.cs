@@ -182,9 +182,9 @@ public sealed class ScaleWorld : IFencing
             long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
             RunAsync(() =>
             {
-                // Only lease renewals read several quorum blocks at once. They follow the clock, not an operation.
-                const long quorumBytes = (long)FormatConstants.QuorumBlkno * FormatConstants.SmallBlockBytes;
-                if (Inner == world._meta && offsetBytes == quorumBytes
+                // Only lease renewals read on past the superblock. They follow the clock, not an operation.
+                const long superBytes = (long)FormatConstants.SuperBlkno * FormatConstants.SmallBlockBytes;
+                if (Inner == world._meta && offsetBytes == superBytes
                     && buffer.Length > FormatConstants.SmallBlockBytes)
                 {
                     world._renewalBytes += buffer.Length;
