@@ -68,27 +68,27 @@ internal sealed class ContentsArchive
     /// <summary>Copies a file, all of which must be online.</summary>
     /// <param name="fsid">The volume's number.</param>
     /// <param name="inode">The file's current state.</param>
-    /// <param name="copied">Receives the number of bytes copied by each step.</param>
+    /// <param name="progress">Is notified of the steps.</param>
     /// <param name="cancellationToken">Cancels the copy, leaving no partial object.</param>
     /// <returns>Null if the file was changed or deleted during the copy. A changed file is in the change feed
     /// again.</returns>
     public Task<CopyRecord?> CopyAsync(
-        ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) =>
-        CopyAsync(fsid, inode, bad: null, copied, cancellationToken);
+        ulong fsid, InodeState inode, CopyProgress? progress, CancellationToken cancellationToken) =>
+        CopyAsync(fsid, inode, bad: null, progress, cancellationToken);
 
     /// <summary>Copies a file while it is being written. The copy may be a mix of versions, so it is for the catalogue
     /// only: no tag may name it.</summary>
     /// <returns>Null when the file was truncated or deleted meanwhile.</returns>
     public Task<CopyRecord?> CopyBusyAsync(
-        ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) => WriteAsync(
+        ulong fsid, InodeState inode, CopyProgress? progress, CancellationToken cancellationToken) => WriteAsync(
         ArchiveKeys.NewBusyContents(fsid, inode.Ino, inode.DataVersion),
-        key => WriteOnceAsync(key, inode, version: null, bad: null, copied, cancellationToken));
+        key => WriteOnceAsync(key, inode, version: null, bad: null, progress, cancellationToken));
 
     private Task<CopyRecord?> CopyAsync(
-        ulong fsid, InodeState inode, CopyRecord? bad, Action<int>? copied, CancellationToken cancellationToken) =>
+        ulong fsid, InodeState inode, CopyRecord? bad, CopyProgress? progress, CancellationToken cancellationToken) =>
         WriteAsync(
             ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion),
-            key => WriteOnceAsync(key, inode, inode.DataVersion, bad, copied, cancellationToken));
+            key => WriteOnceAsync(key, inode, inode.DataVersion, bad, progress, cancellationToken));
 
     // Other bytes under the key may be a good copy that a record names, so they stay.
     private static async Task<T> WriteAsync<T>(string key, Func<string, Task<T>> write)
@@ -108,7 +108,7 @@ internal sealed class ContentsArchive
         InodeState inode,
         ulong? version,
         CopyRecord? bad,
-        Action<int>? copied,
+        CopyProgress? progress,
         CancellationToken cancellationToken)
     {
         var places = await PlanAsync(inode, cancellationToken);
@@ -132,7 +132,7 @@ internal sealed class ContentsArchive
                     stored -= skipped;
                     if (skipped < bytes.Length)
                         await writer.WriteAsync(bytes[skipped..], cancellationToken);
-                    copied?.Invoke(bytes.Length);
+                    progress?.Copied(bytes.Length);
                 });
             var copy = new CopyRecord
             {
@@ -145,7 +145,7 @@ internal sealed class ContentsArchive
             };
             if (copy.IsMapped)
                 copy = copy with { MapSha256 = ContentsPiece.HashOfMap(pieces) };
-            await PublishAsync(writer, copy, pieces, isRepair: copy == bad, cancellationToken);
+            await PublishAsync(writer, copy, pieces, isRepair: copy == bad, progress, cancellationToken);
             return copy;
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
@@ -161,6 +161,7 @@ internal sealed class ContentsArchive
         CopyRecord copy,
         IReadOnlyList<ContentsPiece> pieces,
         bool isRepair,
+        CopyProgress? progress,
         CancellationToken cancellationToken)
     {
         bool isCompared = false;
@@ -174,6 +175,8 @@ internal sealed class ContentsArchive
         {
             throw new StoreException($"{copy.Key} in {_store.Name} exists, with other data.") { IsConflict = true };
         }
+
+        progress?.Uploaded();
 
         // Data that was just compared is not read a second time.
         if (isCompared && copy.MapSha256 is not null)
@@ -242,7 +245,7 @@ internal sealed class ContentsArchive
                     sources.ReadAsync(ino, source, from => from.ReadPieceAsync(source, piece, buffer, end), end),
                 (piece, buffer) => writer.WriteAsync(buffer[..(int)piece.Length], cancellationToken).AsTask(),
                 cancellationToken);
-            await PublishAsync(writer, copy, pieces, isRepair: false, cancellationToken);
+            await PublishAsync(writer, copy, pieces, isRepair: false, progress: null, cancellationToken);
             return copy;
         });
     }

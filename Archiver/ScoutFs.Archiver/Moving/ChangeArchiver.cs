@@ -90,6 +90,9 @@ internal sealed class ChangeArchiver
     /// <summary>Offers files with objects of their own to other movers; null: this one copies all.</summary>
     public SharedCopies? Sharing { get; init; }
 
+    /// <summary>Called when a batch has uploaded its data, which is then read back and recorded.</summary>
+    public Action? Uploaded { get; init; }
+
     /// <summary>Interlocked: the offline blocks of the files that a mover's instances are recalling.</summary>
     public StrongBox<long> ReservedBlocks { get; init; } = new();
 
@@ -414,20 +417,21 @@ internal sealed class ChangeArchiver
         ulong durableAt = 0;
         if (Divide(batch, slow) is { Count: > 0 } slices)
         {
-            await ArchiveWithFastAsync([]);
+            await ArchiveWithFastAsync([], null);
             await Sharing!.ShareAsync(slices, cancellation);
             var offered = slices.SelectMany(files => files).Select(file => file.Ino).ToHashSet();
             var now = await _volume.DescribeEachAsync(offered, batch.Fail, cancellation);
             slow = [.. slow.Where(file => !offered.Contains(file.Inode.Ino)), .. now.Where(batch.IsUnchanged)];
         }
 
-        foreach (var group in slow.Chunk(BatchInodes).DefaultIfEmpty([]))
-            await ArchiveWithFastAsync(group);
+        var groups = slow.Chunk(BatchInodes).DefaultIfEmpty([]).ToList();
+        foreach (var group in groups)
+            await ArchiveWithFastAsync(group, group == groups[^1] ? Uploaded : null);
         return durableAt;
 
-        async Task ArchiveWithFastAsync(InodeDescription[] files)
+        async Task ArchiveWithFastAsync(InodeDescription[] files, Action? uploaded)
         {
-            ulong seq = await ArchiveGroupAsync(fsid, [.. fast, .. files], packed, batch, cancellation);
+            ulong seq = await ArchiveGroupAsync(fsid, [.. fast, .. files], packed, batch, uploaded, cancellation);
             (durableAt, fast) = (Math.Max(durableAt, seq), []);
         }
     }
@@ -510,24 +514,43 @@ internal sealed class ChangeArchiver
         InodeDescription[] files,
         IReadOnlyDictionary<ulong, CopyRecord> packed,
         Batch batch,
+        Action? allUploaded,
         CancellationToken cancellation)
     {
         var (busy, fail) = (batch.Busy, batch.Fail);
         var mutex = new Lock();
         var records = new List<InodeRecord>(files.Length);
         var tags = new List<TagChange>(files.Length);
-        var options = new ParallelOptions
+        await UploadPipeline.RunAsync(
+            files.ToAsyncEnumerable(), _settings.ParallelCount, ArchiveOneAsync, allUploaded, cancellation);
+        if (busy is not null && records.Count > 0)
+            await busy.Mark(cancellation);
+        await AddDirectoriesAsync(records, cancellation);
+        await RecordAsync(fsid, records, cancellation);
+        if (tags.Count == 0)
+            return 0;
+        foreach (var (ino, exception) in await _volume.SetTagsAsync(tags, cancellation))
         {
-            MaxDegreeOfParallelism = _settings.ParallelCount,
-            CancellationToken = cancellation,
-        };
-        await Parallel.ForEachAsync(files, options, async (file, cancellationToken) =>
+            // Files deleted in the meantime are left for cleaning to detect.
+            if (exception.Fault == VolumeFault.Lost)
+                throw exception;
+            if (exception.Fault == VolumeFault.Refused)
+                await fail(ino, exception);
+        }
+
+        // Its seq is that of the transaction which is open after all tags were written.
+        var last = await _volume.FindInodeAsync(tags[^1].Ino, cancellation);
+        return last?.MetaSeq ?? (await _volume.GetSpaceAsync(cancellation)).CommittedSeq + 1;
+
+        async Task ArchiveOneAsync(InodeDescription file, Action uploaded, CancellationToken cancellationToken)
         {
             try
             {
                 var member = packed.GetValueOrDefault(file.Inode.Ino);
-                if (await StoreRetry.OnceAsync(() => ArchiveInodeAsync(fsid, file, member, busy, cancellationToken))
-                    is not var (record, tag))
+                var progress = new CopyProgress(_report.Copy, uploaded);
+                var result = await StoreRetry.OnceAsync(
+                    () => ArchiveInodeAsync(fsid, file, member, busy, progress, cancellationToken));
+                if (result is not var (record, tag))
                     return;
                 lock (mutex)
                 {
@@ -553,25 +576,7 @@ internal sealed class ChangeArchiver
                 await _store.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
                 await fail(file.Inode.Ino, exception);
             }
-        });
-        if (busy is not null && records.Count > 0)
-            await busy.Mark(cancellation);
-        await AddDirectoriesAsync(records, cancellation);
-        await RecordAsync(fsid, records, cancellation);
-        if (tags.Count == 0)
-            return 0;
-        foreach (var (ino, exception) in await _volume.SetTagsAsync(tags, cancellation))
-        {
-            // Files deleted in the meantime are left for cleaning to detect.
-            if (exception.Fault == VolumeFault.Lost)
-                throw exception;
-            if (exception.Fault == VolumeFault.Refused)
-                await fail(ino, exception);
         }
-
-        // Its seq is that of the transaction which is open after all tags were written.
-        var last = await _volume.FindInodeAsync(tags[^1].Ino, cancellation);
-        return last?.MetaSeq ?? (await _volume.GetSpaceAsync(cancellation)).CommittedSeq + 1;
     }
 
     private async Task ReportAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
@@ -610,7 +615,12 @@ internal sealed class ChangeArchiver
 
     // Null: the inode has changed again.
     private async Task<(InodeRecord? Record, TagChange? Tag)?> ArchiveInodeAsync(
-        ulong fsid, InodeDescription file, CopyRecord? member, BusyBatch? busy, CancellationToken cancellationToken)
+        ulong fsid,
+        InodeDescription file,
+        CopyRecord? member,
+        BusyBatch? busy,
+        CopyProgress progress,
+        CancellationToken cancellationToken)
     {
         // As a failure, it stays visible in the status until an administrator decides.
         if (file.IsDamaged)
@@ -662,10 +672,10 @@ internal sealed class ChangeArchiver
         {
             case FileStep.Copy or FileStep.RecallAndCopy:
                 _report.Copy((long)(member?.Bytes ?? 0));
-                copy = member ?? await _contents.CopyAsync(fsid, inode, _report.Copy, cancellationToken);
+                copy = member ?? await _contents.CopyAsync(fsid, inode, progress, cancellationToken);
                 isMixed = copy is null;
                 if (isMixed && busy is not null)
-                    copy = await _contents.CopyBusyAsync(fsid, inode, _report.Copy, cancellationToken);
+                    copy = await _contents.CopyBusyAsync(fsid, inode, progress, cancellationToken);
                 if (copy is null)
                     return null;
                 busy?.Copied.Add(ino);

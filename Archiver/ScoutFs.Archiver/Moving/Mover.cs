@@ -159,19 +159,21 @@ internal sealed class Mover : IDisposable
 
     private bool LeadsReplication() => _group!.LeadsReplication;
 
-    private ChangeArchiver MakeArchiver(LargeFileQueue? large = null, bool isSharing = true) =>
+    private ChangeArchiver MakeArchiver(LargeFileQueue? large = null, Action? sliceUploaded = null) =>
         new(_volume, _store, _settings.Archive, _contents, _report, _time)
         {
             LargeFiles = large,
-            Sharing = isSharing ? _shared : null,
+            Sharing = sliceUploaded is null ? _shared : null,
+            Uploaded = sliceUploaded,
             ReservedBlocks = _reservedBlocks,
         };
 
     // The owner of the changes has written their marker, and notes the files that fail.
-    private async Task ArchiveSharedAsync(IReadOnlyList<ChangedInode> changes, CancellationToken cancellationToken)
+    private async Task ArchiveSharedAsync(
+        IReadOnlyList<ChangedInode> changes, Action uploaded, CancellationToken cancellationToken)
     {
         await _life!.RequireCurrentAsync(cancellationToken);
-        await MakeArchiver(isSharing: false).ArchiveNowAsync(_life.Number, new(), changes, cancellationToken);
+        await MakeArchiver(sliceUploaded: uploaded).ArchiveNowAsync(_life.Number, new(), changes, cancellationToken);
     }
 
     private Task ArchiveLargeAsync(CancellationToken cancellationToken) =>

@@ -2,10 +2,12 @@ using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -35,8 +37,9 @@ internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, 
     /// <summary>The other running movers that take slices.</summary>
     public required Func<IReadOnlyList<string>> Helpers { get; init; }
 
-    /// <summary>Copies, records and tags some files, unless they have changed again.</summary>
-    public required Func<IReadOnlyList<ChangedInode>, CancellationToken, Task> Archive { get; init; }
+    /// <summary>Copies, records and tags some files, unless they have changed again. The next slice begins when it
+    /// calls the action.</summary>
+    public required Func<IReadOnlyList<ChangedInode>, Action, CancellationToken, Task> Archive { get; init; }
 
     /// <summary>A slice has at least this much data, which pays for its claim and its catalogue part.</summary>
     public required ulong SliceBytes { get; init; }
@@ -88,19 +91,14 @@ internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, 
             while (slices.Where((_, i) => pass.Slices[i] is not { IsDone: true }).Any(open =>
                 (time.GetElapsedTime(idleSince) - MinTimeout).TotalSeconds < 2 * BytesOf(open) * secondsPerByte))
             {
-                long start = time.GetTimestamp();
-                if (await TryWorkAsync(pass, offer, cancellationToken) is not { } number)
-                {
-                    await Task.Delay(pass.IsDone ? TimeSpan.Zero : PollInterval, time, cancellationToken);
-                    continue;
-                }
-
-                idleSince = time.GetTimestamp();
-                double bytes = Math.Max(SliceBytes, BytesOf(slices[number]));
-                secondsPerByte = time.GetElapsedTime(start).TotalSeconds / bytes;
+                await WorkAsync(end => TryTakeAsync(pass, offer, end), OnDone, cancellationToken);
+                await Task.Delay(pass.IsDone ? TimeSpan.Zero : PollInterval, time, cancellationToken);
             }
 
             await pass.DeleteAsync(cancellationToken);
+
+            void OnDone(int number, TimeSpan duration) => (idleSince, secondsPerByte) =
+                (time.GetTimestamp(), duration.TotalSeconds / Math.Max(SliceBytes, BytesOf(slices[number])));
         }
         finally
         {
@@ -114,23 +112,29 @@ internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, 
         const int IdlePolls = 5, PollsAfterWork = 60;
         for (int idle = PollsAfterWork; ; idle = Math.Min(idle + 1, PollsAfterWork))
         {
-            while (Helpers().Count > 0 && await TryHelpAsync(cancellationToken))
-                idle = 0;
+            await WorkAsync(TryTakeAnyAsync, (_, _) => idle = 0, cancellationToken);
             await Task.Delay(PollInterval * (idle < PollsAfterWork ? 1 : IdlePolls), time, cancellationToken);
         }
     }
 
     private static double BytesOf(IEnumerable<InodeState> files) => files.Sum(file => (double)file.Size);
 
-    private async Task<bool> TryHelpAsync(CancellationToken cancellationToken)
+    private static async Task<Claim?> TryTakeAsync(SharedPass pass, CopyOffer offer, CancellationToken cancellation) =>
+        pass.Plan.Ends.All(end => end < (ulong)offer.Slices.Count) && await pass.TryTakeAsync(cancellation) is { } slice
+            ? new(slice, offer.Slices[(int)slice.High])
+            : null;
+
+    private async Task<Claim?> TryTakeAnyAsync(CancellationToken cancellationToken)
     {
+        if (Helpers().Count == 0)
+            return null;
         foreach (var pass in await SharedPass.ListAsync(store, fsid, Kind, time, cancellationToken))
         {
             var offer = StoreTexts.TryParse(pass.Plan.Subject, PassJson.Default.CopyOffer);
             if (offer is not null && Helpers().Contains(offer.Owner))
             {
-                if (await TryWorkAsync(pass, offer, cancellationToken) is not null)
-                    return true;
+                if (await TryTakeAsync(pass, offer, cancellationToken) is { } claim)
+                    return claim;
             }
             else if (offer?.Owner == name ? !_offered.ContainsKey(offer.Id) : pass.IdleTime > MinTimeout)
             {
@@ -138,17 +142,30 @@ internal sealed class SharedCopies(IObjectStore store, ulong fsid, string name, 
             }
         }
 
-        return false;
+        return null;
     }
 
-    // Returns the number of the slice that it has done.
-    private async Task<int?> TryWorkAsync(SharedPass pass, CopyOffer offer, CancellationToken cancellationToken)
+    // Takes slices until none is free, and reports the number and the duration of each.
+    private Task WorkAsync(
+        Func<CancellationToken, Task<Claim?>> take, Action<int, TimeSpan> done, CancellationToken cancellationToken)
     {
-        await using var slice = await pass.TryTakeAsync(cancellationToken);
-        if (slice is null || slice.High >= (ulong)offer.Slices.Count)
-            return null;
-        await Archive(offer.Slices[(int)slice.High], cancellationToken);
-        await slice.CompleteAsync("", cancellationToken);
-        return (int)slice.High;
+        return UploadPipeline.RunAsync(TakeAllAsync(cancellationToken), 1, CopyAsync, null, cancellationToken);
+
+        async IAsyncEnumerable<Claim> TakeAllAsync([EnumeratorCancellation] CancellationToken end)
+        {
+            while (await take(end) is { } claim)
+                yield return claim;
+        }
+
+        async Task CopyAsync(Claim claim, Action uploaded, CancellationToken end)
+        {
+            await using var slice = claim.Slice;
+            long start = time.GetTimestamp();
+            await Archive(claim.Changes, uploaded, end);
+            await slice.CompleteAsync("", end);
+            done((int)slice.High, time.GetElapsedTime(start));
+        }
     }
+
+    private sealed record Claim(PassSlice Slice, IReadOnlyList<ChangedInode> Changes);
 }

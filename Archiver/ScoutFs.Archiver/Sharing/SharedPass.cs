@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
@@ -11,14 +12,14 @@ using ScoutFs.Archiver.Stores;
 namespace ScoutFs.Archiver.Sharing;
 
 /// <summary>Long work on a range of keys, in slices that any number of processes take through the store. Not
-/// thread-safe, except for <see cref="Describe"/>.</summary>
+/// thread-safe, except for <see cref="Describe"/> and the calls of its slices.</summary>
 /// <remarks>A claim only avoids duplicate work. Two workers may do the same slice, so that must be harmless. A record
 /// that is lost or damaged counts as work that was not done.</remarks>
 internal sealed class SharedPass
 {
     private const string PlanEnding = ".plan";
     private const int IdDigits = 32;
-    private const int ParallelReads = 16;
+    private const int ParallelRequests = 16;
     private const long ClaimSeconds = 40;
 
     private readonly IObjectStore _store;
@@ -26,6 +27,9 @@ internal sealed class SharedPass
     private readonly TimeProvider _time;
     private readonly string _owner = Guid.NewGuid().ToString("n");
     private readonly SliceRecord?[] _slices;
+
+    // The slices that this object has handed out, and that were not abandoned.
+    private readonly ConcurrentDictionary<int, bool> _taken = [];
 
     // When this process first read the slices, and how many were finished then.
     private (long Time, int DoneCount)? _joined;
@@ -114,14 +118,22 @@ internal sealed class SharedPass
     {
         var keys = await ListKeysAsync(cancellationToken);
         var open = Enumerable.Range(0, _slices.Length).Where(i => _slices[i] is not { IsDone: true });
-        foreach (int[] some in open.Chunk(ParallelReads))
+        foreach (int[] some in open.Chunk(ParallelRequests))
         {
-            await Task.WhenAll(some.Select(async i => _slices[i] =
+            await Task.WhenAll(some.Select(async i => Update(
+                i,
                 await ReadAsync(KeyOf(i, isDone: true)) ?? await ReadAsync(KeyOf(i, isDone: false))
-                ?? (keys.Contains(KeyOf(i, isDone: false)) ? new SliceRecord("", 0, "") : null)));
+                ?? (keys.Contains(KeyOf(i, isDone: false)) ? new SliceRecord("", 0, "") : null))));
         }
 
         _joined ??= (_time.GetTimestamp(), DoneCount);
+
+        // This process may have finished the slice during the read.
+        void Update(int i, SliceRecord? record)
+        {
+            if (_slices[i] is not { IsDone: true } and var old)
+                _ = Interlocked.CompareExchange(ref _slices[i], record, old);
+        }
 
         async ValueTask<SliceRecord?> ReadAsync(string key) => keys.Contains(key)
             ? await _store.TryReadJsonAsync(key, PassJson.Default.SliceRecord, cancellationToken)
@@ -136,13 +148,14 @@ internal sealed class SharedPass
         var open = _slices.Index().Where(slice => slice.Item is not { IsDone: true });
         foreach (var (i, slice) in open.OrderBy(slice => IsOfOther(slice.Item)).ToList())
         {
-            if (IsOfOther(slice) && Math.Abs(Now - slice!.Time) < ClaimSeconds)
+            if (_taken.ContainsKey(i) || (IsOfOther(slice) && Math.Abs(Now - slice!.Time) < ClaimSeconds))
                 continue;
             string claim = TextOf(new SliceRecord(_owner, Now, slice?.State ?? ""));
             if (slice is not null)
                 await _store.WriteTextAsync(KeyOf(i, isDone: false), claim, cancellationToken);
             else if (!await _store.TryWriteNewTextAsync(KeyOf(i, isDone: false), claim, cancellationToken))
                 continue;
+            _taken[i] = true;
             return new PassSlice(this, i, slice?.State ?? "", _time);
         }
 
@@ -154,6 +167,8 @@ internal sealed class SharedPass
     /// <summary>Records the state of a slice, for <see cref="PassSlice"/>.</summary>
     public async Task WriteAsync(int slice, string state, bool isHeld, bool isDone, CancellationToken cancellationToken)
     {
+        if (!isHeld && !isDone)
+            _ = _taken.TryRemove(slice, out _);
         var record = new SliceRecord(isHeld ? _owner : "", Now, state, isDone);
         await _store.WriteTextAsync(KeyOf(slice, isDone), TextOf(record), cancellationToken);
         if (isDone)
@@ -163,9 +178,10 @@ internal sealed class SharedPass
     /// <summary>Deletes its objects, if the credentials allow that.</summary>
     public async Task DeleteAsync(CancellationToken cancellationToken)
     {
-        // The plan sorts last. It goes first, so that no worker finds it without the results.
-        foreach (string key in (await ListKeysAsync(cancellationToken)).OrderDescending(StringComparer.Ordinal))
-            await _store.DiscardAsync(key, cancellationToken);
+        // The plan goes first, so that no worker finds it without the results.
+        await _store.DiscardAsync(_folder + Id + PlanEnding, cancellationToken);
+        foreach (string[] keys in (await ListKeysAsync(cancellationToken)).Chunk(ParallelRequests))
+            await Task.WhenAll(keys.Select(key => _store.DiscardAsync(key, cancellationToken)));
     }
 
     private static string FolderOf(ulong fsid, string kind) => $"{ArchiveKeys.OfVolume(fsid)}passes/{kind}/";

@@ -46,7 +46,7 @@ internal sealed partial class ReferencePageTests
             + "`quietSeconds` but at least 30 seconds for the first copy, then one copy a day.", null),
         ("archive.exclude", "Names (`*.tmp`) and paths (`/scratch/*`) of files whose data is neither copied nor "
             + "released.", null),
-        ("archive.parallel", "Number of files that are copied concurrently.", null),
+        ("archive.parallel", "Number of files that are uploaded concurrently. As many more are read back.", null),
         ("archive.smallFileSize", "Files up to this size, at most `4M`, are packed into containers. 0: none.", null),
         ("archive.containerSize", "Greatest size of a [container](archive-layout.md#containers), `16M` to `4G`. It "
             + "takes effect from archive format 4.", null),

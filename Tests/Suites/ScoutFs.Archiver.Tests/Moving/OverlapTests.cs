@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 
@@ -42,6 +43,32 @@ internal sealed class OverlapTests
             return files.Count(file => file.Tag?.Copy?.Sha256 == ContentsPiece.HashOf(
                 BitConverter.GetBytes(file.Inode.Ino)));
         }
+    }
+
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Upload_WhileAnotherCopyIsReadBack_BeginsWithinTheLimit(CancellationToken end)
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        site.Archive = site.Archive with { ParallelCount = 1, ReadsBack = true };
+        ulong[] inos = [20, 21, 22];
+        Array.ForEach(inos, site.Write);
+        var readBack = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var store = new GatedStore(site.Disks['a']);
+        store.BeforeRead = (key, _) => ArchiveKeys.IsOfContents(key) ? readBack.Task : Task.CompletedTask;
+        using var mover = new Mover(site.Volume, store, site.MoverSettings, site.Report, site.Time);
+
+        var running = mover.RunOnceAsync(end);
+        while (CountReadBacks() < 2)
+            await Task.Delay(5, end);
+        await Task.Delay(100, end);
+        Assert.That(CountReadBacks(), Is.EqualTo(2));
+        Assert.That(await site.Volume.FindTagAsync(inos[0], end), Is.Null);
+        readBack.SetResult();
+        await running;
+        Assert.That(await site.ListIntactAsync('a'), Is.SupersetOf(inos));
+
+        int CountReadBacks() => store.Reads.Count(read => ArchiveKeys.IsOfContents(read.Key));
     }
 
     [Test]

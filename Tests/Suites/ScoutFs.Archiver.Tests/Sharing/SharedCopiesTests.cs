@@ -78,12 +78,15 @@ internal sealed class SharedCopiesTests
         var archive = new SimulatedArchive();
         var (time, start) = (archive.Time, archive.Time.GetUtcNow());
         SharedPass? helper = null;
-        var sharing = ShareTwoAsync(archive, async (_, _) =>
+        var claimed = new TaskCompletionSource();
+        var sharing = ShareTwoAsync(archive, async (_, _, _) =>
         {
             Assert.That(helper, Is.Null);
             helper = (await SharedPass.ListAsync(archive.Store, Fsid, "copy", time, end))[0];
             await helper.WriteAsync(1, "", isHeld: true, isDone: false, end);
+            claimed.SetResult();
         });
+        await claimed.Task.WaitAsync(end);
         for (; !sharing.IsCompleted; await Task.Delay(1, end))
         {
             await helper!.WriteAsync(1, "", isHeld: true, isDone: false, end);
@@ -95,15 +98,30 @@ internal sealed class SharedCopiesTests
     }
 
     [Test]
+    public async Task Slice_WhileThePreviousOneIsRecorded_BeginsOnce(CancellationToken end)
+    {
+        var (begun, second) = (new ConcurrentQueue<ulong>(), new TaskCompletionSource());
+        await ShareTwoAsync(new SimulatedArchive(), (changes, uploaded, _) =>
+        {
+            begun.Enqueue(changes[0].Ino);
+            if (begun.Count == 2)
+                second.SetResult();
+            uploaded();
+            return second.Task.WaitAsync(end);
+        });
+        Assert.That(begun, Is.EqualTo([2, 3]));
+    }
+
+    [Test]
     public async Task Owner_ThatMayNotDelete_OffersNothing()
     {
         var archive = new SimulatedArchive { Store = { DeniesDeleting = true } };
-        await ShareTwoAsync(archive, (_, _) => Task.CompletedTask);
+        await ShareTwoAsync(archive, (_, _, _) => Task.CompletedTask);
         Assert.That(archive.Store.Objects, Is.Empty);
     }
 
     private static Task ShareTwoAsync(
-        SimulatedArchive archive, Func<IReadOnlyList<ChangedInode>, CancellationToken, Task> work) =>
+        SimulatedArchive archive, Func<IReadOnlyList<ChangedInode>, Action, CancellationToken, Task> work) =>
         new SharedCopies(archive.Store, Fsid, "one", archive.Time)
         {
             Helpers = () => ["two"],
