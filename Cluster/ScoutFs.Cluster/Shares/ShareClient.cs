@@ -92,6 +92,19 @@ internal sealed class ShareClient(Lock mutex, Func<WireCommand, ReadOnlySpan<byt
     }
 
     /// <inheritdoc/>
+    public void Prefetch(ulong ino, ulong openIno)
+    {
+        const ShareBits Access = ShareBits.Reads | ShareBits.Writes | ShareBits.Deletes;
+        lock (mutex)
+        {
+            if (!IsServed || !_files.TryGetValue(new(openIno), out var open) || (open.Used & Access) != ShareBits.Reads)
+                return;
+            AskAhead(new(ino), open.Used);
+            AskAhead(new(ino, ShareKey.PendingDeletion), ShareBits.Reads);
+        }
+    }
+
+    /// <inheritdoc/>
     public void Release(ShareClaim claim)
     {
         lock (mutex)
@@ -189,6 +202,17 @@ internal sealed class ShareClient(Lock mutex, Func<WireCommand, ReadOnlySpan<byt
         Flush();
         var row = ShareRows.ToWire(new ShareClaim(request.File.Key, request.Bits));
         _pending.Add(send(WireCommand.Share, Disk.Bytes(in row)), request);
+    }
+
+    private void AskAhead(ShareKey key, ShareBits bits)
+    {
+        if (_files.TryGetValue(key, out var file) && (file.CountUsers > 0 || (bits & ~file.Granted) == 0))
+            return;
+
+        // As after a canceled open, the grant is only cached.
+        var request = new PendingRequest(Enter(key), bits);
+        request.SetResult(FsError.Cancelled);
+        Ask(request);
     }
 
     // Count the use here, not when the caller resumes: a recall may immediately follow the grant.

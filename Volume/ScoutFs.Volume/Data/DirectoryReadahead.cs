@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Data;
@@ -10,8 +11,9 @@ namespace ScoutFs.Volume.Data;
 /// <remarks>It reads as much of each file as the reader has read of the last ones, so a scan of headers stays cheap.
 /// Thread-safe; call without the mount-wide lock.</remarks>
 /// <param name="prefetcher">Reads the data.</param>
+/// <param name="shares">The cluster's share modes; null in standalone mode.</param>
 /// <param name="time">Clock.</param>
-internal sealed class DirectoryReadahead(Prefetcher prefetcher, TimeProvider time)
+internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? shares, TimeProvider time)
 {
     private const int MaxScans = 32;
     private const int MinSteps = 3;
@@ -64,10 +66,10 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, TimeProvider tim
             scan.IsPlanning = true;
         }
 
-        ReadAhead(scan, link.Parent, files, headBytes);
+        ReadAhead(scan, ino, link.Parent, files, headBytes);
     }
 
-    private void ReadAhead(Scan scan, ulong directory, int files, ulong headBytes)
+    private void ReadAhead(Scan scan, ulong ino, ulong directory, int files, ulong headBytes)
     {
         Prefetcher.Batch? batch = null;
         ulong pos = scan.PlannedPos;
@@ -81,6 +83,8 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, TimeProvider tim
             ulong end = error == FsError.None && !file.IsOffline ? Math.Min(file.State.Size, headBytes) : 0;
             if (error == FsError.WouldBlock || prefetcher.Add(ref batch, file.State, 0, end) < end)
                 break;
+            if (end > 0)
+                shares?.Prefetch(next.Ino, ino);
             scan.Ahead.Enqueue(pos = next.Pos);
         }
 

@@ -1,5 +1,6 @@
 using System;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Locking;
 
 namespace ScoutFs.Volume.Data;
 
@@ -7,11 +8,13 @@ namespace ScoutFs.Volume.Data;
 /// <remarks>Thread-safe; call without the mount-wide lock.</remarks>
 /// <param name="prefetcher">Reads the data; owned by this instance.</param>
 /// <param name="latency">The latency of the data device.</param>
+/// <param name="shares">The cluster's share modes; null in standalone mode.</param>
 /// <param name="time">Clock.</param>
-internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, TimeProvider time) : IDisposable
+internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, IShareModes? shares, TimeProvider time)
+    : IDisposable
 {
     private readonly StreamReadahead _streams = new(prefetcher, time);
-    private readonly DirectoryReadahead _directories = new(prefetcher, time);
+    private readonly DirectoryReadahead _directories = new(prefetcher, shares, time);
 
     /// <summary>Records a read.</summary>
     /// <param name="state">The file's current state.</param>

@@ -85,6 +85,12 @@ public interface IShareModes
     /// <summary>Acquires a claim on an inode in the step that creates it, while its lock is held.</summary>
     void AcquireNew(ShareClaim claim);
 
+    /// <summary>Requests in the background the grants for opening a file as another one is open, if that is only
+    /// read. They are not in use, so they cause no refusal.</summary>
+    /// <param name="ino">An inode that exists. A creator would take all bits unchecked.</param>
+    /// <param name="openIno">The other file.</param>
+    void Prefetch(ulong ino, ulong openIno);
+
     /// <summary>Releases a claim. No later request, on any mount, conflicts with it.</summary>
     void Release(ShareClaim claim);
 }

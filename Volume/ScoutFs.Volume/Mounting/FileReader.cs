@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
@@ -21,13 +22,13 @@ internal sealed class FileReader : IDisposable
     private readonly Stack<List<DeviceRead>> _readLists = new();
 
     /// <summary>Creates the reader of a mount.</summary>
-    public FileReader(Mount mount, IBlockDevice dataDevice)
+    public FileReader(Mount mount, IBlockDevice dataDevice, IShareModes? shares)
     {
         _mount = mount;
         _latency = new ReadLatency(mount.Time, mount.Options.ReadaheadLatency);
         _dataReader = new DeviceReader(dataDevice, _latency);
         if (mount.Files is { } cache)
-            _readahead = new(new Prefetcher(mount.Runner, mount.Data, cache, dataDevice), _latency, mount.Time);
+            _readahead = new(new Prefetcher(mount.Runner, mount.Data, cache, dataDevice), _latency, shares, mount.Time);
     }
 
     /// <summary>Reads through the file cache, unless that has no use.</summary>

@@ -35,7 +35,7 @@ public sealed partial class FileSystem
     public bool IsSuspended => _mount.Lease.IsExpired;
 
     /// <summary>Share modes between mounts; null in standalone mode.</summary>
-    public IShareModes? Shares { get; internal init; }
+    public IShareModes? Shares { get; }
 
     /// <summary>Notices between mounts; null in standalone mode.</summary>
     public IChangeNotices? Notices { get; internal init; }

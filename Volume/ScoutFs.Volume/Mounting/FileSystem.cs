@@ -6,6 +6,7 @@ using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Transactions;
 
@@ -27,11 +28,12 @@ public sealed partial class FileSystem : IDisposable
     private readonly TimeProvider _time;
 
     /// <summary>Creates the filesystem API of a mount.</summary>
-    internal FileSystem(Mount mount, IBlockDevice dataDevice, TimeProvider time)
+    internal FileSystem(Mount mount, IBlockDevice dataDevice, IShareModes? shares, TimeProvider time)
     {
         _mount = mount;
         _runner = mount.Runner;
-        _reader = new FileReader(mount, dataDevice);
+        _reader = new FileReader(mount, dataDevice, shares);
+        Shares = shares;
         _time = time;
     }
 

@@ -126,9 +126,8 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         Deferred = new DeferredDeletions(this);
         Orphans = new OrphanScanner(this);
         Runner.Returns = new PendingFrees(this);
-        FileSystem = new FileSystem(this, dependencies.DataDevice, dependencies.Time)
+        FileSystem = new FileSystem(this, dependencies.DataDevice, dependencies.Shares, dependencies.Time)
         {
-            Shares = dependencies.Shares,
             Notices = dependencies.Notices,
             FileLocks = dependencies.FileLocks,
         };

@@ -59,6 +59,29 @@ internal sealed class ClusterReadaheadTests
         Assert.That(held.Mode, Is.EqualTo(LockMode.Write));
     });
 
+    [Test]
+    public void NextFiles_OfAWindowsReader_AreGrantedAndRefuseNoWriter() => Run(async (cluster, writer, reader) =>
+    {
+        var (ours, theirs) = (reader.Node.Fs.Shares!, writer.Node.Fs.Shares!);
+        ulong[] inos = new ulong[8];
+        for (int i = 0; i < inos.Length; i++)
+            await FillAsync(writer, inos[i] = await writer.CreateAsync($"f{i}"), 0, Chunk, 1);
+        Assert.That(await theirs.AcquireAsync(new(new(inos[5]), ShareBits.Writes), default), Is.EqualTo(FsError.None));
+        Assert.That(await reader.LookUpAsync("f0"), Is.EqualTo(inos[0]));
+        foreach (ulong ino in inos[..4])
+        {
+            Assert.That(await ours.AcquireAsync(Reading(ino), default), Is.EqualTo(FsError.None));
+            Assert.That(await ReadAsync(reader, ino, 0), Is.EqualTo((FsError.None, 1)));
+        }
+
+        await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
+        Assert.That(await theirs.AcquireAsync(new(new(inos[6]), ShareBits.Writes), default), Is.EqualTo(FsError.None));
+        Assert.That(inos[4..].Select(ino => ours.TryAcquire(Reading(ino))), Is.EqualTo([true, false, false, true]));
+        Assert.That(ours.TryAcquire(new(new(inos[4], ShareKey.PendingDeletion), ShareBits.Reads)));
+
+        static ShareClaim Reading(ulong ino) => new(new(ino), ShareBits.Reads | ShareBits.DeniesWriting);
+    });
+
     private static void Run(Func<SimCluster, SimMember, SimMember, Task> test)
     {
         var mount = new MountOptions { FileCacheBytes = 8 << 20, ReadaheadLatency = TimeSpan.Zero };
