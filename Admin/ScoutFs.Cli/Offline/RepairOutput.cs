@@ -101,6 +101,14 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     public void OnProgress(string phase, long done, long total) => Progress?.Report(phase, done, total);
 
     /// <inheritdoc/>
+    public void OnResumed(int doneSteps, int totalSteps)
+    {
+        // On a terminal the progress bars say it.
+        if (!_console.IsErrorTerminal)
+            _console.Note(Format($"Resuming the interrupted repair after step {doneSteps} of {totalSteps}."));
+    }
+
+    /// <inheritdoc/>
     public void OnFile(AffectedFile file)
     {
         if (_files++ == 0)

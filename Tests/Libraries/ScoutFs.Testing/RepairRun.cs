@@ -29,6 +29,9 @@ public sealed class RepairRun : IRepairObserver
     /// <summary>The phases that reported progress.</summary>
     public HashSet<string> Phases { get; } = [];
 
+    /// <summary>The steps of an interrupted run that it says it has skipped.</summary>
+    public int ResumedSteps { get; private set; }
+
     /// <summary>The phase in which the repair is cancelled; null for none.</summary>
     public string? CancelledPhase { get; init; }
 
@@ -83,4 +86,7 @@ public sealed class RepairRun : IRepairObserver
         if (phase == CancelledPhase)
             throw new OperationCanceledException();
     }
+
+    /// <inheritdoc/>
+    public void OnResumed(int doneSteps, int totalSteps) => ResumedSteps = doneSteps;
 }

@@ -149,6 +149,7 @@ public sealed class OfflineVolume : IDisposable
             buffer.Span[..FormatConstants.SmallBlockBytes], BlockMagic.Super, FormatConstants.SuperBlkno, 0);
         if (fault.Site == CorruptionSite.SmallBlockMagic)
         {
+            RepairDevices.RequireNotUnfinished(device.Name, buffer.Span);
             throw new VolumeException(
                 FsError.Corrupt,
                 $"{device.Name} holds no scoutfs volume: there is no super block at byte 65536. Check the path.",

@@ -6,7 +6,10 @@ using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 using ScoutFs.Volume.Offline.Repair;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Repair;
 
@@ -41,6 +44,21 @@ public sealed class RepairResumeTests
 
         Assert.That(run.Phases.Intersect(Steps[..step]), Is.Empty);
         Assert.That(run.Phases, Does.Contain(Steps[step]));
+        Assert.That(run.ResumedSteps, Is.EqualTo(step));
+    }
+
+    [Test]
+    public async Task Target_OfAnInterruptedRun_IsNotCalledDamaged()
+    {
+        var (volume, target) = (_volume.Fork(), RepairRun.NewTarget());
+        await InterruptAsync(volume, target, Steps[0]);
+
+        var checking = await Assert.ThrowsAsync<VolumeException>(
+            async () => await VolumeChecker.CheckAsync(target, volume.Data, new(), null, default));
+        var opening = await Assert.ThrowsAsync<VolumeException>(
+            async () => await OfflineVolume.OpenAsync(target, volume.Data, 4 << 20, default));
+
+        Assert.That(new[] { checking.Message, opening.Message }, Has.All.Contain("Repeat that repair"));
     }
 
     [Test]

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline.Repair;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
@@ -118,6 +119,8 @@ internal static class SuperCheck
         var fault = SmallBlocks.Verify(block, BlockMagic.Super, FormatConstants.SuperBlkno, 0);
         if (fault.IsFound)
         {
+            RepairDevices.RequireNotUnfinished(device.Name, block);
+
             // A device with no trace of a super block was probably named by mistake. Do not report it as corrupt.
             ref readonly var claimed = ref Disk.Ref<SuperBlock>(block);
             bool looksLikeSuper = fault.Site != CorruptionSite.SmallBlockMagic

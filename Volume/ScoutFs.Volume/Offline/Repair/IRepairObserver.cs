@@ -12,6 +12,11 @@ public interface IRepairObserver
     {
     }
 
+    /// <summary>Reports that the finished steps of an interrupted run are skipped.</summary>
+    void OnResumed(int doneSteps, int totalSteps)
+    {
+    }
+
     /// <summary>Reports an affected inode, in ascending order. A lost one is reported for each known name.</summary>
     void OnFile(AffectedFile file)
     {

@@ -197,6 +197,17 @@ internal sealed class RepairDevices
         await FlushAsync(Target!);
     }
 
+    /// <summary>Throws if the block in place of a device's superblock is the marker of an unfinished target.</summary>
+    public static void RequireNotUnfinished(string device, ReadOnlySpan<byte> block)
+    {
+        if (IsUnfinished(block))
+        {
+            throw new VolumeException(
+                FsError.Corrupt,
+                $"{device} holds no scoutfs volume yet: a repair to it is unfinished. Repeat that repair command.");
+        }
+    }
+
     /// <summary>Throws if a node has written to the corrupt device since it was opened.</summary>
     public async ValueTask RequireUnchangedAsync()
     {

@@ -44,6 +44,8 @@ internal sealed class RepairSteps(
             () => _sweep.RunAsync(Source, damage, super.TotalDataBlocks, deviceBlocks),
             LinkAsync,
         ];
+        if (_doneCount > 0)
+            context.Options.Observer?.OnResumed(_doneCount, steps.Length + 1);
         while (_doneCount < steps.Length)
         {
             await steps[_doneCount++]();
