@@ -1,5 +1,6 @@
 using System;
 using System.Globalization;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Catalogue;
 
@@ -9,7 +10,7 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <param name="Seq">The volume had committed all changes up to this seq.</param>
 internal readonly record struct EpochMarker(ulong Life, ulong Seq)
 {
-    private const string Prefix = "scoutfs.hide.archiver.reached.";
+    private const string Prefix = RootNotes.Prefix;
 
     /// <summary>Checks whether an xattr is a marker or another note of any archive.</summary>
     public static bool IsAttribute(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);

@@ -25,7 +25,8 @@ internal static class Divergence
         {
             problems.Add(
                 "The volume was rolled back, or has diverged from a clone. No catalogue describes it, and its copies "
-                + "are not safe from cleaning, until \"scoutfs-archiver run\" has started on it.");
+                + "are not safe from cleaning, until \"scoutfs-archiver run\" has started on it. Do not start it on a "
+                + "snapshot that you only read.");
         }
 
         var recent = new List<(ulong Number, string Name, MoverRecord Record)>();
@@ -49,8 +50,8 @@ internal static class Divergence
                     continue;
                 problems.Add(
                     $"The archiver {name} on {record.Host} archives a clone of this volume into the same archive, as "
-                    + $"{number:x16}. Their data is kept apart, but copies that they share are never cleaned. Stop the "
-                    + "archiver of the clone, or give the clone an archive of its own.");
+                    + $"{number:x16}. Their data is kept apart, but copies that they share are never cleaned. Either of "
+                    + "them may be the original. Stop the archiver of the other, or give that an archive of its own.");
                 return problems;
             }
         }

@@ -22,7 +22,7 @@ namespace ScoutFs.Archiver.Moving;
 /// store. A snapshot that has the marker has all of these changes. So a volume was rolled back if its marker is older
 /// than the store's, however far its seqs have advanced since. No clocks are compared.</para>
 /// <para>Seqs cannot tell two clones apart that both advance; <see cref="VolumeClaims"/> do. The clone that archives a
-/// change second is treated as rolled back.</para>
+/// change second is treated as rolled back, and so is one that was taken over as a copy.</para>
 /// <para>An instance is valid for one mount.</para>
 /// </remarks>
 internal sealed class VolumeEpoch
@@ -97,10 +97,12 @@ internal sealed class VolumeEpoch
     public async Task ClaimAsync(CancellationToken cancellationToken)
     {
         await RequireCurrentAsync(cancellationToken);
-        if (Earlier is { } earlier)
-            await VolumeRecord.EnsureHeirAsync(_store, earlier, Number, cancellationToken);
         if (!await _claims.TryAddAsync(cancellationToken))
             throw Diverged();
+
+        // A read-only snapshot fails before this, and so does not stop the cleaning of its original.
+        if (Earlier is { } earlier)
+            await VolumeRecord.EnsureHeirAsync(_store, earlier, Number, cancellationToken);
     }
 
     /// <summary>Prepares for recording a state of the root and the quota rules, given as any text. A clone that merely
@@ -203,6 +205,7 @@ internal sealed class VolumeEpoch
         var stored = new EpochMarker(_life, seqs.DefaultIfEmpty().Max());
         var mark = await _volume.FindMarkAsync(cancellationToken);
         return mark.Life > _life || (seqs.Count > 0 && mark.IsBefore(stored))
+            || (mark.Life == _life && await _volume.IsInheritedAsync(mark, cancellationToken))
             || await _claims.IsTakenAsync(cancellationToken)
                 ? null
                 : (stored.Seq, mark);

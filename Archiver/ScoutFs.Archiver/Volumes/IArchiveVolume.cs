@@ -17,7 +17,7 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Binds to the current mount. No other call may be in progress.</summary>
     Task ReopenAsync(CancellationToken cancellationToken);
 
-    /// <summary>The notes of this archive: short texts at the root, which the catalogue does not record.</summary>
+    /// <summary>The notes for this archive: short texts at the root, which the catalogue does not record.</summary>
     Task<IReadOnlyList<string>> ListNotesAsync(CancellationToken cancellationToken);
 
     /// <summary>The other archive whose mark has the greatest seq; null when no other has a mark.</summary>

@@ -94,9 +94,10 @@ internal sealed class MountedVolume : IArchiveVolume
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> ListNotesAsync(CancellationToken cancellationToken) =>
-        [.. (await ListNamesAsync(InodeState.RootIno, cancellationToken))
-            .Where(name => EpochMarker.ArchiveOf(name) == _archive)
-            .Select(name => name[EpochMarker.PrefixOf(_archive).Length..])];
+        [.. from name in await ListNamesAsync(InodeState.RootIno, cancellationToken)
+            let owner = EpochMarker.ArchiveOf(name)
+            where owner == _archive || owner == $"{_volume.Fsid:x16}"
+            select name[EpochMarker.PrefixOf(owner).Length..]];
 
     /// <inheritdoc/>
     public async Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken) =>

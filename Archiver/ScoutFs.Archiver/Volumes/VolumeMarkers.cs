@@ -1,8 +1,11 @@
+using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -19,6 +22,14 @@ internal static class VolumeMarkers
         var lesser = (await ListAsync(volume, cancellation)).Where(other => other.IsBefore(mark));
         await volume.ChangeNotesAsync(mark.ToNote(), lesser.Select(other => other.ToNote()), cancellation);
     }
+
+    /// <summary>Whether the volume was declared a copy after it got a marker, which is thus its original's.</summary>
+    public static async Task<bool> IsInheritedAsync(
+        this IArchiveVolume volume, EpochMarker mark, CancellationToken cancellation) =>
+        mark.Seq > 0 && (await volume.ListNotesAsync(cancellation)).Any(note =>
+            note.StartsWith(RootNotes.Copy, StringComparison.Ordinal)
+            && ulong.TryParse(note.AsSpan(RootNotes.Copy.Length), CultureInfo.InvariantCulture, out ulong seq)
+            && mark.Seq < seq);
 
     private static async Task<IEnumerable<EpochMarker>> ListAsync(IArchiveVolume volume, CancellationToken end) =>
         (await volume.ListNotesAsync(end)).Select(EpochMarker.TryParse).OfType<EpochMarker>();

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
@@ -16,6 +17,7 @@ using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Hosts;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Changes;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
@@ -23,6 +25,9 @@ using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Observability;
 using ScoutFs.Service.Scrub;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Lifecycle;
@@ -73,6 +78,10 @@ internal sealed class MountClaim(
     /// <exception cref="OperationCanceledException">The mount was canceled and rolled back.</exception>
     public async Task ClaimAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
+        string? copyNote = plan.IsTakeOver && RunningNodes.IsCopy
+            && await SmallBlocks.ReadSuperAsync(meta, cancellationToken) is { Error: FsError.None, Super: var super }
+            ? RootNotes.OfCopy(super.Header.Fsid, super.Seq)
+            : null;
         Rid = GenerateRid();
         _record = records.Record(Rid);
         bool areLocalImages =
@@ -152,6 +161,8 @@ internal sealed class MountClaim(
         }
 
         _recovered.ForEach(records.Forget);
+        if (copyNote is not null)
+            await NoteCopyAsync(node.Fs, copyNote, cancellationToken);
     }
 
     /// <summary>Records an administrator's confirmation that another node's mount is fenced.</summary>
@@ -208,6 +219,15 @@ internal sealed class MountClaim(
             rid = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
         while (rid is 0 or ulong.MaxValue);
         return rid;
+    }
+
+    // Otherwise an archiver could mistake the copy for the original, and clean data that the original needs.
+    private async Task NoteCopyAsync(FileSystem fs, string xattr, CancellationToken cancellationToken)
+    {
+        byte[] name = Encoding.ASCII.GetBytes(xattr), empty = [];
+        var error = await fs.SetXattrAsync(FormatConstants.RootIno, name, empty, XattrMode.Any, cancellationToken);
+        if ((error = error.Or(await fs.SyncAsync(cancellationToken))) != FsError.None)
+            log.CopyUnmarked(FsErrorTable.TextOf(error));
     }
 
     // Everything that precedes the first write. The agent comes last: a reservation would fence nodes that use another.

@@ -212,4 +212,7 @@ internal static partial class NodeMessages
 
     [LoggerMessage(2201, LogLevel.Warning, "The node's certificate or settings need attention: {Fault}")]
     public static partial void UpkeepFailed(this ILogger log, string fault);
+
+    [LoggerMessage(2202, LogLevel.Warning, "The volume cannot be marked as a copy ({Error}). Run no archiver on it")]
+    public static partial void CopyUnmarked(this ILogger log, string error);
 }

@@ -10,7 +10,9 @@ using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Testing.Time;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Archiver.Tests.Moving;
 
@@ -35,6 +37,30 @@ internal sealed class CloneTests
 
     [TearDown]
     public void DropClone() => _clone.Dispose();
+
+    [Test]
+    public async Task Snapshot_ThatIsReadOnly_ChangesNothingInTheArchive()
+    {
+        _site.Write(20);
+        _ = await _site.RunOnceAsync();
+        string[] keys = [.. Disk.Objects.Keys];
+        _clone.RefusesNotes = true;
+        _ = await Assert.ThrowsAsync<VolumeCallException>(() => _site.RunOnceOnAsync(_clone));
+        Assert.That(Disk.Objects.Keys, Is.EqualTo(keys));
+    }
+
+    [Test]
+    public async Task Clone_TakenOverAsACopy_LeavesTheNumberToTheOriginal()
+    {
+        ulong seq = (await _clone.GetSpaceAsync(None)).CommittedSeq + 1;
+        await _clone.ChangeNotesAsync($"copy.{seq}", [], None);
+        WriteBoth();
+        _ = await _site.RunOnceOnAsync(_clone);
+        _ = await _site.RunOnceAsync();
+        await AssertApartAsync();
+        Assert.That((await VolumeEpoch.FindAsync(_site.Volume, Disk, None)).Number, Is.EqualTo(Fsid));
+        Assert.That((await VolumeEpoch.FindAsync(_clone, Disk, None)).Number, Is.EqualTo(Fsid + 1));
+    }
 
     [Test]
     public async Task Clone_ThatArchivesAtEachCallOfTheOriginal_IsKeptApart([Values(0, 100)] int commitsAhead)

@@ -35,6 +35,10 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>It commits whenever somebody asks what it has committed, as if time had passed.</summary>
     public bool CommitsByItself { get; set; }
 
+    public ulong? CorruptGroup { get; set; }
+
+    public bool RefusesNotes { get; set; }
+
     public bool AllowsLinuxNodes { get; set; }
 
     public ulong MountId => _rid;
@@ -291,6 +295,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
         lock (_mutex)
         {
             RequireMount();
+            if (RefusesNotes)
+                throw new VolumeCallException(VolumeFault.Refused, "The volume is mounted read-only.");
             var notes = Root.Notes.Union(added is null ? [] : [added]).Except(removed);
             _inodes[RootIno] = Touch(Root with { Notes = [.. notes] });
             Commit();
@@ -392,7 +398,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetTagsAsync(
         IReadOnlyCollection<TagChange> changes, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(
             changes,
             change => change.Ino,
             change => SetTag(change.Ino, change.Tag, change.Indexed, change.Unindexed)));
@@ -511,7 +517,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetPinsAsync(
         IEnumerable<ulong> inos, bool isPinned, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(inos, ino => ino, ino =>
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(inos, ino => ino, ino =>
         {
             lock (_mutex)
                 _inodes[ino] = Touch(Get(ino) with { IsPinned = isPinned });
@@ -549,6 +555,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<IReadOnlyCollection<ulong>> ListInodesAsync(ulong ino, CancellationToken cancellationToken)
     {
+        if (ino / 1024 == CorruptGroup)
+            throw new VolumeCallException(VolumeFault.Refused, "Metadata of the volume is corrupt.");
         lock (_mutex)
         {
             return Task.FromResult<IReadOnlyCollection<ulong>>(
@@ -589,7 +597,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         IReadOnlyCollection<InodeState> files, CancellationToken cancellationToken)
     {
         var read = new Dictionary<ulong, ReadOnlyMemory<byte>>();
-        _ = Try(files, file => file.Ino, file =>
+        _ = Batch.Try(files, file => file.Ino, file =>
         {
             byte[] data = new byte[file.Size];
             _ = ReadAsync(file.Ino, file.DataVersion, 0, data, cancellationToken);
@@ -601,14 +609,14 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> StageFilesAsync(
         IReadOnlyCollection<(InodeState Inode, ReadOnlyMemory<byte> Data)> files,
         CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(
             files,
             file => file.Inode.Ino,
             file => _ = StageAsync(file.Inode.Ino, file.Inode.DataVersion, 0, file.Data, cancellationToken)));
 
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
         IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(files, file => file.Inode.Ino, file =>
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(files, file => file.Inode.Ino, file =>
         {
             lock (_mutex)
             {
@@ -759,25 +767,6 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public void Dispose()
     {
         // Nothing is open.
-    }
-
-    private static Dictionary<ulong, VolumeCallException> Try<T>(
-        IEnumerable<T> changes, Func<T, ulong> inoOf, Action<T> change)
-    {
-        var failures = new Dictionary<ulong, VolumeCallException>();
-        foreach (var one in changes)
-        {
-            try
-            {
-                change(one);
-            }
-            catch (VolumeCallException exception)
-            {
-                failures[inoOf(one)] = exception;
-            }
-        }
-
-        return failures;
     }
 
     private Inode Touch(Inode inode) => inode with { Seq = _seq };
