@@ -82,7 +82,16 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
 
     private async Task PrintAsync(string path, ArchivedVersion version, CancellationToken cancellationToken)
     {
-        string state = await StateOfAsync(path, version, cancellationToken);
+        string state;
+        try
+        {
+            state = await StateOfAsync(path, version, cancellationToken);
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+        {
+            state = "unknown";
+        }
+
         string type = version.Inode switch
         {
             { IsFile: true } => "file",

@@ -53,8 +53,8 @@ internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int Unl
             string name = file.Path ?? string.Create(CultureInfo.InvariantCulture, $"inode {file.Ino}");
             string message = file.IsDamaged
                 ? $"{name} was marked as damaged. What the archive has of it is from before the damage."
-                : $"The last change of {name} was not archived, so that file is missing or outdated. The cause was: "
-                    + file.Cause;
+                : $"The last change of {name} was not archived, so that file may be missing or outdated. "
+                    + $"The cause was: {file.Cause}";
             yield return (message, file.Path is not null);
         }
 

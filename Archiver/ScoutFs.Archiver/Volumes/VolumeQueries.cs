@@ -59,9 +59,22 @@ internal static class VolumeQueries
         var inRange = groups.GetViewBetween(low / InodeCensus.InodesOfGroup, high / InodeCensus.InodesOfGroup);
         foreach (ulong group in inRange)
         {
-            var all = await volume.ListInodesAsync(group * InodeCensus.InodesOfGroup, cancellationToken);
+            var all = await ListGroupAsync(group * InodeCensus.InodesOfGroup);
             foreach (ulong[] inos in all.Where(ino => ino >= low && ino <= high).Order().Chunk(BatchInodes))
                 yield return inos;
+        }
+
+        async Task<IEnumerable<ulong>> ListGroupAsync(ulong first)
+        {
+            try
+            {
+                return await volume.ListInodesAsync(first, cancellationToken);
+            }
+            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+            {
+                // The group has a corrupt leaf. Describing each number shows which inodes exist and are readable.
+                return Enumerable.Sequence(Math.Max(first, 1), first + InodeCensus.InodesOfGroup - 1, 1UL);
+            }
         }
     }
 

@@ -89,6 +89,15 @@ internal sealed class ArchiveCheckTests
         Assert.That(await archive.ReleaseAsync(), Is.Zero);
     }
 
+    [Test]
+    public async Task Verify_WithACorruptLeaf_ChecksTheOtherFiles()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        await site.DamageAsync('a', 10);
+        (site.Volume.CorruptGroup, site.Volume.Oversized) = (0, 11);
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((2L, 1L)));
+    }
+
     private static async Task<SimulatedArchive> MakeAsync()
     {
         var archive = new SimulatedArchive();
