@@ -87,7 +87,7 @@ public static class CertificateReader
         return Guard(keyFile, "key", () => Join(certificate, key, path, keyFile, use));
     }
 
-    /// <summary>Whether a file is PEM and has no private key.</summary>
+    /// <summary>Whether a file is a certificate in DER, or in PEM without a private key.</summary>
     public static bool LacksKey(string path)
     {
         byte[] bytes = ReadBytes(path);

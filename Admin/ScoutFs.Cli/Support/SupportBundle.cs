@@ -27,7 +27,8 @@ internal sealed partial class SupportBundle : IDisposable
     public List<string> Errors { get; } = [];
 
     /// <summary>Removes the values of anything called a password, token or secret, and credentials in URLs.</summary>
-    public static string Redact(string text) => UrlUser().Replace(Secret().Replace(text, "$1(removed)"), "(removed)");
+    public static string Redact(string text) =>
+        UrlUser().Replace(Secret().Replace(text, "$1$2(removed)$2"), "(removed)");
 
     /// <summary>Reads a text file that may be open for writing; of a large one, only the end.</summary>
     public static async Task<string> ReadAsync(string path, CancellationToken cancellationToken)
@@ -87,10 +88,11 @@ internal sealed partial class SupportBundle : IDisposable
         _bytes.Dispose();
     }
 
+    // An unquoted value ends at white space, or with the JSON string that contains it.
     [GeneratedRegex(
         """((?:pass(?:word|wd)?|secret\w*|token|access_?key\w*)(?:"\s*:\s*(?=")| *[:=] *)"""
-        + """|(?<!\S)(?:--password|--token|--user|-p|-u) +|\b(?:Bearer|Basic) +)"""
-        + """(?:"(?:[^"\\\n]|\\.)*"|\S+)""",
+        + """|(?<![^\s"])(?:--password|--token|--user|-p|-u) +|\b(?:Bearer|Basic) +)"""
+        + """(?:(")(?:[^"\\\n]|\\.)*"|(?:\\"|(?!"(?:,?\s|,"|[}\]]|$))\S)+)""",
         RegexOptions.IgnoreCase)]
     private static partial Regex Secret();
 

@@ -12,10 +12,12 @@ public sealed class ExpandVolumeCommand : ChangeCmdlet
 {
     /// <summary>New size of the metadata device, in bytes.</summary>
     [Parameter(HelpMessage = "New size of the metadata device, in bytes.")]
+    [ValidateRange(1UL, ulong.MaxValue)]
     public ulong MetaSize { get; set; }
 
     /// <summary>New size of the data device, in bytes.</summary>
     [Parameter(HelpMessage = "New size of the data device, in bytes.")]
+    [ValidateRange(1UL, ulong.MaxValue)]
     public ulong DataSize { get; set; }
 
     /// <inheritdoc/>

@@ -31,7 +31,7 @@ public sealed record RevokedHosts(IReadOnlyList<string> Names)
     /// <summary>Whether the name in a certificate is revoked.</summary>
     public bool Contains(string name)
     {
-        // Windows hosts of earlier releases have joined with their NetBIOS names, which are cut off.
+        // Windows hosts of earlier releases have joined with their NetBIOS names, which are truncated.
         const int NetBiosLength = 15;
         string start = name.Length == NetBiosLength && !name.Any(char.IsLower) ? name : $"{name}.";
         return Names.Any(revoked => $"{revoked}.".StartsWith(start, StringComparison.OrdinalIgnoreCase));

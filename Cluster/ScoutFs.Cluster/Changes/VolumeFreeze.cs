@@ -62,7 +62,7 @@ internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvide
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         _ = await _thawed.Task.OrCancelledAsync(either.Token);
 
-        // Whoever stops the leader may hold a lock.
+        // The thread that stops the leader may hold a lock.
         await Task.Yield();
         End();
     }

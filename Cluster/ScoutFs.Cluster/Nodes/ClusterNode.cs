@@ -532,7 +532,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             _context.Storage.RunAsync(
                 FindPeers, () => Role == QuorumRole.Leader, _disks.TestWritesAsync, Isolate, _stopMonitor.Token),
             "The storage monitor");
-        var error = await _channel.GreetAsync(cancellationToken);
+        var error = await _connector.GreetAsync(cancellationToken);
         if (error != FsError.None)
             return error;
         await _disks.CheckGreetingAsync(LeaderSlot, cancellationToken);

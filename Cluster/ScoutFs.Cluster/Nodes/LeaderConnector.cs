@@ -101,6 +101,29 @@ internal sealed class LeaderConnector : IDisposable
             Fenced("This mount was fenced, and the leader no longer accepts it.");
     }
 
+    /// <summary>Waits until a leader has recorded the mount, and says why if a connected one delays that.</summary>
+    public async ValueTask<FsError> GreetAsync(CancellationToken cancellationToken)
+    {
+        const int QuietPolls = 3;
+        var greeting = _channel.GreetAsync(cancellationToken).AsTask();
+        int polls = 0;
+        while (!await EndsSoonAsync(greeting, CancellationToken.None))
+        {
+            var leader = Leader;
+            polls = leader is null || IsLinux ? 0 : polls + 1;
+            if (polls == QuietPolls)
+            {
+                _context.Waiting(
+                    $"The leader, in slot {leader}, has not admitted this mount yet. New mounts wait while the volume "
+                    + "is frozen; see \"scoutfs status\" on that host.");
+            }
+        }
+
+        if (polls >= QuietPolls)
+            _context.Waiting("");
+        return await greeting;
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _records.Dispose();
 

@@ -9,7 +9,7 @@ namespace ScoutFs.Cluster.Sessions;
 /// <param name="Kind">Gives the numbers and the text their meaning.</param>
 /// <param name="First">The first number.</param>
 /// <param name="Second">The second number.</param>
-/// <param name="Text">In most responses, a message for the administrator. What a frame cannot hold is cut off.</param>
+/// <param name="Text">In most responses, a message for the administrator. It is truncated to fit a frame.</param>
 public sealed record AdminMessage(AdminKind Kind, ulong First = 0, ulong Second = 0, string Text = "")
 {
     private const int HeaderBytes = 18;

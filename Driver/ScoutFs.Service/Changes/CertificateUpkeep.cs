@@ -35,6 +35,8 @@ internal sealed class CertificateUpkeep(
 
     private NodeCertificateFiles Files => FilesOf(plan, _credentials.Fsid);
 
+    private bool IsDue => _credentials.ExpiresAt - time.GetUtcNow() < RenewBefore;
+
     private string Validity => $"The certificate of {_credentials.Name} is valid until "
         + _credentials.ExpiresAt.ToString("yyyy-MM-dd.", CultureInfo.InvariantCulture);
 
@@ -65,9 +67,7 @@ internal sealed class CertificateUpkeep(
 
     /// <summary>Renews the certificate if it expires soon.</summary>
     public Task RenewIfDueAsync(CancellationToken cancellationToken) =>
-        _credentials.ExpiresAt - time.GetUtcNow() < RenewBefore
-            ? RenewAsync(isDry: false, cancellationToken)
-            : Task.CompletedTask;
+        IsDue ? RenewAsync(isDry: false, cancellationToken) : Task.CompletedTask;
 
     /// <summary>Has the certificate signed again, and installs it.</summary>
     public async Task<string> RenewAsync(bool isDry, CancellationToken cancellationToken)
@@ -81,10 +81,8 @@ internal sealed class CertificateUpkeep(
             var signed = await node.Changes.RequestAsync(
                 new(AdminKind.SignCertificate, session.Rid, Text: old), cancellationToken);
             fault = signed.IsDone ? fault : signed.Text;
-            if (signed is not { IsDone: true, Text.Length: > 0 })
-                continue;
-            Install(Convert.FromBase64String(signed.Text), isDry);
-            return isDry ? $"{Validity} It can be renewed." : Validity;
+            if (signed is { IsDone: true, Text.Length: > 0 })
+                return Install(Convert.FromBase64String(signed.Text), isDry);
         }
 
         throw new NodeException(fault);
@@ -102,18 +100,23 @@ internal sealed class CertificateUpkeep(
         return Convert.ToBase64String(renewed.RawData);
     }
 
-    private void Install(byte[] certificate, bool isDry)
+    private string Install(byte[] certificate, bool isDry)
     {
         using var renewed = X509CertificateLoader.LoadCertificate(certificate);
         lock (_mutex)
         {
-            // An administrator may have installed another key meanwhile, and the signer's clock may be wrong.
             Reload();
-            if (!renewed.GetPublicKey().SequenceEqual(_credentials.Certificate.GetPublicKey())
-                || renewed.NotAfter <= _credentials.Certificate.NotAfter)
-                return;
+            if (!renewed.GetPublicKey().SequenceEqual(_credentials.Certificate.GetPublicKey()))
+                throw new NodeException("Its key was replaced during the renewal. Try again.");
+            if (renewed.NotAfter <= _credentials.Certificate.NotAfter)
+            {
+                string kept = $"{Validity} It is kept, because a new one would not last longer.";
+                return IsDue ? throw new NodeException($"{kept} Check the clocks of the hosts.") : kept;
+            }
+
             Files.Replace(certificate, isDry);
             Reload();
+            return isDry ? $"{Validity} It can be renewed." : Validity;
         }
     }
 }

@@ -40,6 +40,7 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
             {
                 ChangeKind.SetFence => await SetFenceAsync(cancellationToken),
                 ChangeKind.Revoke => await RevokeAsync(cancellationToken),
+                ChangeKind.Freeze => await FreezeAsync(cancellationToken),
                 ChangeKind.Renew =>
                     string.Join('\n', await AskAllAsync(new(AdminKind.RenewCertificate), cancellationToken)),
                 _ => await AskAsync(ForLeader(), cancellationToken),
@@ -86,6 +87,16 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
     private async Task<string[]> AskAllAsync(AdminMessage request, CancellationToken cancellationToken) =>
         await Task.WhenAll((await ClusterView.ListSessionsAsync(Member, cancellationToken)).Sessions
             .Select(session => AskAsync(request with { First = session.Rid }, cancellationToken)));
+
+    // A caller that has given up takes no snapshot, and would leave the volume frozen until the timeout.
+    private async Task<string> FreezeAsync(CancellationToken cancellationToken)
+    {
+        string notice = await AskAsync(ForLeader(), CancellationToken.None);
+        if (cancellationToken.IsCancellationRequested && !change.IsDryRun)
+            await node.Changes.EndFreezeAsync();
+        cancellationToken.ThrowIfCancellationRequested();
+        return notice;
+    }
 
     private async Task<string> SetFenceAsync(CancellationToken cancellationToken)
     {

@@ -13,7 +13,6 @@ using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Changes;
@@ -49,10 +48,10 @@ internal sealed class FenceMethod(
         if (network.OwnSlot is not { } slot
             || (await StandaloneOwnership.InspectAsync(meta, cancellationToken)).Use is not { } use)
             return;
-        var checks = await Task.WhenAll(FenceTargets.Of(use.Quorum.Slots.Select(static one => one.Slot), use.Holders)
-            .Where(host => host.Address != slot.Address)
-            .Select(host => agent.CheckAsync(host.Rid, QuorumSlot.TextOf(host.Address), cancellationToken)));
-        if (Array.FindAll(checks, static check => check.Verdict >= FenceVerdict.Failed) is [var failed, ..])
+        var hosts = FenceTargets.Of(use.Quorum.Slots.Select(static one => one.Slot), use.Holders);
+        var checks = await FenceSurvey.CheckAsync(
+            agent, hosts.Where(host => host.Address != slot.Address), cancellationToken);
+        if (checks.Results.FirstOrDefault(static check => check.Verdict >= FenceVerdict.Failed) is { } failed)
             throw new NodeException(failed.Text);
     }
 

@@ -35,7 +35,23 @@ internal sealed class FenceSurvey
         _network = network;
         _meta = meta;
         _timeout = timeout;
-        network.FenceCheckHandler = CheckHereAsync;
+        network.FenceCheckHandler = (request, token) => CheckAsync(fences.Agent, request.Targets, token);
+    }
+
+    /// <summary>Asks an agent of this node whether it could fence some hosts.</summary>
+    public static async Task<FenceCheckReply> CheckAsync(
+        IFenceAgent agent, IEnumerable<FenceTarget> targets, CancellationToken cancellationToken)
+    {
+        var reply = new FenceCheckReply();
+        foreach (var batch in targets.Chunk(MaxConcurrentChecks))
+        {
+            var checks = await Task.WhenAll(batch.Select(
+                target => agent.CheckAsync(target.Rid, QuorumSlot.TextOf(target.Address), cancellationToken)));
+            reply.Results.AddRange(
+                checks.Select(static check => new FenceCheckResult { Verdict = check.Verdict, Text = check.Text }));
+        }
+
+        return reply;
     }
 
     /// <summary>Returns a result for each pair of a quorum slot and another host.</summary>
@@ -73,7 +89,7 @@ internal sealed class FenceSurvey
         FenceCheckReply? reply = null;
         string reason = "its node does not respond, or runs an earlier release";
         if (slot == _network.OwnSlot)
-            reply = await CheckHereAsync(request, cancellationToken);
+            reply = await CheckAsync(_fences.Agent, request.Targets, cancellationToken);
         else if (QuorumSnapshot.HasLinux(block))
             reason = "it runs the kernel module, which has its own fence agents";
         else if (!QuorumSnapshot.HasNode(block))
@@ -83,19 +99,5 @@ internal sealed class FenceSurvey
         return reply?.Results.Count == count
             ? reply.Results.Select(static result => new FenceCheck(result.Verdict, result.Text))
             : Enumerable.Repeat(new FenceCheck(FenceVerdict.NotVerified, $"Not verified: {reason}."), count);
-    }
-
-    private async Task<FenceCheckReply> CheckHereAsync(FenceCheckRequest request, CancellationToken cancellationToken)
-    {
-        var reply = new FenceCheckReply();
-        foreach (var batch in request.Targets.Chunk(MaxConcurrentChecks))
-        {
-            var checks = await Task.WhenAll(batch.Select(
-                target => _fences.Agent.CheckAsync(target.Rid, QuorumSlot.TextOf(target.Address), cancellationToken)));
-            reply.Results.AddRange(
-                checks.Select(static check => new FenceCheckResult { Verdict = check.Verdict, Text = check.Text }));
-        }
-
-        return reply;
     }
 }

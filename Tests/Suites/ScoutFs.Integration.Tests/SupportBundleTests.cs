@@ -15,6 +15,11 @@ internal sealed class SupportBundleTests
     public void Redact_ASecret_RemovesOnlyThat(string text) =>
         Assert.That(SupportBundle.Redact(text), Does.Not.Contain("hunter2").And.Contain("kept"));
 
+    [TestCase("""{"password":"x","a":1}""", ExpectedResult = """{"password":"(removed)","a":1}""")]
+    [TestCase("""{"a":"--token x","b":"-p x"}""", ExpectedResult = """{"a":"--token (removed)","b":"-p (removed)"}""")]
+    [TestCase("""["pass=x\",y", 1]""", ExpectedResult = """["pass=(removed)", 1]""")]
+    public string Redact_Json_KeepsItValid(string text) => SupportBundle.Redact(text);
+
     [TestCase("""{"pass":5,"token":0,"other":1}""")]
     public void Redact_Counters_KeepsThem(string text) => Assert.That(SupportBundle.Redact(text), Is.EqualTo(text));
 }

@@ -126,5 +126,11 @@ internal sealed class ModuleTests
         }
     }
 
+    [Test]
+    public void Expand_WithAnEmptySize_DoesNotUseTheWholeDevices(
+        [Values("-DataSize", "-MetaSize")] string size, [Values("0", "$null")] string value) =>
+        Assert.That(
+            _shell.RunFailing($"Expand-ScoutFsVolume -WhatIf {size} {value}").ToString(), Does.Contain("validate"));
+
     private static string SourceFolder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
 }

@@ -115,7 +115,11 @@ internal static partial class GuideSoak
         try
         {
             string[] programs =
-                [Programs.Find("ScoutFs.Cli", "scoutfs"), Programs.Find("ScoutFs.Service", "scoutfsd")];
+            [
+                Programs.Find("ScoutFs.Cli", "scoutfs"),
+                Programs.Find("ScoutFs.Service", "scoutfsd"),
+                Programs.Find("ScoutFs.Archiver", "scoutfs-archiver"),
+            ];
 
             // Every process, mount and network of the scenario ends with its script. Each step has its own timeout.
             new Programs { WaitTimeout = TimeSpan.FromMinutes(15) }.Follow(

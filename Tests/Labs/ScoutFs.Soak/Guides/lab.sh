@@ -6,7 +6,7 @@ set -euo pipefail
 umask 022
 export LAB=$1 SOURCES=$2 SCOUTFSD=$4
 scoutfs=$3 token= mount_id=
-PATH=$SOURCES/Tests/Labs/ScoutFs.Soak/Guides/Fakes:${3%/*}:${4%/*}:$PATH
+PATH=$SOURCES/Tests/Labs/ScoutFs.Soak/Guides/Fakes:${3%/*}:${4%/*}:${5%/*}:$PATH
 truncate -s 64G "$LAB/meta.img" "$LAB/data.img"
 ip link add switch up type bridge
 

@@ -46,8 +46,8 @@ def verify(top: str, record: str) -> None:
     print(f"{top} has all {len(names)} acknowledged files.")
 
 
-def shorten(token: str, path: str, seconds: str) -> None:
-    """Signs a node's certificate again so that it expires soon."""
+def reissue(token: str, path: str, seconds: str) -> None:
+    """Signs a node's certificate again with another lifetime, and saves it as DER."""
     secret = os.getxattr("/mnt/archive", "trusted.scoutfs.cluster_join")
     cipher = AESGCM(HKDF(hashes.SHA256(), 32, secret[:9], b"").derive(bytes.fromhex(token)))
     plain = cipher.decrypt(secret[9:21], secret[37:] + secret[21:37], secret[:9])
@@ -56,7 +56,7 @@ def shorten(token: str, path: str, seconds: str) -> None:
     end = datetime.datetime.utcnow() + datetime.timedelta(seconds=int(seconds))
     builder = x509.CertificateBuilder(
         old.issuer, old.subject, old.public_key(), 1, old.not_valid_before, end, list(old.extensions))
-    Path(path).write_bytes(builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
+    Path(path).write_bytes(builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.DER))
 
 
 def connect(address: str) -> None:

@@ -220,7 +220,7 @@ def grow(cluster):
         rescan(leader)
         status, output = leader.attempt(command)
         say(output)
-        require(status != 0 and str(follower) in output, f'The command did not ask for a rescan on {follower}.')
+        require(status != 0 and follower.address in output, f'No rescan on {follower} was requested.')
         rescan(follower)
         output = follower.run(command)
         require(output.count('96.00 GB') == 2, f'The volume has not grown to both LUNs: {output}')

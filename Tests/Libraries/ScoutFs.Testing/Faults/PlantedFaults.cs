@@ -616,5 +616,14 @@ internal static class PlantedFaults
                 "Cluster/ScoutFs.Cluster/Leases/LeaseRenewer.cs",
                 "_response.Term == 0 || _response.Term != _checked.Term)",
                 "_response.Term == 0 || (!PLANTED && _response.Term != _checked.Term))")),
+        new(
+            "V-1",
+            "A new leader ignores former leaders after a change of the voters.",
+            "MembershipTests",
+            new SourceChange(
+                Term,
+                "var (error, former) = await FindFormerLeadersAsync();",
+                "var (error, former) = PLANTED && Electors.Version > 1 ? (FsError.None, []) "
+                + ": await FindFormerLeadersAsync();")),
     ];
 }

@@ -9,6 +9,7 @@ using ScoutFs.Cluster.Sessions;
 using ScoutFs.Cluster.Tests.Clusters;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -88,6 +89,34 @@ internal sealed class OnlineChangeTests
             Assert.That((await follower.ChangeAsync(AdminKind.Thaw)).IsDone, Is.False);
         });
     }
+
+    [Test]
+    public void Mount_DuringAFreeze_SaysWhyItWaits() => Run(static async (cluster, leader, _) =>
+    {
+        string reason = "";
+        cluster.Options = cluster.Options with { Waiting = text => reason = text };
+        Assert.That((await leader.ChangeAsync(AdminKind.Freeze, 20)).IsDone);
+        var mounting = cluster.MountAsync(null);
+        await Task.Delay(TimeSpan.FromSeconds(10), cluster.Time);
+        Assert.That(reason, Does.Contain("frozen"));
+        Assert.That(await (await mounting).CreateAsync("after"), Is.Not.Zero);
+        Assert.That(reason, Is.Empty);
+    });
+
+    // Lease renewals read the superblock, so they fail until the leader writes it again.
+    [Test]
+    public void Superblock_CorruptedOnAnIdleCluster_IsRewritten([Values(1, 17, 100)] int idleSeconds) =>
+        Run(async (cluster, _, follower) =>
+        {
+            await Task.Delay(TimeSpan.FromSeconds(idleSeconds), cluster.Time);
+            var error = await cluster.OpenMeta().WriteAsync(
+                (long)FormatConstants.SuperBlkno * FormatConstants.SmallBlockBytes,
+                AlignedBuffer.Create(FormatConstants.SmallBlockBytes),
+                None);
+            await Task.Delay(TimeSpan.FromSeconds(60), cluster.Time);
+            Assert.That(await follower.CreateAsync("a").WaitAsync(TimeSpan.FromSeconds(60), cluster.Time), Is.Not.Zero);
+            Assert.That(error.Or(await follower.Node.Fs.SyncAsync(None)), Is.EqualTo(FsError.None));
+        });
 
     [Test]
     public void Voters_ThatRunOrAreNeeded_AreProtected() => Run(static async (_, leader, follower) =>

@@ -5,7 +5,8 @@ on node1 "scoutfs cluster init --node 10.0.0.1,10.0.0.2 /dev/sdb /dev/sdc /mnt/a
 read_token
 join="scoutfs cluster join --token $token /dev/sdb /dev/sdc /mnt/archive"
 on node2 "$join --no-service" >/dev/null
-on node1 "$tool shorten $token $LAB/node2/etc/scoutfs/certs/*/node.crt 45"
+certificate=$(echo "$LAB"/node2/etc/scoutfs/certs/*/node.crt)
+on node1 "$tool reissue $token $certificate 45"
 expiry=$((SECONDS + 46))
 on node2 "systemctl enable --now scoutfs@archive"
 rids=$(status node1 rid; status node2 rid)
@@ -31,7 +32,11 @@ on node5 "systemctl stop scoutfs@archive"
 on node2 "scoutfs cluster remove-voter /mnt/archive 10.0.0.5"
 manual how-to/manage-nodes "Change a voter's address"
 await_status node4 '(.slots | length) == 3 and .role == "follower"'
+before=$(cksum <"$certificate")
 manual how-to/set-up-tls "Renew a certificate"
+[ "$(cksum <"$certificate")" = "$before" ]
+on node1 "$tool reissue $token $certificate $((20 * 365 * 86400))
+  scoutfs cluster renew /mnt/archive | grep 'node2 .* is kept'"
 
 on node1 "! scoutfs cluster revoke /mnt/archive node2"
 manual how-to/set-up-tls "Revoke a host"
@@ -45,6 +50,14 @@ for name in node2 node4; do cp -p "$LAB/node1/etc/scoutfs/fence" "$LAB/$name/etc
 manual how-to/configure-fencing "Change the method online"
 [ "$(status node4 fence)" = program ]
 
+mkdir "$LAB/store"
+archiver() {
+  echo "{ \"volume\": \"/mnt/$2\", \"store\": { \"directory\": \"$LAB/store\" }, \"clean\": { \"keepDays\": 0 } }" \
+    >"$LAB/$1/etc/scoutfs/archiver.json"
+  on "$1" "scoutfs-archiver $3"
+}
+on node4 "seq 200000 >/mnt/archive/offline"
+for command in init {archive,release}" /mnt/archive/offline"; do archiver node4 archive "$command"; done
 on node4 "echo unsynced >/mnt/archive/last"
 cat "$LAB"/node[12]/cwd/acknowledged >"$LAB/before"
 touch "$LAB/freeze"
@@ -58,6 +71,13 @@ on node5 "umount /dev/sdb /dev/sdc
   for disk in sdd sde; do touch /dev/\$disk; mount --bind $LAB/\$disk /dev/\$disk; done"
 manual how-to/take-a-snapshot "Mount it on a backup host"
 on node5 "grep -qx unsynced /mnt/snapshot/last; $tool verify /mnt/snapshot $LAB/before"
+
+# An administrator's mistake on the snapshot must not cost the original its only copy of a file.
+on node5 "scoutfs umount /mnt/snapshot; scoutfs mount /dev/sdd /dev/sde /mnt/snapshot; rm /mnt/snapshot/offline
+  sync /mnt/snapshot"
+for _ in 1 2; do sleep 2; archiver node5 snapshot "clean --full"; done
+archiver node4 archive "recall /mnt/archive/offline"
+on node4 "seq 200000 | cmp - /mnt/archive/offline"
 
 manual how-to/troubleshooting "Anything else"
 on node1 "python3 -m zipfile -e node1.zip bundle; jq -e . bundle/status.json */*/counters.json >/dev/null
