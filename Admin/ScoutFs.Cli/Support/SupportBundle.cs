@@ -14,6 +14,11 @@ namespace ScoutFs.Cli.Support;
 internal sealed partial class SupportBundle : IDisposable
 {
     private const int MaxFileBytes = 8 << 20;
+    private const string QuotedValue = """(?:(")(?:[^"\\\n]|\\.)*")""";
+
+    private const string SecretName =
+        """((?:pass(?:word|wd)?|secret\w*|token|access_?key\w*)(?:"\s*:\s*(?=")| *[:=] *)"""
+        + """|(?<![^\s"])(?:--password|--token|--user|-p|-u) +|\b(?:Bearer|Basic) +)""";
 
     private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(30);
 
@@ -27,8 +32,8 @@ internal sealed partial class SupportBundle : IDisposable
     public List<string> Errors { get; } = [];
 
     /// <summary>Removes the values of anything called a password, token or secret, and credentials in URLs.</summary>
-    public static string Redact(string text) =>
-        UrlUser().Replace(Secret().Replace(text, "$1$2(removed)$2"), "(removed)");
+    public static string Redact(string text, bool isJson = false) =>
+        UrlUser().Replace((isJson ? JsonSecret() : Secret()).Replace(text, "$1$2(removed)$2"), "(removed)");
 
     /// <summary>Reads a text file that may be open for writing; of a large one, only the end.</summary>
     public static async Task<string> ReadAsync(string path, CancellationToken cancellationToken)
@@ -88,12 +93,11 @@ internal sealed partial class SupportBundle : IDisposable
         _bytes.Dispose();
     }
 
-    // An unquoted value ends at white space, or with the JSON string that contains it.
-    [GeneratedRegex(
-        """((?:pass(?:word|wd)?|secret\w*|token|access_?key\w*)(?:"\s*:\s*(?=")| *[:=] *)"""
-        + """|(?<![^\s"])(?:--password|--token|--user|-p|-u) +|\b(?:Bearer|Basic) +)"""
-        + """(?:(")(?:[^"\\\n]|\\.)*"|(?:\\"|(?!"(?:,?\s|,"|[}\]]|$))\S)+)""",
-        RegexOptions.IgnoreCase)]
+    // An unquoted value also ends with the string that contains it.
+    [GeneratedRegex(SecretName + $"""(?:{QuotedValue}|(?:\\\S|[^\s"])+)""", RegexOptions.IgnoreCase)]
+    private static partial Regex JsonSecret();
+
+    [GeneratedRegex(SecretName + $@"(?:{QuotedValue}|\S+)", RegexOptions.IgnoreCase)]
     private static partial Regex Secret();
 
     [GeneratedRegex("""(?<=://)[^\s"]+(?=@)""")]
@@ -102,6 +106,6 @@ internal sealed partial class SupportBundle : IDisposable
     private void Write(string name, string text)
     {
         using var writer = new StreamWriter(_zip.CreateEntry(name).Open());
-        writer.Write(Redact(text));
+        writer.Write(Redact(text, name.EndsWith(".json", StringComparison.OrdinalIgnoreCase)));
     }
 }

@@ -65,6 +65,7 @@ internal static class VerifyCommand
             var check = new ArchiveCheck(volume, store, number, session.Settings.Archive, Say, time)
             {
                 IsQuick = isQuick,
+                ToleratesCorruption = true,
                 Replicator = replicator,
             };
             var shared = new SharedCheck(store, number, check, time) { Report = report };

@@ -50,8 +50,8 @@ internal static class Divergence
                     continue;
                 problems.Add(
                     $"The archiver {name} on {record.Host} archives a clone of this volume into the same archive, as "
-                    + $"{number:x16}. Their data is kept apart, but copies that they share are never cleaned. Either of "
-                    + "them may be the original. Stop the archiver of the other, or give that an archive of its own.");
+                    + $"{number:x16}. Their data is kept apart, but copies that they share are never cleaned. Either "
+                    + "may be the original. Stop the archiver of the other, or give that an archive of its own.");
                 return problems;
             }
         }

@@ -80,6 +80,10 @@ internal sealed class ArchiveCheck
     /// <summary>Copies are checked by their length only, and online data is not read.</summary>
     public bool IsQuick { get; init; }
 
+    /// <summary>The inodes of a corrupt leaf are reported as faults. Otherwise the check fails, so that an automatic
+    /// repair is repeated later.</summary>
+    public bool ToleratesCorruption { get; init; }
+
     /// <summary>Inodes other than files are expected in the catalogue up to this seq, whatever the positions say. They
     /// have no tag that would show that they were recorded.</summary>
     public ulong RecordedSeq { get; init; }
@@ -180,7 +184,8 @@ internal sealed class ArchiveCheck
             .GetAsyncEnumerator(cancellationToken);
         bool hasMore = await catalogue.MoveNextAsync();
         _groups ??= await _volume.ListGroupsAsync(_committedSeq, cancellationToken);
-        await foreach (ulong[] inos in _volume.ListInodesOfAsync(_groups, low, high, cancellationToken))
+        var batches = _volume.ListInodesOfAsync(_groups, low, high, ToleratesCorruption, cancellationToken);
+        await foreach (ulong[] inos in batches)
         {
             var files = await DescribeAsync(inos, cancellationToken);
             var recorded = await ReadUpToAsync(inos[^1], files);

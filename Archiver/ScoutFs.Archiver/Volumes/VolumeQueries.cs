@@ -32,7 +32,8 @@ internal static class VolumeQueries
         this IArchiveVolume volume, ulong committedSeq, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var groups = await volume.ListGroupsAsync(committedSeq, cancellationToken);
-        await foreach (ulong[] inos in volume.ListInodesOfAsync(groups, 0, ulong.MaxValue, cancellationToken))
+        var all = volume.ListInodesOfAsync(groups, 0, ulong.MaxValue, toleratesCorruption: false, cancellationToken);
+        await foreach (ulong[] inos in all)
             yield return inos;
     }
 
@@ -53,6 +54,7 @@ internal static class VolumeQueries
         SortedSet<ulong> groups,
         ulong low,
         ulong high,
+        bool toleratesCorruption,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         const int BatchInodes = 200;
@@ -70,7 +72,7 @@ internal static class VolumeQueries
             {
                 return await volume.ListInodesAsync(first, cancellationToken);
             }
-            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+            catch (VolumeCallException exception) when (toleratesCorruption && exception.Fault == VolumeFault.Refused)
             {
                 // The group has a corrupt leaf. Describing each number shows which inodes exist and are readable.
                 return Enumerable.Sequence(Math.Max(first, 1), first + InodeCensus.InodesOfGroup - 1, 1UL);

@@ -40,7 +40,7 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
             {
                 ChangeKind.SetFence => await SetFenceAsync(cancellationToken),
                 ChangeKind.Revoke => await RevokeAsync(cancellationToken),
-                ChangeKind.Freeze => await FreezeAsync(cancellationToken),
+                ChangeKind.Freeze => await FreezeAsync(cancellationToken).WaitAsync(cancellationToken),
                 ChangeKind.Renew =>
                     string.Join('\n', await AskAllAsync(new(AdminKind.RenewCertificate), cancellationToken)),
                 _ => await AskAsync(ForLeader(), cancellationToken),

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Service.Changes;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Primitives;
@@ -19,11 +20,20 @@ internal sealed class ChangeRequestsTests
         var (meta, data) = await TestNode.FormatAsync();
         await using var node = (await StandaloneNode.StartAsync(
             meta, data, new() { Settle = TimeSpan.Zero }, TimeProvider.System, new Prng(1), end)).Node!;
-        var freeze = new ChangeRequests(node, meta, new() { Kind = ChangeKind.Freeze });
+        var freeze = new ChangeRequests(node, meta, new() { Kind = ChangeKind.Freeze, TimeoutS = 180 });
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        node.Changes.FindFreezeObstacle = () =>
+        {
+            _ = begun.TrySetResult();
+            return null;
+        };
 
-        _ = await Assert.ThrowsAsync<OperationCanceledException>(() => freeze.RunAsync(new(canceled: true)));
+        _ = await Assert.CatchAsync<OperationCanceledException>(() => freeze.RunAsync(new(canceled: true)));
+        await begun.Task.WaitAsync(end);
 
+        // Refused while the freeze begins or lasts.
+        while (!(await node.Changes.RequestAsync(new(AdminKind.Grow) { IsDry = true }, end)).IsDone)
+            await Task.Delay(50, end);
         Assert.That(node.Mount.IsFrozen, Is.False);
-        Assert.That(await freeze.RunAsync(end), Does.Contain("is frozen"));
     }
 }

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Moving;
 
@@ -95,6 +96,10 @@ internal sealed class ArchiveCheckTests
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
         await site.DamageAsync('a', 10);
         (site.Volume.CorruptGroup, site.Volume.Oversized) = (0, 11);
+
+        // A repair of the catalogue must not end without those inodes.
+        _ = await Assert.ThrowsAsync<VolumeCallException>(
+            async () => await site.Volume.ListAllInodesAsync(0, default).ToListAsync());
         Assert.That(await site.VerifyAsync(), Is.EqualTo((2L, 1L)));
     }
 

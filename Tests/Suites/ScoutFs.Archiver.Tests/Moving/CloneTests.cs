@@ -12,7 +12,6 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Testing.Time;
-using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Archiver.Tests.Moving;
 

@@ -90,7 +90,9 @@ internal sealed class SharedCopiesTests
         for (; !sharing.IsCompleted; await Task.Delay(1, end))
         {
             await helper!.WriteAsync(1, "", isHeld: true, isDone: false, end);
-            time.Advance(TimeSpan.FromSeconds(1));
+
+            // In small steps, so that the claim does not expire while the owner is preempted.
+            time.Advance(TimeSpan.FromMilliseconds(50));
         }
 
         await sharing;

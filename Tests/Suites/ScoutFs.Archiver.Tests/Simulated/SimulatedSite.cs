@@ -164,7 +164,11 @@ internal sealed class SimulatedSite
     {
         var contents = Contents;
         using var replicator = new Replicator(Volume, Fsid, contents, Archive, Say, Time);
-        var check = new ArchiveCheck(Volume, contents.Store, Fsid, Archive, Say, Time) { Replicator = replicator };
+        var check = new ArchiveCheck(Volume, contents.Store, Fsid, Archive, Say, Time)
+        {
+            Replicator = replicator,
+            ToleratesCorruption = true,
+        };
         await check.RunAsync((await MoverGroup.ReadAllAsync(contents.Store, Fsid, None)).Positions, None);
         return (check.FaultCount, check.RepairedCount);
     }

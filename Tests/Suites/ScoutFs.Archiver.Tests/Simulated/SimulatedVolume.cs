@@ -616,7 +616,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
         IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(files, file => file.Inode.Ino, file =>
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Batch.Try(files, one => one.Inode.Ino, file =>
         {
             lock (_mutex)
             {
