@@ -28,6 +28,9 @@ internal sealed class ModelInode(InodeKind kind)
     /// change it.</summary>
     public string Attributes { get; set; } = "";
 
+    /// <summary>Every mtime that a user has set.</summary>
+    public HashSet<(long Seconds, uint Nanoseconds)> Mtimes { get; } = [];
+
     /// <summary>The atime that a user has set; null once a read may have changed it.</summary>
     public (long Seconds, uint Nanoseconds)? Atime { get; set; }
 

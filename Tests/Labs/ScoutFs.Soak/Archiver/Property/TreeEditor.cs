@@ -126,8 +126,11 @@ internal sealed class TreeEditor(ArchiveSite site, ModelTree model, TreeOracle o
         {
             site.Tree.SetTimes(inode.Path, atime, mtime);
             var status = site.Tree.Stat(inode.Path);
+
+            // The catalogue does not record a change of the atime alone.
+            bool isRecorded = inode.Mtimes.Add((status.MtimeSec, status.MtimeNsec));
             if (inode.Kind == InodeKind.File)
-                inode.Atime = (status.AtimeSec, status.AtimeNsec);
+                inode.Atime = isRecorded ? (status.AtimeSec, status.AtimeNsec) : null;
         });
 
     public void SetRetained(ModelInode file, bool isRetained) => Change($"set retention {isRetained}", [file], () =>
