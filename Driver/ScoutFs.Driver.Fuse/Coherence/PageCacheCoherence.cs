@@ -77,19 +77,23 @@ internal sealed class PageCacheCoherence(
     /// <summary>See <see cref="InodeSizeSync.CorrectAsync"/>.</summary>
     public ValueTask CorrectSizeAsync(ulong ino, bool isLocked) => Sizes.CorrectAsync(ino, isLocked, this);
 
-    /// <summary>Reads into the page cache. Parameters and result are those of a normal read.</summary>
+    /// <summary>Serves a READ for the page cache. Parameters and result are those of a normal read.</summary>
     public async ValueTask<(FsError Error, int Read)> ReadAsync(
-        ulong ino, ulong offset, Memory<byte> target, bool waits, bool isAccess, CancellationToken interrupted)
+        FuseRequest request, Memory<byte> target, bool waits, bool isAccess)
     {
+        var (ino, interrupted) = (request.Header.Node, request.Interrupted);
+        ulong offset = request.Arguments<FuseReadIn>().Offset;
         var file = Files.FindOpen(ino)!;
         var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
         file.OnReadBegun(pages);
         for (int attempt = 1; ; attempt++)
         {
             bool checksSize = file.CachedReaderCount > 0 && attempt <= MaxSizeChecks;
-            var (error, read) = await FetchAsync(file, offset, target, isAccess, checksSize, interrupted);
+            var (error, read) = await FetchAsync(
+                file, offset, target, request.Pinned, isAccess, checksSize, interrupted);
             if (error == FsError.None)
                 return (error, read);
+            request.Pinned?.Release();
             if (error == FsError.WouldBlock || (error == FsError.Stale && checksSize)
                 || (error == FsError.Cancelled && !interrupted.IsCancellationRequested))
             {
@@ -261,6 +265,7 @@ internal sealed class PageCacheCoherence(
         OpenFileState file,
         ulong offset,
         Memory<byte> target,
+        PinnedChunks? pinned,
         bool isAccess,
         bool checksSize,
         CancellationToken interrupted)
@@ -276,7 +281,11 @@ internal sealed class PageCacheCoherence(
             if (error == FsError.None && mode == LockMode.Write)
                 (error, _) = await fs.WriteAsync(file.Ino, offset, target, false, false, isAllThere, interrupted);
             if (error == FsError.None)
-                (error, read) = await fs.ReadAsync(file.Ino, offset, target, false, interrupted, isAccess, true);
+            {
+                (error, read) = await fs.ReadAsync(
+                    file.Ino, offset, target, waitsForStaging: false, interrupted, isAccess, isPaging: true, pinned);
+            }
+
             if (error != FsError.None)
                 return (error, 0);
             await Sizes.SettleAsync(file, CancellationToken.None);

@@ -67,10 +67,15 @@ internal sealed partial class FuseOperations
             if (request.IsRecalling)
                 (error, read) = await FetchAsync(waitsForStaging: true);
         }
-        while (error == FsError.None && !_pendingWrites.TryShow(ino, pending, wanted.Offset, target.Span, ref read));
+        while (error == FsError.None
+            && !_pendingWrites.TryShow(ino, pending, wanted.Offset, target.Span, request.Pinned, ref read));
 
         if (error == FsError.None && isDirect && read > 0 && _writablePages is { MayExist: true })
+        {
+            request.Pinned?.MoveTo(target.Span);
             error = await _pinnedBuffers!.FillAsync(request, target[..read]);
+        }
+
         if (error != FsError.None)
         {
             if (!isAhead && !isLast && error >= FsError.AgentError)
@@ -83,8 +88,9 @@ internal sealed partial class FuseOperations
         request.ReplyBuffered(read);
 
         ValueTask<(FsError Error, int Read)> FetchAsync(bool waitsForStaging) => pages is null
-            ? _fs.ReadAsync(ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess, !isDirect)
-            : pages.ReadAsync(ino, wanted.Offset, target, waitsForStaging, isAccess, request.Interrupted);
+            ? _fs.ReadAsync(
+                ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess, !isDirect, request.Pinned)
+            : pages.ReadAsync(request, target, waitsForStaging, isAccess);
     }
 
     private async ValueTask WriteAsync(FuseRequest request)

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Threading;
+using ScoutFs.Volume.Data;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
@@ -62,9 +63,11 @@ internal sealed class PendingWriteOverlay
     /// <param name="before">From <see cref="Find"/> before the read.</param>
     /// <param name="offset">First byte that was read.</param>
     /// <param name="target">The read's buffer.</param>
+    /// <param name="pinned">Has the data instead, or is empty or null.</param>
     /// <param name="read">Bytes that were read; increased if a pending write extends the file.</param>
     /// <returns>False if a write completed during the read, which must then be repeated.</returns>
-    public bool TryShow(ulong ino, PendingWrite[]? before, ulong offset, Span<byte> target, ref int read)
+    public bool TryShow(
+        ulong ino, PendingWrite[]? before, ulong offset, Span<byte> target, PinnedChunks? pinned, ref int read)
     {
         if (before is null && _count == 0)
             return true;
@@ -78,6 +81,7 @@ internal sealed class PendingWriteOverlay
 
             if (!_byIno.TryGetValue(ino, out var writes))
                 return true;
+            pinned?.MoveTo(target);
             foreach (var write in writes)
                 Show(write, offset, target, ref read);
         }

@@ -56,6 +56,9 @@ internal abstract class FuseRequest
     /// <summary>It is a READ that waits for offline data. Other threads may read this.</summary>
     public bool IsRecalling { get; set; }
 
+    /// <summary>If it has parts, they are the reply's payload. Null if the transport needs one buffer.</summary>
+    public virtual PinnedChunks? Pinned => null;
+
     /// <summary>Initializes the object from a received request.</summary>
     /// <param name="header">Its header.</param>
     /// <param name="arguments">Its fixed arguments; copied.</param>

@@ -1,7 +1,9 @@
 using System;
 using System.Runtime.InteropServices;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Data;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
@@ -19,6 +21,9 @@ internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseReque
 
     /// <summary>The channel that the request came through and the reply must go to.</summary>
     public int Channel { get; set; }
+
+    /// <inheritdoc/>
+    public override PinnedChunks Pinned { get; } = new();
 
     /// <summary>Initializes the object from a received request.</summary>
     /// <param name="header">Its header.</param>
@@ -52,8 +57,8 @@ internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseReque
         return _largeReply[FuseTransferBuffers.HeadBytes..];
     }
 
-    /// <summary>Returns the reply's header and payload as one contiguous span.</summary>
-    public Span<byte> FinishReply()
+    /// <summary>Writes the reply to the channel, and returns 0 or the errno.</summary>
+    public unsafe int WriteReply()
     {
         int payloadBytes = Errno == 0 ? ReplyBytes : 0;
         var header = new FuseOutHeader { Error = -Errno, Unique = Header.Unique };
@@ -62,14 +67,34 @@ internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseReque
         var buffer = _largeReply.IsEmpty ? _smallReply : _largeReply;
         var reply = buffer.Span.Slice(FuseTransferBuffers.HeadBytes - headerBytes, (int)header.Length);
         MemoryMarshal.Write(reply, header);
-        return reply;
+        fixed (byte* source = reply)
+        {
+            nint written = payloadBytes == 0 || Pinned.Count == 0
+                ? Libc.Write(Channel, source, reply.Length)
+                : WritePinned(source, headerBytes);
+            return written >= 0 ? 0 : Marshal.GetLastPInvokeError();
+        }
     }
 
     /// <summary>Ends the request and returns its rented buffers.</summary>
     public void Release()
     {
         End();
+        Pinned.Release();
         buffers.Return(ref _received);
         buffers.Return(ref _largeReply);
+    }
+
+    private unsafe nint WritePinned(byte* header, int headerBytes)
+    {
+        nint* vectors = stackalloc nint[2 * (Pinned.Count + 1)];
+        (vectors[0], vectors[1]) = ((nint)header, headerBytes);
+        for (int i = 0; i < Pinned.Count; i++)
+        {
+            fixed (byte* part = Pinned[i])
+                (vectors[(2 * i) + 2], vectors[(2 * i) + 3]) = ((nint)part, Pinned[i].Length);
+        }
+
+        return Libc.WriteParts(Channel, vectors, Pinned.Count + 1);
     }
 }

@@ -209,26 +209,19 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         {
             LogAnswerFailed(_connection.Log, failure, request.Header.Opcode, request.Header.Node);
             request.Fail(ErrnoMap.Io);
-            _ = Write(request);
+            _ = request.WriteReply();
         }
     }
 
     private void Deliver(FuseDeviceRequest request)
     {
         // ENOENT: the caller was interrupted, or the connection has ended.
-        int errno = Write(request);
+        int errno = request.WriteReply();
         if (errno == 0)
             return;
         if (errno is not (ErrnoMap.NoEntry or ErrnoMap.NoDevice or ErrnoMap.ConnectionAborted))
             LogReplyFailed(_connection.Log, request.Header.Opcode, Marshal.GetPInvokeErrorMessage(errno));
         _connection.OnUndelivered(request);
-    }
-
-    private static unsafe int Write(FuseDeviceRequest request)
-    {
-        var reply = request.FinishReply();
-        fixed (byte* source = reply)
-            return Libc.Write(request.Channel, source, reply.Length) >= 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 
     private FuseDeviceRequest TakeIdle()

@@ -206,4 +206,7 @@ public static unsafe partial class Libc
 
     [LibraryImport(Library, EntryPoint = "writev", SetLastError = true)]
     public static partial nint WriteParts(SafeFileHandle file, nint* parts, int count);
+
+    [LibraryImport(Library, EntryPoint = "writev", SetLastError = true)]
+    public static partial nint WriteParts(int file, nint* parts, int count);
 }

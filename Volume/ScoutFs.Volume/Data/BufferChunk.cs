@@ -5,14 +5,13 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>The write-back buffer of 16 consecutive blocks of the data device.</summary>
+/// <summary>The write-back buffer of 16 consecutive blocks of the data device. Pooled.</summary>
 /// <remarks>Each mask has one bit per block. Guarded by the mount-wide lock, except for the end of a fill.</remarks>
-/// <param name="number">The first block divided by 16.</param>
 /// <param name="memory">The buffer.</param>
-internal sealed class BufferChunk(ulong number, PooledBlock memory)
+internal sealed class BufferChunk(PooledBlock memory)
 {
     /// <summary>The first block divided by 16.</summary>
-    public readonly ulong Number = number;
+    public ulong Number;
 
     /// <summary>The buffer.</summary>
     public readonly PooledBlock Memory = memory;

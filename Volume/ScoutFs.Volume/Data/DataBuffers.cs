@@ -46,6 +46,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private readonly IBlockDevice _device;
     private readonly BlockPool _pool;
     private readonly Dictionary<ulong, BufferChunk> _chunks = [];
+    private readonly Stack<BufferChunk> _spare = [];
 
     // Every chunk with dirty blocks, and some that had them.
     private readonly List<BufferChunk> _dirty = [];
@@ -338,13 +339,14 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <summary>Frees the memory. Call after <see cref="DrainAsync"/>.</summary>
     public void Dispose()
     {
-        foreach (var chunk in _chunks.Values)
+        foreach (var chunk in _chunks.Values.Concat(_spare))
         {
             chunk.WaitForFill();
             _pool.Return(chunk.Memory);
         }
 
         _chunks.Clear();
+        _spare.Clear();
         _pool.Dispose();
     }
 
@@ -353,9 +355,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         ulong number = blkno / ChunkBlocks;
         if (!_chunks.TryGetValue(number, out chunk!))
         {
-            var memory = _pool.TryRent();
-            Invariant.Require(memory is not null);
-            chunk = new BufferChunk(number, memory);
+            Invariant.Require(FreeChunks > 0);
+            chunk = _spare.TryPop(out var spare) ? spare : new BufferChunk(_pool.TryRent()!);
+            (chunk.Number, chunk.Held, chunk.Late, chunk.Flushing) = (number, 0, 0, 0);
             _chunks.Add(number, chunk);
         }
 
@@ -407,8 +409,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     {
         if (chunk.Dirty != 0 || chunk.Unflushed != 0 || chunk.WritesInFlight > 0)
             return;
-        _ = _chunks.Remove(chunk.Number);
-        _pool.Return(chunk.Memory);
+        bool wasInUse = _chunks.Remove(chunk.Number);
+        Invariant.Require(wasInUse);
+        _spare.Push(chunk);
     }
 
     // Also evicts clean blocks.

@@ -63,20 +63,26 @@ public sealed class DeviceReader : IDisposable
         Queue<Task<FsError>>? inFlight = null;
         var result = FsError.None;
         int bytes = 0;
+        foreach (var read in reads)
+            bytes += read.Bytes;
         var timed = _latency.Begin();
+        bool hasProbe = _latency.WantsProbe(timed, bytes);
+        bool isProbe = hasProbe;
         for (int i = 0; i < reads.Count && result == FsError.None; i++)
         {
-            bytes += reads[i].Bytes;
             for (var rest = reads[i]; rest.Bytes > 0 && result == FsError.None;)
             {
-                var part = FirstPart(rest, skew, target.Length, out bool isDirect);
+                var part = FirstPart(isProbe ? FirstBlock(rest) : rest, skew, target.Length, out bool isDirect);
                 rest = new DeviceRead(
                     rest.TargetOffset + part.Bytes, rest.DeviceOffset + part.Bytes, rest.Bytes - part.Bytes);
-                if (rest.Bytes == 0 && i == reads.Count - 1)
+                if (isProbe || (rest.Bytes == 0 && i == reads.Count - 1))
                 {
                     var device = _latency.IsSlow ? _device : _device.Blocking;
                     result = await ReadPartAsync(device, part, isDirect, target, cancellationToken);
-                    break;
+                    if (isProbe)
+                        _latency.Sample(timed, part.Bytes);
+                    isProbe = false;
+                    continue;
                 }
 
                 inFlight ??= new Queue<Task<FsError>>();
@@ -93,12 +99,17 @@ public sealed class DeviceReader : IDisposable
             result = result == FsError.None ? error : result;
         }
 
-        _latency.End(timed, bytes);
+        if (!hasProbe)
+            _latency.Sample(timed, bytes);
+        _latency.End();
         return result;
     }
 
     /// <inheritdoc/>
     public void Dispose() => _buffers.Dispose();
+
+    private static DeviceRead FirstBlock(in DeviceRead read) =>
+        read with { Bytes = Math.Min(read.Bytes, BlockBytes - (int)(read.DeviceOffset % BlockBytes)) };
 
     // Returns the leading part of a read that one I/O request can serve.
     private static DeviceRead FirstPart(in DeviceRead read, int skew, int targetBytes, out bool isDirect)

@@ -88,7 +88,8 @@ public sealed class FileCache : IDisposable
     /// <param name="state">Current state of the file.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="target">Receives the bytes; must not extend past EOF. Undefined after a miss.</param>
-    public bool TryRead(in ContentState state, ulong offset, Span<byte> target)
+    /// <param name="pinned">If not null, receives the chunks instead of a copy. Empty before, and after a miss.</param>
+    public bool TryRead(in ContentState state, ulong offset, Span<byte> target, PinnedChunks? pinned = null)
     {
         if (target.Length > PieceBytes && !HasAll(state, offset, target.Length))
             return false;
@@ -96,20 +97,22 @@ public sealed class FileCache : IDisposable
         {
             int skip = (int)(offset % PieceBytes);
             int count = Math.Min(target.Length, PieceBytes - skip);
-            Piece? piece;
-            lock (_lock)
+            if (TryPin(state, offset / PieceBytes) is not { } piece)
             {
-                piece = Find(state, offset / PieceBytes);
-                if (piece is not { IsLoading: false })
-                    return false;
-                _order.Remove(piece.Node);
-                _order.AddFirst(piece.Node);
-                piece.UseCount++;
+                pinned?.Release();
+                return false;
             }
 
-            piece.Block.GetSpan().Slice(skip, count).CopyTo(target);
-            lock (_lock)
-                Release(piece);
+            if (pinned is null)
+            {
+                piece.Block.GetSpan().Slice(skip, count).CopyTo(target);
+                Unpin(piece);
+            }
+            else
+            {
+                pinned.Add(this, piece, skip, count);
+            }
+
             target = target[count..];
             offset += (ulong)count;
         }
@@ -122,6 +125,16 @@ public sealed class FileCache : IDisposable
     {
         lock (_lock)
             return _pieces.TryGetValue((state.Ino, nr), out var piece) && piece.State == state;
+    }
+
+    /// <summary>Counts the bytes at the start of a range that are cached or loading.</summary>
+    internal int CountLeading(in ContentState state, ulong offset, int bytes)
+    {
+        ulong end = offset + (ulong)bytes;
+        ulong nr = offset / PieceBytes;
+        while (nr * PieceBytes < end && Has(state, nr))
+            nr++;
+        return (int)(Math.Clamp(nr * PieceBytes, offset, end) - offset);
     }
 
     /// <summary>Returns what is completed when the last loading chunk of a range has been loaded or dropped. Null if
@@ -297,6 +310,26 @@ public sealed class FileCache : IDisposable
         }
 
         _pool.Dispose();
+    }
+
+    /// <summary>Ends one use of a chunk's data.</summary>
+    internal void Unpin(Piece piece)
+    {
+        lock (_lock)
+            Release(piece);
+    }
+
+    private Piece? TryPin(in ContentState state, ulong nr)
+    {
+        lock (_lock)
+        {
+            if (Find(state, nr) is not { IsLoading: false } piece)
+                return null;
+            _order.Remove(piece.Node);
+            _order.AddFirst(piece.Node);
+            piece.UseCount++;
+            return piece;
+        }
     }
 
     private bool HasAll(in ContentState state, ulong offset, int bytes)

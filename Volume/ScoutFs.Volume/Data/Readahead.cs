@@ -28,8 +28,7 @@ internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, ISha
         bool isSlow = latency.IsSlow;
         if (bytes == 0 || (!isSlow && source is ReadSource.Cached or ReadSource.Device))
             return;
-        if (!osReadsAhead)
-            _streams.OnRead(state, offset, (ulong)bytes, source, mayStart: isSlow);
+        _streams.OnRead(state, offset, (ulong)bytes, source, mayStart: isSlow, osReadsAhead);
         if (source != ReadSource.Cached)
             _directories.OnRead(state.Ino, offset, (ulong)bytes);
     }

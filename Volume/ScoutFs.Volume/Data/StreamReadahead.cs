@@ -31,8 +31,14 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
     private const ulong ChunkBytes = FileCache.PieceBytes;
     private const ulong MinWindowBytes = 2 * ChunkBytes;
 
-    // 2 GB/s at a latency of 8 ms.
-    private const ulong MaxWindowBytes = 16 << 20;
+    // 4 GB/s at a latency of 8 ms.
+    private const ulong MaxWindowBytes = 32 << 20;
+
+    // Of a larger read only this much is read ahead. That keeps the device busy, and the rest needs no copy.
+    private const ulong MaxCopiedBytes = 8 << 20;
+
+    // Linux reads 4 MiB around a page fault, and up to twice that ahead of a reader who may already have stopped.
+    private const ulong MinPagingBytes = 12 << 20;
 
     // Concurrent requests of one reader arrive out of order, by up to this many.
     private const ulong MaxReordered = 8;
@@ -48,7 +54,9 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
     /// <param name="bytes">Length, which ends at or before EOF.</param>
     /// <param name="source">Where its data is.</param>
     /// <param name="mayStart">False to serve only the streams that are already being read ahead.</param>
-    public void OnRead(in ContentState state, ulong offset, ulong bytes, ReadSource source, bool mayStart)
+    /// <param name="osReadsAhead">Whether the OS reads ahead too, so that only a long stream needs more.</param>
+    public void OnRead(
+        in ContentState state, ulong offset, ulong bytes, ReadSource source, bool mayStart, bool osReadsAhead)
     {
         if (bytes == state.Size)
             return;
@@ -70,6 +78,8 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
             if (!Advance(ref stream, state, offset, bytes, source))
                 return;
             stream.UsedAt = now;
+            stream.IsFromStart &= !osReadsAhead;
+            mayStart &= !osReadsAhead || stream.RunBytes >= MinPagingBytes;
             if (stream.Window == 0 ? mayStart && source != ReadSource.Cached : source >= ReadSource.Loading)
                 Grow(ref stream, bytes);
             if (!TryReserve(ref stream, bytes, now, out from, out to))
@@ -133,8 +143,10 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
         ulong share = (ulong)prefetcher.BudgetBytes / Math.Max(active, 1);
         stream.Window = Math.Min(stream.Window, Math.Max(share, MinWindowBytes));
 
-        // A read is served from the cache only if all of it is there.
-        to = stream.Window < 2 * bytes ? from : EndOfWindow(stream);
+        // A read of up to one batch is served from the cache only if all of it is there.
+        if (bytes > MaxCopiedBytes)
+            stream.Window = Math.Min(stream.Window, MaxCopiedBytes);
+        to = stream.Window < 2 * Math.Min(bytes, Prefetcher.BatchBytes) ? from : EndOfWindow(stream);
         stream.AheadEnd = Math.Max(stream.AheadEnd, to > from ? to : 0);
         return to > from;
     }

@@ -18,6 +18,7 @@ internal sealed class FileReader : IDisposable
     private readonly Mount _mount;
     private readonly ReadLatency _latency;
     private readonly DeviceReader _dataReader;
+    private readonly RecentFileStates _states;
     private readonly Readahead? _readahead;
     private readonly Stack<List<DeviceRead>> _readLists = new();
 
@@ -27,6 +28,7 @@ internal sealed class FileReader : IDisposable
         _mount = mount;
         _latency = new ReadLatency(mount.Time, mount.Options.ReadaheadLatency);
         _dataReader = new DeviceReader(dataDevice, _latency);
+        _states = new RecentFileStates(mount);
         if (mount.Files is { } cache)
             _readahead = new(new Prefetcher(mount.Runner, mount.Data, cache, dataDevice), _latency, shares, mount.Time);
     }
@@ -39,10 +41,14 @@ internal sealed class FileReader : IDisposable
         bool waitsForStaging,
         Timespec? accessed,
         bool osReadsAhead,
-        CancellationToken cancellationToken) =>
-        _mount.Files is { } cache && (_mount.Options.KeepsReadData || _latency.IsSlow || cache.MemoryBytes > 0)
-            ? ReadCachedAsync(cache, ino, offset, target, waitsForStaging, accessed, osReadsAhead, cancellationToken)
+        PinnedChunks? pinned,
+        CancellationToken cancellationToken)
+    {
+        pinned?.Release();
+        return _mount.Files is { } cache && (_mount.Options.KeepsReadData || _latency.IsSlow || cache.MemoryBytes > 0)
+            ? ReadCachedAsync(ino, offset, target, waitsForStaging, accessed, osReadsAhead, pinned, cancellationToken)
             : ReadOnceAsync(ino, offset, target, waitsForStaging, accessed, null, cancellationToken);
+    }
 
     /// <summary>Reads past the file cache, and waits for staging.</summary>
     public ValueTask<(FsError Error, int Read)> ReadStagedAsync(
@@ -103,61 +109,59 @@ internal sealed class FileReader : IDisposable
     // A state identifies the file's data, so all chunks cached for the current state are consistent with each other.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<(FsError Error, int Read)> ReadCachedAsync(
-        FileCache cache,
         ulong ino,
         ulong offset,
         Memory<byte> target,
         bool waitsForStaging,
         Timespec? accessed,
         bool osReadsAhead,
+        PinnedChunks? pinned,
         CancellationToken cancellationToken)
     {
-        var (error, seen) = await _mount.Runner.RunAsync(
-            new RevalidateFileOperation(ino, accessed), cancellationToken);
+        var cache = _mount.Files!;
+        var (error, seen) = await _states.GetAsync(ino, accessed, cancellationToken);
         var state = seen.State;
         if (error != FsError.None || offset >= state.Size)
             return (error, 0);
         int bytes = (int)Math.Min((ulong)target.Length, state.Size - offset);
-        bool keeps = _mount.Options.KeepsReadData && cache.Fits(state.Size);
-        bool isHit = cache.TryRead(state, offset, target.Span[..bytes]);
+        bool isHit = cache.TryRead(state, offset, target.Span[..bytes], pinned);
 
         // A Linux node that held the lock in between may have overwritten blocks and crashed before its commit.
         if (!isHit && cache.NeedsRevalidation(state, offset, bytes)
             && !await _mount.CheckForLinuxAsync(cancellationToken))
         {
             cache.Revalidate(state, offset, bytes);
-            isHit = cache.TryRead(state, offset, target.Span[..bytes]);
+            isHit = cache.TryRead(state, offset, target.Span[..bytes], pinned);
         }
 
         // A load may have ended since the miss.
         bool isLoading = !isHit && cache.FindLoad(state, offset, bytes) is not null;
-        isHit = isHit || (!isLoading && cache.TryRead(state, offset, target.Span[..bytes]));
+        isHit = isHit || (!isLoading && cache.TryRead(state, offset, target.Span[..bytes], pinned));
+        if (!isHit && !isLoading && bytes > Prefetcher.BatchBytes
+            && cache.CountLeading(state, offset, bytes) is > 0 and var head)
+        {
+            return await TryReadSplitAsync(state, offset, target[..bytes], head, cancellationToken)
+                ? (FsError.None, bytes)
+                : await ReadOnceAsync(ino, offset, target, waitsForStaging, accessed: null, null, cancellationToken);
+        }
+
         var source = isLoading ? ReadSource.Loading : ReadSource.Device;
         if (isHit)
-            source = cache.Consume(state, offset, bytes, keeps) ? ReadSource.Prefetched : ReadSource.Cached;
+            source = cache.Consume(state, offset, bytes, Keeps(state)) ? ReadSource.Prefetched : ReadSource.Cached;
         _readahead!.OnRead(state, offset, bytes, source, osReadsAhead);
-        if (isHit)
+        if (isHit || await TryReadLoadedAsync(state, offset, target[..bytes], pinned, cancellationToken))
             return (FsError.None, bytes);
-        while (cache.FindLoad(state, offset, bytes) is { } load)
+        if (cancellationToken.IsCancellationRequested)
+            return (FsError.Cancelled, 0);
+        if (_mount.Options.KeepsReadData && !seen.IsOffline && bytes < FileCache.PieceBytes
+            && cache.IsWorthWhole(ino, offset, bytes) && await FillAsync(cache, state, offset, bytes, cancellationToken)
+            && cache.TryRead(state, offset, target.Span[..bytes], pinned))
         {
-            if (await load.ResolveAsync(cancellationToken) != FsError.None)
-                return (FsError.Cancelled, 0);
-        }
-
-        if (cache.TryRead(state, offset, target.Span[..bytes]))
-        {
-            _ = cache.Consume(state, offset, bytes, keeps);
             return (FsError.None, bytes);
         }
 
-        if (!_mount.Options.KeepsReadData)
+        if (!Keeps(state))
             return await ReadOnceAsync(ino, offset, target, waitsForStaging, accessed: null, null, cancellationToken);
-        if (!seen.IsOffline && bytes < FileCache.PieceBytes && cache.IsWorthWhole(ino, offset, bytes)
-            && await FillAsync(cache, state, offset, bytes, cancellationToken)
-            && cache.TryRead(state, offset, target.Span[..bytes]))
-        {
-            return (FsError.None, bytes);
-        }
 
         // The file may have changed since it was revalidated, so use the state that this read returns.
         var slot = new StrongBox<ContentState>();
@@ -166,6 +170,48 @@ internal sealed class FileReader : IDisposable
         if (error == FsError.None && read >= FileCache.PieceBytes && cache.Fits(slot.Value.Size))
             cache.Keep(slot.Value, offset, target.Span[..read]);
         return (error, read);
+    }
+
+    private bool Keeps(in ContentState state) => _mount.Options.KeepsReadData && _mount.Files!.Fits(state.Size);
+
+    // Waits for the readahead of a range. False if any of it is missing, or the wait is canceled.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<bool> TryReadLoadedAsync(
+        ContentState state,
+        ulong offset,
+        Memory<byte> target,
+        PinnedChunks? pinned,
+        CancellationToken cancellationToken)
+    {
+        var cache = _mount.Files!;
+        while (cache.FindLoad(state, offset, target.Length) is { } load)
+        {
+            if (await load.ResolveAsync(cancellationToken) != FsError.None)
+                return false;
+        }
+
+        if (!cache.TryRead(state, offset, target.Span, pinned))
+            return false;
+        _ = cache.Consume(state, offset, target.Length, Keeps(state));
+        return true;
+    }
+
+    // Copies the head of a large read from the cache while the device reads the rest, which is queued before further
+    // readahead. False if either fails, or the file has changed in between.
+    private async ValueTask<bool> TryReadSplitAsync(
+        ContentState state, ulong offset, Memory<byte> target, int headBytes, CancellationToken cancellationToken)
+    {
+        ulong split = offset + (ulong)headBytes;
+        var slot = new StrongBox<ContentState>();
+        var rest = ReadOnceAsync(
+            state.Ino, split, target[headBytes..], waitsForStaging: false, accessed: null, slot, cancellationToken);
+        _readahead!.OnRead(state, offset, target.Length, ReadSource.Loading, osReadsAhead: false);
+        bool hasHead = await TryReadLoadedAsync(state, offset, target[..headBytes], null, cancellationToken);
+        if ((await rest).Error != FsError.None || slot.Value != state)
+            return false;
+        if (Keeps(state))
+            _mount.Files!.Keep(state, split, target.Span[headBytes..]);
+        return hasHead;
     }
 
     // Caches the chunks, at most two, that contain a short range.

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
@@ -8,7 +9,7 @@ namespace ScoutFs.Volume.Mounting;
 /// <content>Reading files.</content>
 public sealed partial class FileSystem
 {
-    /// <summary>Whether the OS reads far enough ahead into its page cache that the engine need not.</summary>
+    /// <summary>Whether the OS reads far enough ahead into its page cache for all but long streams.</summary>
     public bool OsReadsAhead { get; set; }
 
     /// <summary>Reads from a file, waiting for offline data to be staged.</summary>
@@ -33,6 +34,7 @@ public sealed partial class FileSystem
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <param name="isAccess">True for an application's read, which updates atime if that is due.</param>
     /// <param name="isPaging">True if the read fills the page cache; see <see cref="OsReadsAhead"/>.</param>
+    /// <param name="pinned">If not null, receives cached data in place of the target. It is released first.</param>
     /// <returns>None and the bytes read, which are fewer than requested at EOF; otherwise the error.</returns>
     public ValueTask<(FsError Error, int Read)> ReadAsync(
         ulong ino,
@@ -41,8 +43,13 @@ public sealed partial class FileSystem
         bool waitsForStaging,
         CancellationToken cancellationToken,
         bool isAccess = false,
-        bool isPaging = false) => _reader.ReadAsync(
-            ino, offset, target, waitsForStaging, isAccess ? Now : null, isPaging && OsReadsAhead, cancellationToken);
+        bool isPaging = false,
+        PinnedChunks? pinned = null)
+    {
+        bool osReadsAhead = isPaging && OsReadsAhead;
+        return _reader.ReadAsync(
+            ino, offset, target, waitsForStaging, isAccess ? Now : null, osReadsAhead, pinned, cancellationToken);
+    }
 
     /// <summary>Reads from the volume, bypassing the file cache. Waits for staging even if the data is
     /// cached.</summary>

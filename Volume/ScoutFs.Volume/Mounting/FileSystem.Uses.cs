@@ -57,8 +57,8 @@ public sealed partial class FileSystem
     /// directory, and none was removed from the root.</summary>
     public long PathStamp => _runner.Items.PathStamp;
 
-    /// <summary>Stays the same as long as every lookup would give the same result as before.</summary>
-    public long ChangeStamp => _runner.Items.ChangeStamp + _runner.AccessTimes.ChangeStamp;
+    /// <inheritdoc cref="Transactions.OperationRunner.ChangeStamp"/>
+    public long ChangeStamp => _runner.ChangeStamp;
 
     /// <summary>Isolates the mount immediately, after an internal error.</summary>
     /// <param name="reason">The error message for the user, as a full sentence.</param>

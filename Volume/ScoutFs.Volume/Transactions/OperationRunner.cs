@@ -76,6 +76,9 @@ public sealed class OperationRunner
     /// <summary>The pending atime updates.</summary>
     public AccessTimes AccessTimes { get; } = new();
 
+    /// <summary>Stays the same as long as every lookup would give the same result as before.</summary>
+    public long ChangeStamp => Items.ChangeStamp + AccessTimes.ChangeStamp;
+
     /// <summary>Counters of the node.</summary>
     public Counters Counters => _cache.Counters;
 

@@ -42,6 +42,19 @@ internal sealed class ClusterReadaheadTests
     });
 
     [Test]
+    public void CachedRead_RepeatedAfterTheLeaseHasExpired_Waits() => Run(async (cluster, writer, reader) =>
+    {
+        ulong ino = await StallReadaheadAsync(cluster, writer, reader, TimeSpan.Zero);
+        cluster.Network.CutOff(reader.Network);
+        for (; !reader.Node.Fs.IsSuspended; await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.Time))
+            Assert.That(await ReadAsync(reader, ino, 0), Is.EqualTo((FsError.None, 1)));
+        var reading = ReadAsync(reader, ino, 0);
+        Assert.That(reading.IsCompleted, Is.False);
+        cluster.Network.Heal();
+        Assert.That(await reading, Is.EqualTo((FsError.None, 1)));
+    });
+
+    [Test]
     public void NextFiles_UnderAnotherNodesLock_AreLeftAlone() => Run(async (cluster, writer, reader) =>
     {
         ulong[] inos = new ulong[8];

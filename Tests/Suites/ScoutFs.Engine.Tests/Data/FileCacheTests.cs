@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
@@ -92,6 +93,54 @@ internal sealed class FileCacheTests : MountedFixture
         _ = await ReadAsync(ino, (5 * Piece) + 16384, 4096);
         _ = await ReadAsync(ino, 5 * Piece, 4096);
         Assert.That(Device.Reads, Is.EqualTo(new[] { 4096, Piece }));
+    }
+
+    [Test]
+    public async Task PinnedChunks_WhileTheFileAndTheCacheChange_KeepTheirBytes()
+    {
+        byte[] contents = Random((3 * Piece) + 1000);
+        ulong ino = await MakeFileAsync("f", contents);
+        await RemountAsync(Caching);
+        _ = await ContentsAsync(ino);
+        var pinned = new PinnedChunks();
+        byte[] target = new byte[4 * Piece];
+        for (int i = 0; i < 2; i++)
+        {
+            var read = await Fs.ReadAsync(ino, 9, target, true, None, pinned: pinned);
+            Assert.That((read, pinned.Count), Is.EqualTo(((FsError.None, contents.Length - 9), 4)));
+        }
+
+        Assert.That(target.AsSpan().ContainsAnyExcept((byte)0), Is.False);
+        await WriteAsync(ino, 0, target);
+        _ = await ContentsAsync(ino);
+        for (int i = 0; i < 5; i++)
+            _ = await ContentsAsync(await MakeFileAsync($"g{i}", target));
+        pinned.MoveTo(target);
+        Assert.That(target.AsSpan().StartsWith(contents.AsSpan(9)));
+    }
+
+    [Test]
+    public async Task CachedRead_Repeated_NeedsNoMountWideLockAndFailsAfterIsolation()
+    {
+        ulong ino = await MakeFileAsync("f", Random(Piece));
+        await RemountAsync(Caching);
+        _ = await ContentsAsync(ino);
+        byte[] target = new byte[Piece];
+        Task<(FsError, int)>? reading = null;
+        var reader = new Thread(() => reading = Fs.ReadAsync(ino, 0, target, None).AsTask());
+        lock (Node.Mount.Gate)
+        {
+            // Under the lock, so that no background work changes an item between the two reads.
+            Assert.That(Fs.ReadAsync(ino, 0, target, None).AsTask().IsCompleted);
+            reader.Start();
+            Assert.That(reader.Join(TimeSpan.FromSeconds(20)));
+        }
+
+        Assert.That(await reading!, Is.EqualTo((FsError.None, Piece)));
+        Fs.Isolate("test");
+        Assert.That(await Fs.ReadAsync(ino, 0, target, None), Is.EqualTo((FsError.Isolated, 0)));
+        await Node.DisposeAsync();
+        await StartAsync();
     }
 
     [Test]

@@ -84,6 +84,98 @@ internal sealed class ReadaheadTests : MountedFixture
         });
     }
 
+    // Without readahead, these reach 0.6, 0.6 and 0.85 of the bandwidth.
+    [TestCase(1, 500)]
+    [TestCase(4, 2000)]
+    [TestCase(16, 2000)]
+    public async Task LargeReads_OnASlowDevice_KeepItBusy(int mib, int latencyUs)
+    {
+        byte[] expected = [.. Contents, .. Contents, .. Contents];
+        int rampUp = 2 * Contents.Length;
+        ulong ino = await MakeFileAsync("f", expected);
+        await RunAsync(Standalone, async () =>
+        {
+            Device.Latency = TimeSpan.FromMicroseconds(latencyUs);
+            await ReadInOrderAsync(ino, 0, rampUp, mib * Mebibyte, expected);
+            long start = _time.GetTimestamp();
+            await ReadInOrderAsync(ino, rampUp, expected.Length, mib * Mebibyte, expected);
+            double rate = Contents.Length / _time.GetElapsedTime(start).TotalSeconds;
+            Assert.That(rate / ArrayDevice.BytesPerSecond, Is.GreaterThan(0.95));
+            Assert.That(Device.ReadBytes, Is.EqualTo(expected.Length));
+        });
+    }
+
+    [Test]
+    public async Task LargeReads_OnAFastDevice_CostOneProbe()
+    {
+        ulong ino = await MakeFileAsync("f", Contents[..(8 * Mebibyte)]);
+        await RunAsync(Standalone, async () =>
+        {
+            Device.Latency = TimeSpan.FromMicroseconds(100);
+            await ReadInOrderAsync(ino, 0, 4 * Mebibyte, Mebibyte);
+            int first = Device.ReadCount;
+            await ReadInOrderAsync(ino, 0, 4 * Mebibyte, Mebibyte);
+            Assert.That((Device.ReadCount, Device.ReadBytes), Is.EqualTo(((2 * first) - 1, 8 * Mebibyte)));
+        });
+    }
+
+    [Test]
+    public async Task LargeRead_PartlyReadAheadWhileTheFileChanges_ReturnsOneVersion()
+    {
+        const int length = 12 * Mebibyte;
+        byte[] expected = Contents[..(3 * length)];
+        ulong ino = await MakeFileAsync("f", expected);
+        await RunAsync(Eager, async () =>
+        {
+            var stall = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Device.VectoredStall = stall.Task;
+            await ReadInOrderAsync(ino, 0, 2 * length, length);
+            Assert.That(Node.Mount.Memory.Files, Is.EqualTo(8 * Mebibyte));
+            var reading = ReadInOrderAsync(ino, 2 * length, 3 * length, length, expected);
+
+            // One write to both the head and the rest.
+            const int at = (2 * length) + (8 * Mebibyte) - 4096;
+            expected.AsSpan(at, 8192).Fill(7);
+            await WriteAsync(ino, at, expected[at..(at + 8192)]);
+            await FinishAsync(stall);
+            await reading;
+        });
+    }
+
+    [Test]
+    public async Task LargeRead_PartlyReadAheadAndPartlyUnreadable_Fails([Values] bool isOffline)
+    {
+        const int length = 12 * Mebibyte;
+        const int bad = (3 * length) - Chunk;
+        ulong ino = await MakeFileAsync("f", Contents[..(3 * length)]);
+        await RunAsync(Eager, async () =>
+        {
+            ulong version = await VersionAsync(ino);
+            if (isOffline)
+                Assert.That(await Fs.ReleaseAsync(ino, bad, Chunk, version, None), Is.EqualTo(FsError.None));
+            else
+                Device.BadOffset = await DeviceOffsetAsync(ino, bad);
+            await ReadInOrderAsync(ino, 0, 2 * length, length);
+            var read = await Fs.ReadAsync(ino, 2 * length, AlignedBuffer.Create(length), false, None);
+            Assert.That(read, Is.EqualTo((isOffline ? FsError.Offline : FsError.Io, 0)));
+        });
+    }
+
+    [TestCase(8, 8)]
+    [TestCase(12, 24)]
+    public async Task PagingReads_InOrder_AreReadAheadOnlyInALongStream(int mib, int deviceMib)
+    {
+        ulong ino = await MakeFileAsync("f", Contents);
+        await RunAsync(Eager, async () =>
+        {
+            Fs.OsReadsAhead = true;
+            var buffer = AlignedBuffer.Create(Mebibyte);
+            for (int at = 0; at < mib * Mebibyte; at += Mebibyte)
+                _ = await Fs.ReadAsync(ino, (ulong)at, buffer, true, None, isPaging: true);
+            Assert.That(Device.ReadBytes, Is.EqualTo(deviceMib * Mebibyte));
+        });
+    }
+
     [Test]
     public async Task Streams_MoreThanTheCacheCanServe_StayWithinItAndReadLittleTwice()
     {
@@ -383,7 +475,7 @@ internal sealed class ReadaheadTests : MountedFixture
 
     private async Task ReadInOrderAsync(ulong ino, int from, int end, int length, byte[]? expected = null)
     {
-        var buffer = AlignedBuffer.Create(Mebibyte);
+        var buffer = AlignedBuffer.Create(Math.Max(length, Mebibyte));
         for (int at = from; at < end; at += length)
         {
             int count = Math.Min(length, end - at);
