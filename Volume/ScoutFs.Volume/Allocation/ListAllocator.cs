@@ -177,8 +177,9 @@ public sealed class ListAllocator : IBlockAllocator
         ref var availList = ref Disk.Ref<AllocListBlock>(avail);
         RemoveFirst(ref availList, 2);
 
-        // Allocating in ascending order makes the writes contiguous.
-        SortIfNeeded(Entries(avail).Slice((int)availList.Start.Value, (int)availList.Nr.Value));
+        // Allocating in ascending order makes the writes contiguous. Any order is valid, so byte order does not matter.
+        var blknos = Disk.Slice<ulong>(avail, Disk.SizeOf<AllocListBlock>(), FormatConstants.ListBlockEntries);
+        SortIfNeeded(blknos.Slice((int)availList.Start.Value, (int)availList.Nr.Value));
         _avail.FirstNr = availList.Nr;
         _avail.TotalNr = _avail.TotalNr - 2;
 
@@ -203,13 +204,13 @@ public sealed class ListAllocator : IBlockAllocator
     }
 
     // Usually already sorted: the previous transaction sorted the entries and consumed them from the front.
-    private static void SortIfNeeded(Span<Le64> blknos)
+    private static void SortIfNeeded(Span<ulong> blknos)
     {
         for (int i = 1; i < blknos.Length; i++)
         {
-            if (blknos[i].Value >= blknos[i - 1].Value)
+            if (blknos[i] >= blknos[i - 1])
                 continue;
-            blknos.Sort(static (left, right) => left.Value.CompareTo(right.Value));
+            blknos.Sort();
             return;
         }
     }

@@ -43,6 +43,9 @@ public sealed class BlockCache : IDisposable
     private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, CachedBlock> _byBlkno;
     private readonly Dictionary<ulong, (ulong Seq, BlockMagic Magic, Task<BlockReadResult> Done)> _loads = [];
+
+    // Slots that Evict has emptied. They are used first, while their memory is still in the CPU's caches.
+    private readonly Stack<CachedBlock> _emptied = [];
     private int _clockHand;
     private bool _isDisposed;
     private volatile BlockCache? _peer;
@@ -247,6 +250,20 @@ public sealed class BlockCache : IDisposable
             slot.Magic = (BlockMagic)header.Magic.Value;
             slot.IsAccessed = true;
             _byBlkno.Add(blkno, slot);
+        }
+    }
+
+    /// <summary>Evicts a block that is unlikely to be read again, unless it is leased.</summary>
+    public void Evict(in BlockRef blockRef)
+    {
+        lock (_mutex)
+        {
+            if (_byBlkno.TryGetValue(blockRef.Blkno, out var slot) && slot.Seq == blockRef.Seq
+                && Volatile.Read(ref slot.LeaseCount) == 0)
+            {
+                Forget(slot);
+                _emptied.Push(slot);
+            }
         }
     }
 
@@ -494,6 +511,8 @@ public sealed class BlockCache : IDisposable
     // The caller holds _mutex.
     private CachedBlock? TakeSlot()
     {
+        if (_emptied.TryPop(out var emptied))
+            return emptied;
         for (int step = 0; step < 2 * _slots.Length; step++)
         {
             var slot = _slots[_clockHand];

@@ -35,6 +35,11 @@ public sealed class BlockWriter : IDisposable
     private readonly List<ReadOnlyMemory<byte>> _lastVector = [];
     private readonly Queue<Task<FsError>> _inFlight = [];
 
+    // The originals of the dirty blocks, and those of the blocks that were cached before them.
+    private readonly List<BlockRef> _replaced = [];
+    private readonly List<BlockRef> _obsolete = [];
+    private bool _isCached;
+
     /// <summary>Creates a writer.</summary>
     /// <param name="device">Metadata device, writable.</param>
     /// <param name="capacityBlocks">The maximum number of dirty blocks.</param>
@@ -101,6 +106,7 @@ public sealed class BlockWriter : IDisposable
     {
         Invariant.Require(!_dirty.ContainsKey(blockRef.Blkno));
         ulong old = blockRef.Blkno;
+        _replaced.Add(blockRef);
         var block = Take(allocator, out ulong blkno);
         contents.CopyTo(block);
         Stamp(block, ref blockRef, magic, blkno);
@@ -171,8 +177,14 @@ public sealed class BlockWriter : IDisposable
 
     /// <summary>Copies all dirty blocks into a cache. Their write must have started, and they must not change
     /// again.</summary>
+    /// <remarks>They take the slots of the blocks that the previous commit has replaced, so that frequent commits do
+    /// not fill the cache with old versions. Readers still need the blocks that this commit replaces.</remarks>
     public void CopyTo(BlockCache cache)
     {
+        foreach (var obsolete in _obsolete)
+            cache.Evict(obsolete);
+        _obsolete.Clear();
+        _isCached = true;
         foreach (var dirty in _dirty.Values)
             cache.Adopt(dirty.Block.GetSpan());
     }
@@ -183,6 +195,10 @@ public sealed class BlockWriter : IDisposable
         foreach (var dirty in _dirty.Values)
             Return(dirty);
         _dirty.Clear();
+        if (_isCached)
+            _obsolete.AddRange(_replaced);
+        _replaced.Clear();
+        _isCached = false;
     }
 
     /// <inheritdoc/>

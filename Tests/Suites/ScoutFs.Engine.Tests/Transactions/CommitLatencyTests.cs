@@ -28,6 +28,16 @@ internal sealed class CommitLatencyTests
     });
 
     [Test]
+    public void Fsyncs_InALoop_DoNotFillTheBlockCacheWithOldVersions() => Run(async node =>
+    {
+        var cache = node.Node.Mount.Cache;
+        await SyncFilesAsync(node, "first", 5);
+        long before = cache.MemoryBytes;
+        await SyncFilesAsync(node, "f", 40);
+        Assert.That((cache.MemoryBytes - before) / FormatConstants.LargeBlockBytes, Is.LessThan(10));
+    });
+
+    [Test]
     public void Fsyncs_OfSixteenCallers_ShareCommits() => Run(async node =>
     {
         const int count = 20;
