@@ -110,6 +110,7 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
         var (error, inode) = await fs.GetAttributesAsync(ino, cancellationToken);
         if (error != FsError.None || !InodeAccess.IsRegular(inode))
             return (error, inode);
+        bool isTruncating = (inode.Flags & InodeItem.FlagTruncate) != 0;
         var claim = default(VersionClaim);
         if (skipsHold)
             (error, inode, claim) = await fs.PinVersionAsync(ino, cancellationToken);
@@ -119,6 +120,9 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
                 ino, async () => (error, inode, claim) = await fs.PinVersionAsync(ino, cancellationToken));
         }
 
+        // The claim finishes a truncate that a crash has interrupted, which changes st_blocks.
+        if (isTruncating)
+            caches.DropAttributes(ino);
         if (error == FsError.None)
             error = await fs.WaitUntilDurableAsync(claim, cancellationToken);
 
@@ -143,8 +147,8 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
     {
         // Earlier mmap changes belong to the retained data, so they are written back first.
         var error = FsError.None;
-        if (changes.IsRetained == true)
-            _ = await caches.HoldAsync(ino, SetAsync);
+        if (changes.IsRetained == true || changes.Size > 0)
+            await caches.ExtendAsync(ino, isHeld: changes.IsRetained == true, SetAsync);
         else
             await SetAsync();
         if (error == FsError.None)

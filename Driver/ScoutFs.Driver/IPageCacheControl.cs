@@ -52,12 +52,25 @@ public interface IPageCacheControl
     bool HasWaitingChanges(ulong ino);
 
     /// <summary>Like <see cref="HoldAsync"/>, for a step that replaces file data. Afterward no process sees the old
-    /// data.</summary>
+    /// data or the old size.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte, the start of a block.</param>
     /// <param name="length">Bytes; may reach past the end of the file.</param>
     /// <param name="step">The step, which runs once.</param>
     ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step);
+
+    /// <summary>Runs a step that may extend a file. An OS that places appends at its cached size has the new one before
+    /// the next write.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="isHeld">True if the step also needs the guarantees of <see cref="HoldAsync"/>.</param>
+    /// <param name="step">The step, which runs once.</param>
+    async ValueTask ExtendAsync(ulong ino, bool isHeld, Func<ValueTask> step)
+    {
+        if (isHeld)
+            _ = await HoldAsync(ino, step);
+        else
+            await step();
+    }
 
     /// <summary>Whether a cached write to the file was rejected since the last call, so that a reader may have seen
     /// data that the file never had.</summary>

@@ -8,6 +8,7 @@ using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
@@ -39,6 +40,9 @@ internal sealed class FuseFileCaches : IPageCacheControl
 
     // A writeback that takes longer may be behind a writer that waits for the archive.
     private static readonly TimeSpan WriteBackTimeout = TimeSpan.FromSeconds(5);
+
+    // The kernel may block our stat(2) on a page that waits for a recall, but only after it has taken the new size.
+    private static readonly TimeSpan SizeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly FileSystem _fs;
     private readonly SelfMountFiles _files;
@@ -155,7 +159,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
         _ = await RunHeldAsync(ino, new WriteExclusion(async () =>
         {
             await DrainDeferredAsync(ino);
-            await step();
+            await RunExtendingAsync(ino, step);
 
             // The kernel does not see the hole punch if the step runs beside a blocked writer.
             DropAttributes(ino);
@@ -163,6 +167,16 @@ internal sealed class FuseFileCaches : IPageCacheControl
         {
             Range = RangeOf(offset, length),
         });
+
+    /// <inheritdoc/>
+    public async ValueTask ExtendAsync(ulong ino, bool isHeld, Func<ValueTask> step)
+    {
+        // No process has an inode open that the kernel does not know, as is usual for the stubs of a rebuild.
+        if (isHeld || _notifier.DropAttributes(ino))
+            _ = await HoldAsync(ino, () => RunExtendingAsync(ino, step));
+        else
+            await RunExtendingAsync(ino, step);
+    }
 
     /// <inheritdoc/>
     public bool TakeWriteError(ulong ino)
@@ -251,6 +265,29 @@ internal sealed class FuseFileCaches : IPageCacheControl
             handle => FuseNative.Refresh(handle, from, bytes),
             FuseNative.ReadWrite | FuseNative.Direct);
     }
+
+    // The kernel places an append at its cached size even after an invalidation, and would overwrite the new data. So
+    // it must accept a GETATTR reply before the inode lock is released. It discards one that crosses an invalidation.
+    private async ValueTask RunExtendingAsync(ulong ino, Func<ValueTask> step)
+    {
+        ulong before = await SizeOfAsync(ino);
+        await step();
+        if (await SizeOfAsync(ino) <= before || !_notifier.DropAttributes(ino))
+            return;
+        var timeout = Task.Delay(SizeTimeout);
+        while (!timeout.IsCompleted)
+        {
+            var refreshed = _files.GetCachedSizeAsync(ino, refreshes: true);
+            if (await Task.WhenAny(refreshed, timeout) == timeout || await refreshed is not { } cached
+                || cached >= await SizeOfAsync(ino))
+            {
+                return;
+            }
+        }
+    }
+
+    private async ValueTask<ulong> SizeOfAsync(ulong ino) =>
+        await _fs.GetAttributesAsync(ino, default) is (FsError.None, var item) ? item.Size.Value : 0;
 
     private async ValueTask DrainDeferredAsync(ulong ino)
     {

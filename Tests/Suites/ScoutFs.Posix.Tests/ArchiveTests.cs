@@ -141,6 +141,51 @@ public sealed class ArchiveTests : PosixTests
         file.MoveBlocks(elsewhere.Number, 0, Block, Block).Is(EXDEV);
     }
 
+    // The order of the inode numbers decides which file is locked first.
+    [Test]
+    public void Append_AfterBlocksWereMovedPastEof_FollowsThem([Values] bool isTargetOlder, [Values] bool isDirect)
+    {
+        using OpenFile older = Dir.Open("older", O_CREAT | O_RDWR);
+        if (!HasArchive(older))
+            return;
+        using OpenFile newer = Dir.Open("newer", O_CREAT | O_RDWR);
+        var (target, source) = isTargetOlder ? (older, newer) : (newer, older);
+        target.Write(_contents.AsSpan(0, Block)).Ok();
+        source.Write(_contents.AsSpan(Block, Block)).Ok();
+        var flags = O_WRONLY | O_APPEND | (isDirect ? O_DIRECT : 0);
+        using OpenFile log = Dir.Open(isTargetOlder ? "older" : "newer", flags);
+        target.MoveBlocks(source.Number, 0, Block, Block).Ok();
+        log.Write(_contents.AsSpan(2 * Block, Block)).Ok();
+        Assert.That(target.ReadToEnd(), Is.EqualTo(_contents[..(3 * Block)]));
+    }
+
+    [Test]
+    public void CopyFileRange_AfterBlocksWereMovedPastEof_ReadsThem()
+    {
+        using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
+        if (!HasArchive(file))
+            return;
+        using OpenFile piece = Dir.Open("piece", O_CREAT | O_RDWR);
+        using OpenFile copy = Dir.Open("copy", O_CREAT | O_RDWR);
+        piece.Write(_contents.AsSpan(0, Block)).Ok();
+        file.MoveBlocks(piece.Number, 0, Block, 0).Ok();
+        Assert.That(file.CopyTo(copy, 0, 0, Block).Ok(), Is.EqualTo(Block));
+        Assert.That(copy.ReadToEnd(), Is.EqualTo(_contents[..Block]));
+    }
+
+    [Test]
+    public void Append_AfterARestore_FollowsTheRestoredData()
+    {
+        using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
+        if (!HasArchive(file))
+            return;
+        using OpenFile log = Dir.Open("file", O_WRONLY | O_APPEND);
+        file.Restore(7, Block).Ok();
+        Assert.That(file.Stage(0, _contents.AsSpan(0, Block), 7).Ok(), Is.EqualTo(Block));
+        log.Write(_contents.AsSpan(Block, 100)).Ok();
+        Assert.That(file.ReadToEnd(), Is.EqualTo(_contents[..(Block + 100)]));
+    }
+
     [Test]
     public void File_ThatIsRestored_IsOfflineButForItsHoles()
     {

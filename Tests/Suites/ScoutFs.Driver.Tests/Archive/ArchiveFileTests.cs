@@ -64,6 +64,19 @@ internal sealed class ArchiveFileTests : ArchiveFixture
     }
 
     [Test]
+    public async Task StatMore_AfterAnInterruptedTruncate_InvalidatesTheCachedBlockCount()
+    {
+        ulong ino = await MakeFileAsync("f", Random(9000));
+        var inode = await InodeAsync(ino);
+        inode.Size = 0;
+        inode.Flags = inode.Flags | InodeItem.FlagTruncate;
+        await PutInodeAsync(ino, inode);
+        var (_, _, stat) = await CallAsync<ArchiveStatMore>(ArchiveRequest.StatMore, ino, default);
+        Assert.That(stat.OnlineBlocks, Is.Zero);
+        Assert.That(Dropped, Is.EqualTo([$"{ino}"]));
+    }
+
+    [Test]
     public async Task StatMore_WhileAWriterIsServed_LooksAgain()
     {
         ulong ino = await MakeFileAsync("f", Random(9000));
