@@ -7,6 +7,7 @@ using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -297,8 +298,11 @@ internal sealed class FuseFileCaches : IPageCacheControl
 
     private async ValueTask<HoldResult> RunHeldAsync(ulong ino, WriteExclusion hold)
     {
+        // An agent may name any inode. Opening a FIFO blocks, and opening a device may move a tape.
+        bool isSpecial = await _fs.GetAttributesAsync(ino, default) is (FsError.None, var item)
+            && !InodeAccess.IsRegular(item);
         ulong waiter = FindWaiter(ino, hold.IsOfWriters);
-        if (waiter != 0 && hold.TryBegin())
+        if ((isSpecial || waiter != 0) && hold.TryBegin())
             return await RunBesideAsync(ino, hold, waiter);
         var used = _files.UseAsync(
             ino,

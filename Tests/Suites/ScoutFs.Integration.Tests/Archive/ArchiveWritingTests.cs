@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using Google.Protobuf;
 using NUnit.Framework;
 using ScoutFs.AdminApi;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Integration.Tests.Archive;
@@ -44,6 +45,26 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         Assert.That((await reading).AsSpan().SequenceEqual(contents), Is.True);
         Assert.That(await PrintAsync("stat", "-s", "data_version", file), Is.EqualTo($"{version}\n"));
         Assert.That(await PrintAsync("stat", "-s", "offline_blocks", file), Is.EqualTo("0\n"));
+    }
+
+    [Test]
+    public async Task ReleaseAndRestore_OfAFifo_FailWithoutOpeningIt()
+    {
+        const int einval = 22;
+        _ = await RunAsync("mkfifo", At("fifo"));
+        using var node = (await NodeAdminClient.FindAsync(Mount, default))!;
+        ulong ino = await node.Archive.FindFileAsync("/fifo", default);
+        Task[] calls =
+        [
+            node.Archive.ReleaseAsync(ino, dataVersion: 0, offset: 0, length: 4096, default),
+            node.Archive.SetFileAsync(new SetFileRequest { Ino = ino, DataVersion = 1, Size = 4096 }, default),
+        ];
+        foreach (var call in calls)
+        {
+            await Assert.ThatAsync(
+                () => call.WaitAsync(TimeSpan.FromSeconds(60)),
+                Throws.TypeOf<NodeAdminException>().With.Property(nameof(NodeAdminException.Errno)).EqualTo(einval));
+        }
     }
 
     [Test]
