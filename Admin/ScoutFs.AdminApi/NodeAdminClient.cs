@@ -170,10 +170,10 @@ public sealed class NodeAdminClient : IDisposable
             options => _calls.MoveLeaderAsync(request, options), timeout: null, cancellationToken);
     }
 
-    /// <summary>Changes the running cluster. The node responds within 90 seconds.</summary>
+    /// <summary>Changes the running cluster. The node responds within 110 seconds.</summary>
     public Task<ChangeReply> ChangeClusterAsync(ClusterChange change, CancellationToken cancellationToken) =>
         _channel.CallAsync(
-            options => _calls.ChangeClusterAsync(change, options), TimeSpan.FromSeconds(100), cancellationToken);
+            options => _calls.ChangeClusterAsync(change, options), TimeSpan.FromSeconds(120), cancellationToken);
 
     /// <summary>Has each quorum member check, without fencing, whether it could fence each other host.</summary>
     public Task<FencingReply> CheckFencingAsync(CancellationToken cancellationToken) => _channel.CallAsync(

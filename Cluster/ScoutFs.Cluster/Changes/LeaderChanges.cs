@@ -34,7 +34,12 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
         if (request.Kind >= AdminKind.ReloadSettings)
             return await ForwardAsync(request);
         var (error, text) = await RunAloneAsync(() => ChangeAsync(request));
-        return error == FsError.None ? AdminMessage.Done(text) : AdminMessage.Refusal(text);
+        if (error == FsError.None)
+            return AdminMessage.Done(text);
+
+        // A freeze can last minutes, and a second thaw would hide why the first has failed.
+        bool isOfFreeze = request.Kind == AdminKind.Thaw || _freeze is { Ended.IsCompleted: false };
+        return AdminMessage.Refusal(text, isTransient: error == FsError.WouldBlock && !isOfFreeze);
     }
 
     /// <summary>Serves the command ResizeDevices. It waits for disconnected mounts. If one cannot take part, only the
@@ -73,7 +78,7 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
         }
         catch (VolumeException exception)
         {
-            return AdminMessage.Refusal(exception.Message);
+            return AdminMessage.Refusal(exception.Message, isTransient: exception.Error == FsError.WouldBlock);
         }
     }
 

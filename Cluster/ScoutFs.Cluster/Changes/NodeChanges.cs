@@ -20,6 +20,10 @@ public sealed class NodeChanges
     internal const string CannotTakePart =
         "runs the kernel module or an earlier release, and cannot take part. Upgrade or unmount it first.";
 
+    // An election and the reconnects after it take a few seconds. A fence can take minutes, and is not awaited.
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
+
     private readonly Mount _mount;
     private readonly LeaderChannel _channel;
     private readonly IBlockDevice _meta;
@@ -57,6 +61,21 @@ public sealed class NodeChanges
         return response == AdminMessage.Unknown
             ? AdminMessage.Refusal($"The leader at {FindLeader()?.AddressText} {CannotTakePart}")
             : response;
+    }
+
+    /// <summary>Like <see cref="RequestAsync"/>, but repeats the request for a limited time while the refusal is
+    /// transient. Every request is idempotent.</summary>
+    public async Task<AdminMessage> RequestWithRetriesAsync(AdminMessage request, CancellationToken cancellationToken)
+    {
+        long start = _time.GetTimestamp();
+        AdminMessage response;
+        do
+        {
+            response = await RequestAsync(request, cancellationToken);
+        }
+        while (response.IsTransient && _time.GetElapsedTime(start) < SettleTimeout
+            && await _time.DelayAsync(RetryInterval, cancellationToken));
+        return response;
     }
 
     /// <summary>Ends a freeze on all nodes, also one that is still beginning.</summary>

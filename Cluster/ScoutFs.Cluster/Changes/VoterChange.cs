@@ -105,7 +105,7 @@ internal sealed class VoterChange(NodeContext context, ulong term, Participants 
 
         // The removed slot may have the only other record that the leaders of earlier terms are fenced.
         if (snapshot.FencedTerm != term || snapshot.HasElectedAfter(term))
-            throw Participants.Refusal("An election is in progress. Try again.");
+            throw new VolumeException(FsError.WouldBlock, "An election is in progress. Try again.");
         var reclaimed = await SmallBlocks.ReadReclaimedAsync(
             context.Meta.Open(), context.Super.Header.Fsid, CancellationToken.None);
         int running = 0;
@@ -117,7 +117,8 @@ internal sealed class VoterChange(NodeContext context, ulong term, Participants 
                 throw Participants.Refusal($"{all.NameOf(rid)} uses slot {slot.Nr}. Unmount the volume there first.");
             if (!isMounted && QuorumLiveness.MayLive(block, term, reclaimed))
             {
-                throw Participants.Refusal(
+                throw new VolumeException(
+                    FsError.WouldBlock,
                     $"The node of slot {slot} is mounting or unmounting. Try again. If it has crashed while it did "
                     + "that, start it again, or run \"scoutfs cluster move-leader\" first.");
             }

@@ -23,11 +23,15 @@ public sealed record AdminMessage(AdminKind Kind, ulong First = 0, ulong Second 
     /// <summary>Whether this is the response to a request that has succeeded.</summary>
     public bool IsDone => Kind == AdminKind.Done;
 
-    /// <summary>Creates such a response.</summary>
+    /// <summary>Whether this is a refusal whose cause usually ends within seconds, such as an election.</summary>
+    public bool IsTransient => Kind == AdminKind.Refused && First != 0;
+
+    /// <summary>Creates the response to a request that has succeeded.</summary>
     public static AdminMessage Done(string text = "") => new(AdminKind.Done, Text: text);
 
     /// <summary>Creates the response to any other request.</summary>
-    public static AdminMessage Refusal(string text) => new(AdminKind.Refused, Text: text);
+    public static AdminMessage Refusal(string text, bool isTransient = false) =>
+        new(AdminKind.Refused, isTransient ? 1UL : 0, Text: text);
 
     /// <summary>Reads the payload of a frame.</summary>
     internal static AdminMessage Read(ReadOnlySpan<byte> payload) => payload.Length < HeaderBytes

@@ -20,7 +20,11 @@ public sealed partial class LeaderChannel
         lock (_mutex)
         {
             if (!_session.IsOpen || _link is not { } link)
-                return AdminMessage.Refusal("This node has no leader. Try again when \"scoutfs status\" shows one.");
+            {
+                return AdminMessage.Refusal(
+                    "This node has no leader. Try again when \"scoutfs status\" shows one.", isTransient: !_isIsolated);
+            }
+
             if (!link.Features.HasFlag(LinkFeatures.Admin))
                 return AdminMessage.Unknown;
             call = Submit(WireCommand.Admin, request.ToPayload());
@@ -28,7 +32,8 @@ public sealed partial class LeaderChannel
 
         return await CallAsync(call, cancellationToken) == FsError.None
             ? AdminMessage.Read(call.Response)
-            : AdminMessage.Refusal("The leader has changed or does not answer, so the result is unknown. Try again.");
+            : AdminMessage.Refusal(
+                "The leader has changed or does not answer, so the result is unknown. Try again.", isTransient: true);
     }
 
     private async Task AnswerAdminAsync(ulong token, AdminMessage request) =>

@@ -80,7 +80,8 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
 
     private async Task<string> AskAsync(AdminMessage request, CancellationToken cancellationToken)
     {
-        var response = await node.Changes.RequestAsync(request with { IsDry = change.IsDryRun }, cancellationToken);
+        var response = await node.Changes.RequestWithRetriesAsync(
+            request with { IsDry = change.IsDryRun }, cancellationToken);
         return response.IsDone ? response.Text : throw new NodeException(response.Text);
     }
 

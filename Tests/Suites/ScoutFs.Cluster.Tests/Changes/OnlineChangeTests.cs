@@ -77,7 +77,9 @@ internal sealed class OnlineChangeTests
             Assert.That(await follower.LookUpAsync("before"), Is.EqualTo(ino));
             Assert.That(writes, Is.All.InRange(17, 19), "Only quorum blocks change.");
             Assert.That(waiting.Any(static task => task.IsCompleted), Is.False);
-            Assert.That((await follower.ChangeAsync(AdminKind.Grow)).Text, Does.Contain("frozen"));
+            var refusal = await follower.ChangeAsync(AdminKind.Grow);
+            Assert.That(refusal.Text, Does.Contain("frozen"));
+            Assert.That(refusal.IsTransient, Is.False);
 
             if (end == "thaw")
                 Assert.That((await follower.ChangeAsync(AdminKind.Thaw)).IsDone);
@@ -130,6 +132,48 @@ internal sealed class OnlineChangeTests
         Assert.That(follower.Node.QuorumSlots, Has.Count.EqualTo(5));
         Assert.That((await leader.ChangeAsync(AdminKind.RemoveVoter, NewAddress)).Text, Does.Contain("Give the port"));
     });
+
+    [Test]
+    public void RemoveVoter_RightAfterItsNodeHasLed_WaitsForTheElection([Range(1, 12)] int seed)
+    {
+        var cluster = new SimCluster((ulong)seed, slots: 5);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var all = await Task.WhenAll(Enumerable.Range(0, 5).Select(slot => cluster.MountAsync(slot)));
+            var leader = all.Single(static member => member.Node.IsLeading);
+            var other = all.Where(member => member != leader).ElementAt(seed % 4);
+            var removal = new AdminMessage(AdminKind.RemoveVoter, (ulong)leader.Network.Slot!.Value.Address << 16);
+            Assert.That(await leader.Node.UnmountAsync(), Is.EqualTo(FsError.None));
+            leader.Kill();
+
+            var reply = await other.Node.Changes.RequestWithRetriesAsync(removal, None);
+
+            Assert.That(reply.Text, Does.StartWith("The quorum slots are now"));
+            await cluster.UnmountAsync();
+        });
+    }
+
+    [Test]
+    public void Change_WithoutAMajority_IsRefusedAfterTwentySeconds()
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var all = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
+            all.Single(static member => member.Node.IsLeading).Kill();
+            await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
+            var last = all.Single(static member => !member.IsDead);
+            long start = cluster.Time.GetTimestamp();
+
+            var reply = await last.Node.Changes.RequestWithRetriesAsync(new(AdminKind.Grow), None);
+
+            Assert.That(reply.Text, Does.Contain("has no leader"));
+            Assert.That(cluster.Time.GetElapsedTime(start).TotalSeconds, Is.InRange(20, 21));
+            last.Kill();
+        });
+    }
 
     [Test]
     public void AddVoter_WhoseBlockHasALaterLeader_ErasesThat() => Run(static async (cluster, leader, follower) =>
