@@ -65,7 +65,7 @@ internal enum ControlFunction
 /// them are offsets from the start of the buffer. The output is the call's 8-byte count followed by the updated buffer,
 /// truncated to the caller's output size.</remarks>
 internal sealed class ControlCodes(
-    FileSystem fs, OpenFiles open, WinFspEvents events, HardLinks hardLinks, TimeProvider time)
+    FileSystem fs, WinFspOptions options, OpenFiles open, WinFspEvents events, HardLinks hardLinks, TimeProvider time)
 {
     private const uint DeviceType = 0xa5c0;
     private const int ByteCount = sizeof(ulong);
@@ -83,6 +83,9 @@ internal sealed class ControlCodes(
     private readonly WinFspEvents _events = events;
     private readonly HardLinks _hardLinks = hardLinks;
     private readonly FileTickets _tickets = new(time);
+
+    /// <summary>Returns the control of the system cache for an agent's open, or for an agent that has none.</summary>
+    public WinFspFileCaches CachesFor(OpenFile? agent) => new(_open, _events.Changed, options.IsCached, agent);
 
     /// <summary>Handles a DeviceIoControl call on an open file.</summary>
     /// <param name="file">The file.</param>
@@ -152,7 +155,7 @@ internal sealed class ControlCodes(
                 return NtStatus.InvalidDeviceRequest;
         }
 
-        var archive = new ArchiveInterface(_fs, new WinFspFileCaches(_open, _events.Changed, file));
+        var archive = new ArchiveInterface(_fs, CachesFor(file));
         var (error, count) = await archive.HandleAsync(
             (uint)request, file.Ino, 0, new ControlCaller(file, memory, replyBytes - ByteCount), cancellationToken);
         file.LastError = ErrnoMap.Of(error);
@@ -199,7 +202,7 @@ internal sealed class ControlCodes(
             return NtStatus.AccessDenied;
         var error = await _fs.StoreXattrAsync(file.Ino, PinXattr, value, cancellationToken);
         if (error == FsError.None)
-            new WinFspFileCaches(_open, _events.Changed, file).DropAttributes(file.Ino);
+            CachesFor(file).DropAttributes(file.Ino);
         return StatusMap.Of(error);
     }
 

@@ -13,8 +13,10 @@ namespace ScoutFs.Driver.WinFsp;
 /// </remarks>
 /// <param name="open">Files that are open.</param>
 /// <param name="changed">Notifies Windows that the file at a path has changed.</param>
+/// <param name="isCached">The system cache is on.</param>
 /// <param name="agent">The open through which the agent calls, which it does not map; null if there is none.</param>
-internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, OpenFile? agent) : IPageCacheControl
+internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, bool isCached, OpenFile? agent)
+    : IPageCacheControl
 {
     /// <inheritdoc/>
     public void DropAttributes(ulong ino)
@@ -39,6 +41,10 @@ internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, O
 
     /// <inheritdoc/>
     public bool HasWaitingChanges(ulong ino) => open.IsOpenForWriting(ino, agent);
+
+    /// <inheritdoc/>
+    /// <remarks>A notification does not refresh the size at which Windows places a cached append.</remarks>
+    public bool HasCachedWriter(ulong ino) => isCached && open.IsOpenForWriting(ino, agent);
 
     /// <inheritdoc/>
     public async ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step)

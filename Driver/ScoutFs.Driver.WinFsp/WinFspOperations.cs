@@ -70,7 +70,7 @@ internal sealed class WinFspOperations : IDisposable
         ReparsePoints = new ReparsePoints(
             fs, options, names, paths, metadata, _open, Stats, streamStore, planner, Security, binder);
         HardLinks = new HardLinks(fs, options, names, paths, _open, Events);
-        Controls = new ControlCodes(fs, _open, Events, HardLinks, time);
+        Controls = new ControlCodes(fs, options, _open, Events, HardLinks, time);
         Sharing = new ShareClaims(fs, _open, time, Events);
         var gate = new OpenGate(_waiters.Requests, Unanswered);
         Closer = new FileCloser(fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, mapped);
@@ -152,7 +152,7 @@ internal sealed class WinFspOperations : IDisposable
     public PendingRequests Unanswered { get; }
 
     /// <summary>Control of the system cache, for agents that do not call through an open file.</summary>
-    public IPageCacheControl Caches => new WinFspFileCaches(_open, Events.Changed, agent: null);
+    public IPageCacheControl Caches => Controls.CachesFor(agent: null);
 
     /// <summary>The ID mappings from the domain's directory service.</summary>
     public DirectoryIds Directory

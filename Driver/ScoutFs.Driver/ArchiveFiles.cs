@@ -55,11 +55,13 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
     }
 
     /// <summary>Moves blocks between files.</summary>
-    /// <returns>As <see cref="FileSystem.MoveBlocksAsync"/>.</returns>
+    /// <returns>As <see cref="FileSystem.MoveBlocksAsync"/>; WouldBlock if a file has a cached writer.</returns>
     public async ValueTask<FsError> MoveBlocksAsync(BlockMove move, CancellationToken cancellationToken)
     {
         if (!move.IsPermitted || move.FromIno == move.ToIno)
             return await fs.MoveBlocksAsync(move, cancellationToken);
+        if (caches.HasCachedWriter(move.FromIno) || (!move.IsStaging && caches.HasCachedWriter(move.ToIno)))
+            return FsError.WouldBlock;
 
         // Staging does not change the target's version, so its cached pages stay valid. Otherwise the data of both
         // files changes. Lock them in inode order, because another call may be moving blocks the other way.
@@ -141,10 +143,13 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
 
     /// <summary>Sets archive attributes.</summary>
     /// <returns>As <see cref="FileSystem.RestoreAsync"/>; WouldBlock if retention is set on a file with deferred
-    /// writes.</returns>
+    /// writes, or a size on a file with a cached writer.</returns>
     public async ValueTask<FsError> RestoreAsync(
         ulong ino, ArchiveAttributes changes, CancellationToken cancellationToken)
     {
+        if (changes.Size > 0 && caches.HasCachedWriter(ino))
+            return FsError.WouldBlock;
+
         // Earlier mmap changes belong to the retained data, so they are written back first.
         var error = FsError.None;
         if (changes.IsRetained == true || changes.Size > 0)

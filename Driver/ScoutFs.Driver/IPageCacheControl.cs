@@ -59,6 +59,10 @@ public interface IPageCacheControl
     /// <param name="step">The step, which runs once.</param>
     ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step);
 
+    /// <summary>Whether the OS caches data or the size of the file for a writer, and cannot be made to drop them. Its
+    /// next write could overwrite data that an agent has put into the file.</summary>
+    bool HasCachedWriter(ulong ino) => false;
+
     /// <summary>Runs a step that may extend a file. An OS that places appends at its cached size has the new one before
     /// the next write.</summary>
     /// <param name="ino">Inode number.</param>

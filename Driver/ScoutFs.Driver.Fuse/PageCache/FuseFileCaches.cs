@@ -42,9 +42,6 @@ internal sealed class FuseFileCaches : IPageCacheControl
     // A writeback that takes longer may be behind a writer that waits for the archive.
     private static readonly TimeSpan WriteBackTimeout = TimeSpan.FromSeconds(5);
 
-    // The kernel may block our stat(2) on a page that waits for a recall, but only after it has taken the new size.
-    private static readonly TimeSpan SizeTimeout = TimeSpan.FromSeconds(5);
-
     private readonly FileSystem _fs;
     private readonly SelfMountFiles _files;
     private readonly DeferredWriteback _deferred;
@@ -267,24 +264,13 @@ internal sealed class FuseFileCaches : IPageCacheControl
             FuseNative.ReadWrite | FuseNative.Direct);
     }
 
-    // The kernel places an append at its cached size even after an invalidation, and would overwrite the new data. So
-    // it must accept a GETATTR reply before the inode lock is released. It discards one that crosses an invalidation.
+    // The kernel places an append at its cached size even after an invalidation, and would overwrite the new data.
     private async ValueTask RunExtendingAsync(ulong ino, Func<ValueTask> step)
     {
         ulong before = await SizeOfAsync(ino);
         await step();
-        if (await SizeOfAsync(ino) <= before || !_notifier.DropAttributes(ino))
-            return;
-        var timeout = Task.Delay(SizeTimeout);
-        while (!timeout.IsCompleted)
-        {
-            var refreshed = _files.GetCachedSizeAsync(ino, refreshes: true);
-            if (await Task.WhenAny(refreshed, timeout) == timeout || await refreshed is not { } cached
-                || cached >= await SizeOfAsync(ino))
-            {
-                return;
-            }
-        }
+        if (await SizeOfAsync(ino) is var after && after > before && _notifier.DropAttributes(ino))
+            await (Pages?.Sizes.RaiseAsync(ino, after) ?? _notifier.RaiseSizeAsync(ino, after));
     }
 
     private async ValueTask<ulong> SizeOfAsync(ulong ino) =>

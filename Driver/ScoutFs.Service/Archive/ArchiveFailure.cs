@@ -68,7 +68,8 @@ internal static class ArchiveFailure
         FsError.NotPermitted => "The file is under retention.",
         FsError.ReadOnly => "The volume is mounted read-only.",
         FsError.Unsupported => "The format version of the volume is too old for this operation.",
-        FsError.WouldBlock => "Writes to the file are waiting for offline data; try again when they have completed.",
+        FsError.WouldBlock => "Writes to the file are waiting for offline data, or a Windows program has it open for "
+            + "writing. Try again when they have completed, or the file is closed.",
         FsError.Corrupt => "Metadata of the volume is corrupt. \"scoutfs status\" names the affected files; see "
             + "docs/how-to/scrub-a-volume.md.",
         FsError.Isolated => "The mount is isolated from its devices. Run \"scoutfs status\" for the reason.",

@@ -59,6 +59,37 @@ public sealed class MountOptionTests
         await volume.CheckAsync();
     }
 
+    // Likewise, a daemon without root cannot open an unlinked file.
+    [Test]
+    public async Task Append_AfterAMoveIntoAFileThatTheDaemonCannotOpen_FollowsTheMovedData()
+    {
+        await using TestVolume volume = await TestVolume.MountAsync("");
+        using (Folder root = Folder.At(volume.MountPoint))
+        {
+            string moved = new('m', 4096);
+            root.Write("piece", moved);
+            using OpenFile piece = root.Open("piece", OpenFlags.O_RDWR);
+            using OpenFile file = root.Open("file", OpenFlags.O_CREAT | OpenFlags.O_RDWR);
+            using OpenFile log = root.Open("file", OpenFlags.O_WRONLY | OpenFlags.O_APPEND);
+            await RunAsync("mount", "-t", "tmpfs", "cover", volume.MountPoint);
+            var move = file.MoveBlocks(piece.Number, 0, 4096, 0);
+            var append = log.Write("appended"u8);
+            await RunAsync("umount", "--no-canonicalize", "--internal-only", volume.MountPoint);
+            move.Ok();
+            append.Ok();
+            Assert.That(root.Read("file"), Is.EqualTo(moved + "appended"));
+        }
+
+        await volume.CheckAsync();
+
+        static async Task RunAsync(string program, params string[] arguments)
+        {
+            using var process = Process.Start(program, arguments);
+            await process.WaitForExitAsync(CancellationToken.None);
+            Assert.That(process.ExitCode, Is.Zero, program);
+        }
+    }
+
     [TestCase("dirsync", 644)]
     [TestCase("sync", 600)]
     public async Task Change_OnAMountThatSyncs_SurvivesACrash(string option, int mode)
