@@ -11,6 +11,9 @@ namespace ScoutFs.Cli.Clusters;
 /// <summary>The commands of <c>cluster</c> that change a volume while it is mounted.</summary>
 internal static class ClusterChangeCommands
 {
+    /// <summary>Printed when the user interrupts a command that the node may complete anyway.</summary>
+    public const string InterruptWarning = "warning: the cluster may still make the change. Check \"scoutfs status\".";
+
     private const string Address = "IPv4 address of the slot, optionally with :PORT.";
     private const string UnmountFirst = "Unmount the volume on that node first, or wait until it is fenced.";
 
@@ -141,10 +144,12 @@ internal static class ClusterChangeCommands
             var change = read(parse);
             change.IsDryRun = parse.GetValue(dry);
             change.Subject = subject is null ? "" : parse.GetRequiredValue(subject);
+            string warning = change.Kind == ChangeKind.Thaw
+                ? "warning: the volume may still be frozen. Check \"scoutfs status\"."
+                : InterruptWarning;
+            await using var interrupted = cancellationToken.Register(() => console.Note(warning));
             using var node = await StatusCommand.ConnectAsync(
                 MountPointPath.Resolve(parse.GetRequiredValue(directory)), cancellationToken);
-            await using var interrupted = cancellationToken.Register(() =>
-                console.Note("warning: the cluster may still make the change. Check \"scoutfs status\"."));
             foreach (string line in (await node.ChangeClusterAsync(change, cancellationToken)).Text.Split('\n'))
                 console.Print(line);
             return 0;

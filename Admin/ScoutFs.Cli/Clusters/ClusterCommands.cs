@@ -93,6 +93,8 @@ internal static class ClusterCommands
         {
             using var node = await FindAsync(parse.GetRequiredValue(directory), cancellationToken);
             uint? slot = parse.GetValue(to) is { } wanted ? (uint)Math.Min(wanted, uint.MaxValue) : null;
+            await using var interrupted =
+                cancellationToken.Register(() => console.Note(ClusterChangeCommands.InterruptWarning));
             var leader = await node.MoveLeaderAsync(slot, cancellationToken);
             string line = string.Create(
                 CultureInfo.InvariantCulture,

@@ -37,9 +37,9 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
         if (error == FsError.None)
             return AdminMessage.Done(text);
 
-        // A freeze can last minutes, and a second thaw would hide why the first has failed.
-        bool isOfFreeze = request.Kind == AdminKind.Thaw || _freeze is { Ended.IsCompleted: false };
-        return AdminMessage.Refusal(text, isTransient: error == FsError.WouldBlock && !isOfFreeze);
+        // A freeze can last minutes.
+        bool isFrozen = _freeze is { Ended.IsCompleted: false };
+        return AdminMessage.Refusal(text, isTransient: error == FsError.WouldBlock && !isFrozen);
     }
 
     /// <summary>Serves the command ResizeDevices. It waits for disconnected mounts. If one cannot take part, only the

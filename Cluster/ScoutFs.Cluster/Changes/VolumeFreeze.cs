@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Sessions;
@@ -47,13 +48,25 @@ internal sealed class VolumeFreeze(Participants all, TimeSpan limit, TimeProvide
     /// <summary>Thaws the volume, and refuses unless every node has stayed frozen until now.</summary>
     public async Task<string> ThawAsync()
     {
-        var asking = all.AskAllAsync(new(AdminKind.ResumeChanges));
+        var asking = Task.WhenAll(all.Mounts.Keys.Select(ResumeAsync));
         bool hasLasted = _thawed.TrySetResult();
         await Ended;
-        _ = await asking;
+        await asking;
         return hasLasted
             ? "The volume is thawed. It has not changed since it was frozen."
             : throw Participants.Refusal("The freeze has timed out.");
+    }
+
+    private async Task ResumeAsync(ulong rid)
+    {
+        try
+        {
+            _ = await all.AskAsync(rid, new(AdminKind.ResumeChanges));
+        }
+        catch (VolumeException)
+        {
+            throw Participants.Refusal($"The freeze has ended. {all.NameOf(rid)} did not confirm that it was frozen.");
+        }
     }
 
     private async Task WaitAsync(CancellationToken stopping)

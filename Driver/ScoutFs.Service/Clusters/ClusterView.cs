@@ -93,10 +93,10 @@ internal static class ClusterView
     {
         if (!node.IsLeading)
         {
-            throw new NodeException(await node.FindLeaderAsync(cancellationToken) is { } other
-                ? $"This node is not the leader. Run the command on the node of quorum slot {other.Slot.Nr} at "
-                    + $"{other.Slot.AddressText}, which \"scoutfs status\" shows as the leader."
-                : "The volume has no leader at the moment. Try again when \"scoutfs status\" shows one.");
+            throw new NodeException(node.FollowedSlot is { } other
+                ? $"This node is not the leader. Run the command on the node of quorum slot {other.Nr} at "
+                    + $"{other.AddressText}, which \"scoutfs status\" shows as the leader."
+                : "This node has no leader. Try again when \"scoutfs status\" shows one.");
         }
 
         var (leader, obstacle) = await node.HandOverAsync(slot, cancellationToken);

@@ -93,6 +93,20 @@ internal sealed class OnlineChangeTests
     }
 
     [Test]
+    public void Thaw_AfterAFollowerWasKilled_SaysThatTheFreezeHasEnded() => Run(static async (_, leader, follower) =>
+    {
+        Assert.That((await leader.ChangeAsync(AdminKind.Freeze, 180)).IsDone);
+        follower.Kill();
+
+        var reply = await leader.Node.Changes.RequestWithRetriesAsync(new(AdminKind.Thaw), None);
+
+        Assert.That(reply.IsDone, Is.False);
+        Assert.That(reply.Text, Does.StartWith("The freeze has ended").And.Not.Contain("Try again"));
+        Assert.That(reply.Text, Does.Contain($"{follower.Node.Rid:x16}"));
+        Assert.That(await leader.CreateAsync("after"), Is.Not.Zero);
+    });
+
+    [Test]
     public void Mount_DuringAFreeze_SaysWhyItWaits() => Run(static async (cluster, leader, _) =>
     {
         string reason = "";
