@@ -28,6 +28,8 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
     /// releases would not notice that.</summary>
     public bool RequiresAdmin => time.GetTimestamp() < Volatile.Read(ref _requiresAdminUntil);
 
+    private VolumeFreeze? ActiveFreeze => _freeze is { Ended.IsCompleted: false } freeze ? freeze : null;
+
     /// <summary>Serves the command Admin.</summary>
     public async Task<AdminMessage> RunAsync(AdminMessage request)
     {
@@ -38,8 +40,7 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
             return AdminMessage.Done(text);
 
         // A freeze can last minutes.
-        bool isFrozen = _freeze is { Ended.IsCompleted: false };
-        return AdminMessage.Refusal(text, isTransient: error == FsError.WouldBlock && !isFrozen);
+        return AdminMessage.Refusal(text, isTransient: error == FsError.WouldBlock && ActiveFreeze is null);
     }
 
     /// <summary>Serves the command ResizeDevices. It waits for disconnected mounts. If one cannot take part, only the
@@ -102,7 +103,7 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
 
     private async Task<string> ChangeAsync(AdminMessage request)
     {
-        var freeze = _freeze is { Ended.IsCompleted: false } ? _freeze : null;
+        var freeze = ActiveFreeze;
         if (request.Kind == AdminKind.Thaw && freeze is null)
             throw Participants.Refusal("The volume is not frozen. A timeout, an unmount or a new leader thaws it.");
         if (request.Kind == AdminKind.Thaw)
@@ -120,8 +121,8 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
     }
 
     // Completes an earlier change whose commit has failed, so that the checks see what is on the disk.
-    private Task SettleAsync(Participants all) => _freeze is { Ended.IsCompleted: false }
-        ? throw new VolumeException(FsError.WouldBlock, $"{_freeze.Notice} Try again then.")
+    private Task SettleAsync(Participants all) => ActiveFreeze is { } freeze
+        ? throw new VolumeException(FsError.WouldBlock, $"{freeze.Notice} Try again then.")
         : all.CommitAsync(static _ => new(FsError.None));
 
     private async Task<string> FreezeAsync(Participants all, AdminMessage request)

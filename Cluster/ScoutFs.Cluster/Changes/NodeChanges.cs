@@ -64,14 +64,15 @@ public sealed class NodeChanges
     }
 
     /// <summary>Like <see cref="RequestAsync"/>, but repeats the request for a limited time while the refusal is
-    /// transient. Every request is idempotent.</summary>
+    /// transient. Every request is idempotent. Cancellation ends the retries, but not the wait for a response, so
+    /// the result tells whether the change was made.</summary>
     public async Task<AdminMessage> RequestWithRetriesAsync(AdminMessage request, CancellationToken cancellationToken)
     {
         long start = _time.GetTimestamp();
         AdminMessage response;
         do
         {
-            response = await RequestAsync(request, cancellationToken);
+            response = await RequestAsync(request, CancellationToken.None);
         }
         while (response.IsTransient && _time.GetElapsedTime(start) < SettleTimeout
             && await _time.DelayAsync(RetryInterval, cancellationToken));

@@ -78,7 +78,10 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         _ => throw new NodeException("This node does not know that change. Upgrade it.", ExitCodes.Usage),
     };
 
-    private async Task<string> AskAsync(AdminMessage request, CancellationToken cancellationToken)
+    private Task<string> AskAsync(AdminMessage request, CancellationToken cancellationToken) =>
+        AskUntilAnsweredAsync(request, cancellationToken).WaitAsync(cancellationToken);
+
+    private async Task<string> AskUntilAnsweredAsync(AdminMessage request, CancellationToken cancellationToken)
     {
         var response = await node.Changes.RequestWithRetriesAsync(
             request with { IsDry = change.IsDryRun }, cancellationToken);
@@ -92,7 +95,7 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
     // A caller that has given up takes no snapshot, and would leave the volume frozen until the timeout.
     private async Task<string> FreezeAsync(CancellationToken cancellationToken)
     {
-        string notice = await AskAsync(ForLeader(), CancellationToken.None);
+        string notice = await AskUntilAnsweredAsync(ForLeader(), cancellationToken);
         if (cancellationToken.IsCancellationRequested && !change.IsDryRun)
             await node.Changes.EndFreezeAsync();
         cancellationToken.ThrowIfCancellationRequested();
