@@ -119,8 +119,21 @@ internal sealed class OpenFile
     /// <summary>The granted access.</summary>
     public AccessRights Granted { get; init; }
 
+    /// <summary>It can modify the file's data, including through a mapping.</summary>
+    public bool MayWriteData => Stream is null && (Granted & (AccessRights.WriteData | AccessRights.AppendData)) != 0;
+
     /// <summary>FILE_WRITE_THROUGH: writes must be durable before they complete.</summary>
     public bool IsWriteThrough { get; init; }
+
+    /// <summary>Windows may read and write its data through the system cache.</summary>
+    public bool IsCached { get; set; }
+
+    /// <summary>The size and the data that Windows has cached for it may predate a change by an archive agent. Later
+    /// opens would share them, and inherit this flag.</summary>
+    public bool HasStaleCache { get; set; }
+
+    /// <summary>It has restored the file's size while cached, so Windows would append at the old size.</summary>
+    public bool HasStaleSize { get; set; }
 
     /// <summary>FILE_OPEN_NO_RECALL: I/O through this open must not recall offline data.</summary>
     public bool NeverRecalls { get; init; }

@@ -20,6 +20,9 @@ internal sealed class OpenFiles(UpcaseTable upcase)
     private readonly Dictionary<ulong, OpenFile> _byInode = [];
     private readonly Dictionary<PathKey, (ulong Ino, int Count)> _byName = [];
 
+    // The inodes whose contents agents are replacing, once for each call.
+    private readonly List<ulong> _replacing = [];
+
     // For each inode number modulo the length: the stamp at which such an inode last lost a name.
     private readonly long[] _forgottenAt = new long[256];
     private long _stamp;
@@ -54,6 +57,8 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             {
                 Add(file);
                 InheritAllocation(file);
+                file.HasStaleCache = file.Next?.HasStaleCache == true || _replacing.Contains(file.Ino);
+                file.IsCached &= !file.HasStaleCache;
                 return true;
             }
 
@@ -258,17 +263,41 @@ internal sealed class OpenFiles(UpcaseTable upcase)
     /// <param name="except">An open file to ignore, or null.</param>
     public bool IsOpenForWriting(ulong ino, OpenFile? except)
     {
-        const AccessRights write = AccessRights.WriteData | AccessRights.AppendData;
         lock (_mutex)
         {
             for (var file = _byInode.GetValueOrDefault(ino); file is not null; file = file.Next)
             {
-                if (file != except && file.Stream is null && (file.Granted & write) != 0)
+                if (file != except && file.MayWriteData)
                     return true;
             }
 
             return false;
         }
+    }
+
+    /// <summary>Keeps later opens of an inode from using the system cache, until <see cref="EndReplacing"/> and for as
+    /// long as the inode then stays open.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="except">An open file to ignore, or null.</param>
+    /// <returns>False, without effect, if an open writes through that cache already.</returns>
+    public bool TryBeginReplacing(ulong ino, OpenFile? except)
+    {
+        lock (_mutex)
+        {
+            var files = ListOf(ino);
+            if (files.Exists(file => file != except && file is { IsCached: true, MayWriteData: true }))
+                return false;
+            files.ForEach(static file => file.HasStaleCache = true);
+            _replacing.Add(ino);
+            return true;
+        }
+    }
+
+    /// <summary>Ends a successful <see cref="TryBeginReplacing"/>.</summary>
+    public void EndReplacing(ulong ino)
+    {
+        lock (_mutex)
+            _ = _replacing.Remove(ino);
     }
 
     /// <summary>Whether the last write time was set through any open of an inode.</summary>

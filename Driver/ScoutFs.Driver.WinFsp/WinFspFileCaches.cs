@@ -1,5 +1,6 @@
 using System;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.WinFsp;
 
@@ -10,12 +11,14 @@ namespace ScoutFs.Driver.WinFsp;
 /// is open for writing: agents get no stable data_version and cannot release it, and it is reported to them again
 /// later.</para>
 /// <para>A process that only reads a mapped file sees the new data once Windows has been notified.</para>
+/// <para>With the system cache on, a notification does not refresh the size at which Windows places a cached append.
+/// Contents are therefore replaced only while no open writes through that cache.</para>
 /// </remarks>
+/// <param name="fs">The mounted volume.</param>
 /// <param name="open">Files that are open.</param>
 /// <param name="changed">Notifies Windows that the file at a path has changed.</param>
-/// <param name="isCached">The system cache is on.</param>
 /// <param name="agent">The open through which the agent calls, which it does not map; null if there is none.</param>
-internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, bool isCached, OpenFile? agent)
+internal sealed class WinFspFileCaches(FileSystem fs, OpenFiles open, Action<string> changed, OpenFile? agent)
     : IPageCacheControl
 {
     /// <inheritdoc/>
@@ -43,16 +46,37 @@ internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, b
     public bool HasWaitingChanges(ulong ino) => open.IsOpenForWriting(ino, agent);
 
     /// <inheritdoc/>
-    /// <remarks>A notification does not refresh the size at which Windows places a cached append.</remarks>
-    public bool HasCachedWriter(ulong ino) => isCached && open.IsOpenForWriting(ino, agent);
-
-    /// <inheritdoc/>
     public async ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step)
     {
-        await step();
+        await RunUncachedAsync(ino, step);
         DropAttributes(ino);
     }
 
     /// <inheritdoc/>
+    public async ValueTask ExtendAsync(ulong ino, bool isHeld, Func<ValueTask> step)
+    {
+        ulong before = await SizeOfAsync(ino);
+        await RunUncachedAsync(ino, step);
+        if (agent is { IsCached: true } && await SizeOfAsync(ino) != before)
+            agent.HasStaleSize = true;
+    }
+
+    /// <inheritdoc/>
     public bool TakeWriteError(ulong ino) => open.IsOpenForWriting(ino, agent);
+
+    private async ValueTask RunUncachedAsync(ulong ino, Func<ValueTask> step)
+    {
+        if (!open.TryBeginReplacing(ino, agent))
+            return;
+        try
+        {
+            await step();
+        }
+        finally
+        {
+            open.EndReplacing(ino);
+        }
+    }
+
+    private async ValueTask<ulong> SizeOfAsync(ulong ino) => (await fs.GetAttributesAsync(ino, default)).Item.Size;
 }

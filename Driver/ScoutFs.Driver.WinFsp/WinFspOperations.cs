@@ -70,7 +70,7 @@ internal sealed class WinFspOperations : IDisposable
         ReparsePoints = new ReparsePoints(
             fs, options, names, paths, metadata, _open, Stats, streamStore, planner, Security, binder);
         HardLinks = new HardLinks(fs, options, names, paths, _open, Events);
-        Controls = new ControlCodes(fs, options, _open, Events, HardLinks, time);
+        Controls = new ControlCodes(fs, _open, Events, HardLinks, time);
         Sharing = new ShareClaims(fs, _open, time, Events);
         var gate = new OpenGate(_waiters.Requests, Unanswered);
         Closer = new FileCloser(fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, mapped);

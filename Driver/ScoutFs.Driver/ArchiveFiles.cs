@@ -60,12 +60,10 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
     {
         if (!move.IsPermitted || move.FromIno == move.ToIno)
             return await fs.MoveBlocksAsync(move, cancellationToken);
-        if (caches.HasCachedWriter(move.FromIno) || (!move.IsStaging && caches.HasCachedWriter(move.ToIno)))
-            return FsError.WouldBlock;
 
         // Staging does not change the target's version, so its cached pages stay valid. Otherwise the data of both
         // files changes. Lock them in inode order, because another call may be moving blocks the other way.
-        var error = FsError.None;
+        var error = FsError.WouldBlock;
         if (move.IsStaging)
             await ReplaceAsync(isSource: true, MoveAsync);
         else
@@ -83,13 +81,13 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
     }
 
     /// <summary>Converts offline blocks to holes.</summary>
-    /// <returns>As <see cref="FileSystem.PunchOfflineAsync"/>.</returns>
+    /// <returns>As <see cref="FileSystem.PunchOfflineAsync"/>; WouldBlock if it has a cached writer.</returns>
     public async ValueTask<FsError> PunchOfflineAsync(
         ulong ino, ulong offset, ulong length, ulong dataVersion, CancellationToken cancellationToken)
     {
         if (length == 0)
             return FsError.None;
-        var error = FsError.None;
+        var error = FsError.WouldBlock;
         await caches.ReplaceAsync(
             ino,
             offset,
@@ -147,11 +145,8 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
     public async ValueTask<FsError> RestoreAsync(
         ulong ino, ArchiveAttributes changes, CancellationToken cancellationToken)
     {
-        if (changes.Size > 0 && caches.HasCachedWriter(ino))
-            return FsError.WouldBlock;
-
         // Earlier mmap changes belong to the retained data, so they are written back first.
-        var error = FsError.None;
+        var error = FsError.WouldBlock;
         if (changes.IsRetained == true || changes.Size > 0)
             await caches.ExtendAsync(ino, isHeld: changes.IsRetained == true, SetAsync);
         else

@@ -56,18 +56,15 @@ public interface IPageCacheControl
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte, the start of a block.</param>
     /// <param name="length">Bytes; may reach past the end of the file.</param>
-    /// <param name="step">The step, which runs once.</param>
+    /// <param name="step">The step. It does not run if the OS caches data or the size of the file for a writer and
+    /// cannot drop them, because the next write could overwrite the new data.</param>
     ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step);
-
-    /// <summary>Whether the OS caches data or the size of the file for a writer, and cannot be made to drop them. Its
-    /// next write could overwrite data that an agent has put into the file.</summary>
-    bool HasCachedWriter(ulong ino) => false;
 
     /// <summary>Runs a step that may extend a file. An OS that places appends at its cached size has the new one before
     /// the next write.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="isHeld">True if the step also needs the guarantees of <see cref="HoldAsync"/>.</param>
-    /// <param name="step">The step, which runs once.</param>
+    /// <param name="step">The step, which runs on the same condition as in <see cref="ReplaceAsync"/>.</param>
     async ValueTask ExtendAsync(ulong ino, bool isHeld, Func<ValueTask> step)
     {
         if (isHeld)

@@ -154,12 +154,16 @@ internal sealed class FileContents(
 
     /// <summary>Sets a file's size.</summary>
     /// <returns>The new metadata; FileIsOffline if a required recall does not finish promptly. The recall continues, so
-    /// a later retry succeeds.</returns>
+    /// a later retry succeeds. FileInvalid if Windows has cached an outdated size for this open.</returns>
     public async ValueTask<NtResult<FileStat>> SetSizeAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
     {
         if (file.HasDataInXattr)
             return await _streams.ResizeStreamAsync(file, size, cancellationToken);
+
+        // A cached append begins with this request, and would then overwrite the restored data.
+        if (file.HasStaleSize)
+            return NtStatus.FileInvalid;
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         var before = item;
         bool shrinks = size < item.Size;

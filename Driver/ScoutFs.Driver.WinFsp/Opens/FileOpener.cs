@@ -165,7 +165,7 @@ internal sealed class FileOpener(
             {
                 if (_sharing.TryClaim(file, last, bits))
                 {
-                    opened = Opened(file, found.Path, stat, isUncached: false);
+                    opened = Opened(file, found.Path, stat);
                     return true;
                 }
 
@@ -268,17 +268,22 @@ internal sealed class FileOpener(
         if (refusal != NtStatus.Success)
             return refusal;
         var file = NewOpenFile(request, found, entry, xattr, spelled);
-
-        // With its cache on, Windows does not query an open file again, so this answer must include preallocation.
-        var (status, stat) = _options.IsCached
-            ? await _stats.GetStatAsync(file, cancellationToken)
-            : await _stats.DescribeAsync(file, found.Item, cancellationToken);
+        file.IsCached = _options.IsCached && MayCache(found.Item, spelled);
+        var (status, stat) = await _stats.DescribeAsync(file, found.Item, cancellationToken);
         file.AppearsAsDirectory = (stat.Attributes & WindowsAttributes.Directory) != 0;
         if (status == NtStatus.Success && !_open.TryAdd(file, stamp, out _))
             status = await _binder.BindAsync(file, request.MayRetry, cancellationToken);
-        if (status != NtStatus.Success)
-            return status;
-        return Opened(file, spelled, stat, _options.IsCached && !MayCache(found.Item, spelled));
+        if (status == NtStatus.Success && _options.IsCached)
+        {
+            // Windows does not query the open file again. So this answer must include preallocation, and what an agent
+            // has changed before the file was registered.
+            (status, stat) = await _stats.GetStatAsync(file, cancellationToken);
+            file.IsCached &= (stat.Attributes & WindowsAttributes.Offline) == 0;
+            if (status != NtStatus.Success)
+                _ = _open.Remove(file);
+        }
+
+        return status == NtStatus.Success ? Opened(file, spelled, stat) : status;
     }
 
     private static NtStatus CheckOptions(
@@ -321,12 +326,12 @@ internal sealed class FileOpener(
         };
 
     // After the file was registered.
-    private OpenedFile Opened(OpenFile file, string path, FileStat stat, bool isUncached)
+    private OpenedFile Opened(OpenFile file, string path, FileStat stat)
     {
         if (file.TakenBytes > stat.AllocatedBytes)
             stat = stat with { AllocatedBytes = file.TakenBytes };
         _remoteChanges?.Watch(file.Ino);
-        return new OpenedFile(file, stat, path, isUncached);
+        return new OpenedFile(file, stat, path, IsUncached: _options.IsCached && !file.IsCached);
     }
 
     // Windows caches data by path and writes it back later. So the file must have a single link, and all of its blocks

@@ -1,9 +1,12 @@
 using System.IO;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Driver.WinFsp;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
+using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Security;
 
 namespace ScoutFs.Driver.Tests.WinFsp.Programs;
@@ -45,6 +48,70 @@ internal sealed class DriveMoveBlocksTests(bool isCached) : DriveFixture(isCache
 
         Assert.That(error, Is.EqualTo(WhileOpen));
         Expect(Calls.CloseHandle(log));
+    }
+
+    // Windows keeps the size from the first open, which may also be a reader's.
+    [Test]
+    public async Task Append_WhileTheSizeBeforeAMoveIsCached_FollowsTheMovedData([Values] bool opensDuringMove)
+    {
+        string moved = new('m', (int)Block);
+        Write(@"X:\piece", moved);
+        Write(@"X:\log", "");
+        Kernel.Activity.WaitUntilSettled();
+        var move = new BlockMove(await InoAsync("piece"), 0, Block, await InoAsync("log"), 0, false, 0);
+        var first = opensDuringMove ? null : Open(@"X:\log");
+
+        await Mount.Caches.ReplaceAsync(move.ToIno, 0, Block, async () =>
+        {
+            first ??= Open(@"X:\log", Rights.Append);
+            Assert.That(await Fs.MoveBlocksAsync(move, None), Is.EqualTo(FsError.None));
+
+            // Before the notification, which Windows may process much later.
+            var second = Open(@"X:\log", Rights.Append);
+            Expect(Calls.WriteFile(opensDuringMove ? first : second, "appended"u8, out _), Calls.CloseHandle(second));
+        });
+
+        Expect(Calls.CloseHandle(first!));
+        Assert.That(await ReadAllAsync("log"), Is.EqualTo(moved + "appended"));
+    }
+
+    [Test]
+    public async Task Append_ThroughTheHandleThatRestoredTheSize_NeverOverwrites()
+    {
+        const uint fileInvalid = 1006;
+        var log = Open(@"X:\log", Rights.Append, FileMode.CreateNew);
+        Assert.That(RestoreSize(log, dataVersion: 7), Is.EqualTo(NtStatus.Success));
+
+        uint error = Calls.WriteFile(log, "first"u8, out _);
+        Expect(Calls.CloseHandle(log));
+        log = Open(@"X:\log", Rights.Append);
+        Expect(Calls.WriteFile(log, "second"u8, out _), Calls.CloseHandle(log));
+
+        string appended = Options.IsCached ? "second" : "firstsecond";
+        Assert.That(await ReadAllAsync("log"), Is.EqualTo(new string('\0', (int)Block) + appended));
+        Assert.That(error, Is.EqualTo(Options.IsCached ? fileInvalid : Success));
+    }
+
+    [Test]
+    public async Task Append_ThroughTheHandleOfARefusedRestore_Succeeds()
+    {
+        var log = Open(@"X:\log", Rights.Append, FileMode.CreateNew);
+        Assert.That(RestoreSize(log, dataVersion: 0), Is.EqualTo(NtStatus.InvalidParameter));
+
+        Expect(Calls.WriteFile(log, "first"u8, out _), Calls.CloseHandle(log));
+
+        Assert.That(await ReadAllAsync("log"), Is.EqualTo("first"));
+    }
+
+    // SET_ATTR_X with a data_version and a size of one block.
+    private NtStatus RestoreSize(NtFile file, ulong dataVersion)
+    {
+        const uint code = (0xa5c0U << 16) | ((uint)ControlFunction.GetAttributes << 2);
+        ulong[] fields = new ulong[13];
+        fields[0] = (ulong)(AttributeFields.DataVersion | AttributeFields.Size);
+        (fields[1], fields[4], fields[10]) = (1UL << 63, dataVersion, Block);
+        return (NtStatus)Kernel.DeviceControl(file, code, [.. MemoryMarshal.Cast<ulong, byte>(fields)], new byte[8])
+            .Status;
     }
 
     private async Task<string> ReadAllAsync(string name)
