@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests;
@@ -34,12 +35,18 @@ internal sealed class ArrayDevice(IBlockDevice device) : PassingDevice(device)
     /// <summary>Reads of this byte fail.</summary>
     public long BadOffset { get; set; } = -1;
 
+    /// <summary>A read of one block also waits for the reads that start before it ends.</summary>
+    public bool ServesLargeReadsFirst { get; set; }
+
+    /// <summary>Reads into one buffer that start now do not end before this task.</summary>
+    public Task Stall { get; set; } = Task.CompletedTask;
+
     /// <summary>Vectored reads that start now, which are those of readahead, do not end before this task.</summary>
     public Task VectoredStall { get; set; } = Task.CompletedTask;
 
     public override async ValueTask<FsError> ReadAsync(
         long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        await WaitAsync(offsetBytes, buffer.Length, Task.CompletedTask)
+        await WaitAsync(offsetBytes, buffer.Length, Stall)
             ? await base.ReadAsync(offsetBytes, buffer, default)
             : FsError.Io;
 
@@ -48,6 +55,15 @@ internal sealed class ArrayDevice(IBlockDevice device) : PassingDevice(device)
         await WaitAsync(offsetBytes, buffers.Sum(static buffer => buffer.Length), VectoredStall)
             ? await base.ReadAsync(offsetBytes, buffers, default)
             : FsError.Io;
+
+    // Task.Delay would round to milliseconds.
+    private static async Task WaitUntilAsync(TimeProvider time, long end)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var timer = time.CreateTimer(
+            _ => done.SetResult(), null, TimeSpan.FromTicks(end - time.GetTimestamp()), Timeout.InfiniteTimeSpan);
+        await done.Task;
+    }
 
     private async ValueTask<bool> WaitAsync(long offsetBytes, int bytes, Task stall)
     {
@@ -58,12 +74,9 @@ internal sealed class ArrayDevice(IBlockDevice device) : PassingDevice(device)
         MaxInFlight = Math.Max(MaxInFlight, ++InFlight);
         long now = time.GetTimestamp();
         _busyUntil = Math.Max(_busyUntil, now + Latency.Ticks) + TimeSpan.FromSeconds(bytes / BytesPerSecond).Ticks;
-
-        // Task.Delay would round to milliseconds.
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var timer = time.CreateTimer(
-            _ => done.SetResult(), null, TimeSpan.FromTicks(_busyUntil - now), Timeout.InfiniteTimeSpan);
-        await done.Task;
+        await WaitUntilAsync(time, _busyUntil);
+        if (ServesLargeReadsFirst && bytes == FormatConstants.SmallBlockBytes)
+            await WaitUntilAsync(time, _busyUntil);
         await stall;
         InFlight--;
         return BadOffset < offsetBytes || BadOffset >= offsetBytes + bytes;

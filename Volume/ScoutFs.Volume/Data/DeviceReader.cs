@@ -65,9 +65,11 @@ public sealed class DeviceReader : IDisposable
         int bytes = 0;
         foreach (var read in reads)
             bytes += read.Bytes;
-        var timed = _latency.Begin();
-        bool hasProbe = _latency.WantsProbe(timed, bytes);
-        bool isProbe = hasProbe;
+        bool isAlone = _latency.Begin();
+        var wait = _latency.FindWait(bytes);
+        await (wait ?? Task.CompletedTask);
+        bool isProbe = isAlone && _latency.TryBeginProbes(bytes);
+        long start = _latency.Now;
         for (int i = 0; i < reads.Count && result == FsError.None; i++)
         {
             for (var rest = reads[i]; rest.Bytes > 0 && result == FsError.None;)
@@ -75,13 +77,18 @@ public sealed class DeviceReader : IDisposable
                 var part = FirstPart(isProbe ? FirstBlock(rest) : rest, skew, target.Length, out bool isDirect);
                 rest = new DeviceRead(
                     rest.TargetOffset + part.Bytes, rest.DeviceOffset + part.Bytes, rest.Bytes - part.Bytes);
-                if (isProbe || (rest.Bytes == 0 && i == reads.Count - 1))
+                bool isLast = rest.Bytes == 0 && i == reads.Count - 1;
+                if (isProbe || isLast)
                 {
-                    var device = _latency.IsSlow ? _device : _device.Blocking;
+                    // After a wait this is a thread of the pool, which must not block.
+                    var device = _latency.IsSlow || wait is not null ? _device : _device.Blocking;
                     result = await ReadPartAsync(device, part, isDirect, target, cancellationToken);
                     if (isProbe)
-                        _latency.Sample(timed, part.Bytes);
-                    isProbe = false;
+                    {
+                        isProbe = _latency.SampleProbe(start, mayContinue: !isLast && result == FsError.None);
+                        start = _latency.Now;
+                    }
+
                     continue;
                 }
 
@@ -99,9 +106,7 @@ public sealed class DeviceReader : IDisposable
             result = result == FsError.None ? error : result;
         }
 
-        if (!hasProbe)
-            _latency.Sample(timed, bytes);
-        _latency.End();
+        _latency.End(start, bytes, isAlone);
         return result;
     }
 

@@ -1,58 +1,121 @@
 using System;
 using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Data;
 
 /// <summary>Estimates how long the data device takes to answer a read, apart from transferring it.</summary>
-/// <remarks>The time of a large read often does not show the latency, because the bandwidth is unknown. The next one
-/// then begins with a probe: it reads its first block alone. Thread-safe. Concurrent updates may overwrite each other,
-/// which only drops a sample.</remarks>
+/// <remarks>The time of a large read does not show the latency, because the bandwidth is unknown and other reads share
+/// it. So a large read sometimes begins with probes: it reads single blocks while other large reads wait. Thread-safe.
+/// Concurrent updates may overwrite each other, which only drops a sample.</remarks>
 /// <param name="time">Clock.</param>
 /// <param name="threshold">The latency from which the device counts as slow.</param>
 public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
 {
     private const int MaxSmallBytes = 128 << 10;
 
-    // 800 MB/s. A large read from a local disk must not count as latency.
+    // 800 MB/s. The transfer time of a small read must not count as latency.
     private const int BytesPerTick = 80;
 
     // A sample has a weight of 1/8 and is capped, so that a thread that was preempted once or twice changes nothing.
     private const int Smoothing = 8;
     private const long MaxSampleTicks = TimeSpan.TicksPerMillisecond;
 
+    // A busy CPU delays probes, but nothing speeds one up. So one fast probe decides, and slow ones only in a series.
+    private const long SlowSeriesTicks = 3 * MaxSampleTicks;
+    private const int MaxProbes = 12;
+
+    // Until the next probes, which cost more on a slow device.
+    private const int FastIntervalSeconds = 1;
+    private const int SlowIntervalSeconds = 10;
+
+    // A probe on a failed path must not stall the reads that take other paths.
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromMilliseconds(50);
+
     private long _ticks;
-    private long _probeAt = long.MinValue;
-    private volatile bool _wasInconclusive;
     private int _inFlight;
+
+    // Only a read that started alone uses these two, and only one such read can be in progress.
+    private long _probeAt = long.MinValue;
+    private (int Count, long Ticks) _series;
+    private volatile TaskCompletionSource? _probing;
 
     /// <summary>Whether waiting for the device costs more than a thread switch or an extra copy.</summary>
     public bool IsSlow => Volatile.Read(ref _ticks) >= threshold.Ticks;
 
+    /// <summary>The timestamp for a request that starts now.</summary>
+    public long Now => time.GetTimestamp();
+
     /// <summary>Starts a read. Call <see cref="End"/> after it.</summary>
-    public (long Start, bool IsAlone) Begin() => (time.GetTimestamp(), Interlocked.Increment(ref _inFlight) == 1);
+    /// <returns>True if no other read is in progress.</returns>
+    public bool Begin() => Interlocked.Increment(ref _inFlight) == 1;
 
-    /// <summary>Whether a read should begin with a probe: at most once a second, unless the last sample has
-    /// contradicted the estimate.</summary>
-    public bool WantsProbe((long Start, bool IsAlone) read, int bytes) =>
-        _wasInconclusive && bytes > MaxSmallBytes && read.IsAlone && read.Start >= Volatile.Read(ref _probeAt);
+    /// <summary>Returns the wait that keeps a read from delaying the probes of another; null if it need not
+    /// wait.</summary>
+    public Task? FindWait(int bytes) => bytes > MaxSmallBytes && _probing is { } probing ? WaitAsync(probing) : null;
 
-    /// <summary>Records that a read or its probe has completed.</summary>
-    public void Sample((long Start, bool IsAlone) read, int bytes)
+    /// <summary>Whether a read that is alone must begin with probes. If so, call <see cref="SampleProbe"/> after each,
+    /// until it returns false.</summary>
+    public bool TryBeginProbes(int bytes)
     {
-        var elapsed = time.GetElapsedTime(read.Start);
-        long sample = Math.Clamp(elapsed.Ticks - (bytes / BytesPerTick), 0, MaxSampleTicks);
-        long ticks = Volatile.Read(ref _ticks);
-        bool isSlow = sample >= threshold.Ticks;
-        if (bytes > MaxSmallBytes && (_wasInconclusive = !isSlow && elapsed >= threshold))
-            return;
+        if (bytes <= MaxSmallBytes || Now < _probeAt)
+            return false;
+        _series = default;
+        _probing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        return true;
+    }
 
-        // A request that was queued behind others does not show that the device is slow.
-        if (!read.IsAlone && sample >= ticks)
-            return;
-        Volatile.Write(ref _ticks, ticks + ((sample - ticks) / Smoothing));
-        Volatile.Write(ref _probeAt, read.Start + (isSlow == IsSlow ? time.TimestampFrequency : 0));
+    /// <summary>Records that a probe has completed.</summary>
+    /// <param name="start">When it started.</param>
+    /// <param name="mayContinue">False if it has failed, or the read has no further block.</param>
+    /// <returns>True if another probe is needed.</returns>
+    public bool SampleProbe(long start, bool mayContinue)
+    {
+        long sample = SampleOf(start, bytes: 0);
+        bool isSlow = sample >= threshold.Ticks;
+        _series = (_series.Count + 1, _series.Ticks + sample);
+        if (mayContinue)
+        {
+            if (isSlow && _series is { Count: < MaxProbes, Ticks: < SlowSeriesTicks })
+                return true;
+            Volatile.Write(ref _ticks, sample);
+            _probeAt = start + ((isSlow ? SlowIntervalSeconds : FastIntervalSeconds) * time.TimestampFrequency);
+        }
+
+        EndWaits(_probing);
+        return false;
     }
 
     /// <summary>Ends a read.</summary>
-    public void End() => Interlocked.Decrement(ref _inFlight);
+    /// <param name="start">When it started.</param>
+    /// <param name="bytes">Its length.</param>
+    /// <param name="isAlone">The result of <see cref="Begin"/>.</param>
+    public void End(long start, int bytes, bool isAlone)
+    {
+        long sample = SampleOf(start, bytes);
+        long ticks = Volatile.Read(ref _ticks);
+
+        // A request that was queued behind others does not show that the device is slow.
+        if (bytes <= MaxSmallBytes && (isAlone || sample < ticks))
+            Volatile.Write(ref _ticks, ticks + ((sample - ticks) / Smoothing));
+        _ = Interlocked.Decrement(ref _inFlight);
+    }
+
+    private long SampleOf(long start, int bytes) =>
+        Math.Clamp(time.GetElapsedTime(start).Ticks - (bytes / BytesPerTick), 0, MaxSampleTicks);
+
+    private async Task WaitAsync(TaskCompletionSource probing)
+    {
+        using var timeout = new CancellationTokenSource(ProbeTimeout, time);
+        _ = await probing.Task.OrCancelledAsync(timeout.Token);
+        EndWaits(probing);
+    }
+
+    // The caller's read is in progress, so no new series can have begun.
+    private void EndWaits(TaskCompletionSource? probing)
+    {
+        _probing = null;
+        _ = probing?.TrySetResult();
+    }
 }

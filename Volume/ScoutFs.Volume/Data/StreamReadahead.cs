@@ -66,7 +66,7 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
         lock (_mutex)
         {
             long now = time.GetTimestamp();
-            index = Find(state.Ino, offset, bytes);
+            index = Find(state.Ino, offset, bytes, osReadsAhead);
             if (index < 0)
             {
                 if (mayStart && TakeSlot(now) is >= 0 and var slot)
@@ -157,7 +157,8 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
     private bool IsActive(in Stream stream, long now) =>
         stream.Window != 0 && stream.Next < stream.State.Size && now - stream.UsedAt < time.TimestampFrequency;
 
-    private int Find(ulong ino, ulong offset, ulong bytes)
+    // The reads of an OS that reads ahead are concurrent from the start, long before the stream has a window.
+    private int Find(ulong ino, ulong offset, ulong bytes, bool osReadsAhead)
     {
         int near = -1;
         for (int i = 0; i < _streams.Length; i++)
@@ -168,8 +169,11 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
             if (stream.Next == offset)
                 return i;
             ulong distance = Math.Max(offset, stream.Next) - Math.Min(offset, stream.Next);
-            if (stream.Window != 0 && offset != 0 && distance <= MaxReordered * bytes)
+            if ((stream.Window != 0 || osReadsAhead) && offset != 0 && distance <= MaxReordered * bytes
+                && (near < 0 || stream.RunBytes > _streams[near].RunBytes))
+            {
                 near = i;
+            }
         }
 
         return near;

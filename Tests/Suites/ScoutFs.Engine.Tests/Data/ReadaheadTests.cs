@@ -119,6 +119,71 @@ internal sealed class ReadaheadTests : MountedFixture
         });
     }
 
+    // The page cache of Linux sends the READs of a stream in such bursts.
+    [TestCase(100, false)]
+    [TestCase(500, true)]
+    [TestCase(8000, true)]
+    public async Task ConcurrentLargeReads_ThatDelayEachOther_StartReadaheadOnlyOnASlowDevice(int latencyUs, bool starts)
+    {
+        const int burst = 4;
+        const int length = 40 * Mebibyte;
+        ulong ino = await MakeFileAsync("f", Contents);
+        await RunAsync(Standalone, async () =>
+        {
+            (Device.Latency, Device.ServesLargeReadsFirst) = (TimeSpan.FromMicroseconds(latencyUs), true);
+            for (int at = 0; at < length; at += burst * Mebibyte)
+            {
+                await Task.WhenAll(Enumerable.Range(0, burst).Select(
+                    nr => ReadInOrderAsync(ino, at + (nr * Mebibyte), at + ((nr + 1) * Mebibyte), Mebibyte)));
+            }
+
+            Assert.That(Device.ReadBytes, starts ? Is.GreaterThan(length) : Is.EqualTo(length));
+        });
+    }
+
+    // Several threads serve the READs of the page cache, so these reach the engine out of order.
+    [Test]
+    public async Task PagingReads_OutOfOrder_AreReadAhead()
+    {
+        const int length = 24 * Mebibyte;
+        ulong ino = await MakeFileAsync("f", Contents);
+        await RunAsync(Standalone, async () =>
+        {
+            Fs.OsReadsAhead = true;
+            byte[] bytes = new byte[Mebibyte];
+            foreach (int nr in Enumerable.Range(0, length / Mebibyte).Select(static nr => nr ^ 1))
+            {
+                _ = await Fs.ReadAsync(ino, (ulong)(nr * Mebibyte), bytes, true, None, isPaging: true);
+                Assert.That(bytes.AsSpan().SequenceEqual(Contents.AsSpan(nr * Mebibyte, Mebibyte)));
+            }
+
+            Assert.That(Device.ReadBytes, Is.GreaterThan(length + (12 * Mebibyte)));
+        });
+    }
+
+    [Test]
+    public async Task LargeRead_BesideAProbeThatHangs_WaitsOnlyBriefly()
+    {
+        ulong ino = await MakeFileAsync("f", Contents[..(2 * Mebibyte)]);
+        await RunAsync(Standalone, async () =>
+        {
+            _ = await InodeAsync(ino);
+            var stall = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Device.Stall = stall.Task;
+            var probing = ReadInOrderAsync(ino, 0, Mebibyte, Mebibyte);
+            await Task.Delay(TimeSpan.FromMilliseconds(20), _time);
+            Assert.That((Device.InFlight, Device.ReadBytes), Is.EqualTo((1, Block)));
+            Device.Stall = Task.CompletedTask;
+            long start = _time.GetTimestamp();
+
+            await ReadInOrderAsync(ino, Mebibyte, 2 * Mebibyte, Mebibyte);
+
+            Assert.That(_time.GetElapsedTime(start).TotalMilliseconds, Is.InRange(50, 60));
+            stall.SetResult();
+            await probing;
+        });
+    }
+
     [Test]
     public async Task LargeRead_PartlyReadAheadWhileTheFileChanges_ReturnsOneVersion()
     {
