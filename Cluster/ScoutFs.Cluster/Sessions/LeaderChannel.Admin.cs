@@ -9,6 +9,9 @@ namespace ScoutFs.Cluster.Sessions;
 /// <content>Changes of a running cluster; see docs/internals/online-changes.md.</content>
 public sealed partial class LeaderChannel
 {
+    /// <summary>Why a change is refused while the node has no leader.</summary>
+    public const string NoLeader = "This node has no leader. Try again when \"scoutfs status\" shows one.";
+
     /// <summary>Serves the leader's requests. It is called in their order, and must neither block nor throw.</summary>
     internal Func<AdminMessage, Task<AdminMessage>> AdminHandler { get; set; } =
         static _ => Task.FromResult(AdminMessage.Unknown);
@@ -20,11 +23,7 @@ public sealed partial class LeaderChannel
         lock (_mutex)
         {
             if (!_session.IsOpen || _link is not { } link)
-            {
-                return AdminMessage.Refusal(
-                    "This node has no leader. Try again when \"scoutfs status\" shows one.", isTransient: !_isIsolated);
-            }
-
+                return AdminMessage.Refusal(NoLeader, isTransient: !_isIsolated);
             if (!link.Features.HasFlag(LinkFeatures.Admin))
                 return AdminMessage.Unknown;
             call = Submit(WireCommand.Admin, request.ToPayload());

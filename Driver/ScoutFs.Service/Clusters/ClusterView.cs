@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Liveness;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Volume.Format;
@@ -96,7 +97,7 @@ internal static class ClusterView
             throw new NodeException(node.FollowedSlot is { } other
                 ? $"This node is not the leader. Run the command on the node of quorum slot {other.Nr} at "
                     + $"{other.AddressText}, which \"scoutfs status\" shows as the leader."
-                : "This node has no leader. Try again when \"scoutfs status\" shows one.");
+                : LeaderChannel.NoLeader);
         }
 
         var (leader, obstacle) = await node.HandOverAsync(slot, cancellationToken);

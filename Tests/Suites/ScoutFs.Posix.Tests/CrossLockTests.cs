@@ -132,7 +132,8 @@ public sealed class CrossLockTests : ClusterFixture
     {
         using OpenFile holder = Open(0), other = Open(2);
         holder.Flock(ExclusiveNow).Ok();
-        Assert.That(Run("flock", "--timeout", "0.2", "--conflict-exit-code", "9", PathOn(node), "true"), Is.EqualTo(9));
+        int code = OtherProgram.Run("flock", "--timeout", "0.2", "--conflict-exit-code", "9", PathOn(node), "true");
+        Assert.That(code, Is.EqualTo(9));
         holder.Flock(Locking.Unlock).Ok();
         other.Flock(ExclusiveNow).Ok();
     }
@@ -140,7 +141,7 @@ public sealed class CrossLockTests : ClusterFixture
     // The child that takes the lock exits, and the shell keeps the open file.
     [Test]
     public void Flock_OfAnInheritedDescriptor_LastsUntilItsLastClose() => Assert.That(
-        Run(
+        OtherProgram.Run(
             "sh", "-ec", "exec 9>\"$0\"; flock 9; flock -n \"$1\" true && exit 1; exec 9>&-; flock -w 50 \"$1\" true",
             PathOn(0), PathOn(1)),
         Is.Zero);
@@ -211,15 +212,6 @@ public sealed class CrossLockTests : ClusterFixture
     {
         Result result = peer.Call(out string holder, [words[0], file, .. words[1..]]);
         return holder.Length == 0 ? (result.Error, "") : (EAGAIN, words[1] is Locking.Read ? holder : "");
-    }
-
-    private static int Run(string program, params string[] arguments)
-    {
-        using Process process = Process.Start(program, arguments);
-        if (!process.WaitForExit(WaitTimeout))
-            process.Kill(entireProcessTree: true);
-        process.WaitForExit();
-        return process.ExitCode;
     }
 
     private string PathOn(int node) => Path.Combine(Cluster.PlaceOf(node), _name);

@@ -71,23 +71,16 @@ public sealed class MountOptionTests
             using OpenFile piece = root.Open("piece", OpenFlags.O_RDWR);
             using OpenFile file = root.Open("file", OpenFlags.O_CREAT | OpenFlags.O_RDWR);
             using OpenFile log = root.Open("file", OpenFlags.O_WRONLY | OpenFlags.O_APPEND);
-            await RunAsync("mount", "-t", "tmpfs", "cover", volume.MountPoint);
+            Assert.That(OtherProgram.Run("mount", "-t", "tmpfs", "cover", volume.MountPoint), Is.Zero);
             var move = file.MoveBlocks(piece.Number, 0, 4096, 0);
             var append = log.Write("appended"u8);
-            await RunAsync("umount", "--no-canonicalize", "--internal-only", volume.MountPoint);
+            Assert.That(OtherProgram.Run("umount", "--no-canonicalize", "--internal-only", volume.MountPoint), Is.Zero);
             move.Ok();
             append.Ok();
             Assert.That(root.Read("file"), Is.EqualTo(moved + "appended"));
         }
 
         await volume.CheckAsync();
-
-        static async Task RunAsync(string program, params string[] arguments)
-        {
-            using var process = Process.Start(program, arguments);
-            await process.WaitForExitAsync(CancellationToken.None);
-            Assert.That(process.ExitCode, Is.Zero, program);
-        }
     }
 
     [TestCase("dirsync", 644)]

@@ -36,4 +36,33 @@ internal sealed class ChangeRequestsTests
             await Task.Delay(50, end);
         Assert.That(node.Mount.IsFrozen, Is.False);
     }
+
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Freeze_WhoseCallerGivesUpWhileItIsRefused_IsNotRetried(CancellationToken end)
+    {
+        var (meta, data) = await TestNode.FormatAsync();
+        await using var node = (await StandaloneNode.StartAsync(
+            meta, data, new() { Settle = TimeSpan.Zero }, TimeProvider.System, new Prng(1), end)).Node!;
+        var freeze = new ChangeRequests(node, meta, new() { Kind = ChangeKind.Freeze, TimeoutS = 180 });
+        Assert.That((await node.Changes.RequestAsync(new(AdminKind.Grow) { IsDry = true }, end)).IsDone);
+        int checks = 0;
+        node.Changes.FindFreezeObstacle = () =>
+        {
+            // The first check is that of the dry run, during which the leader refuses other changes.
+            if (Interlocked.Increment(ref checks) == 1)
+            {
+                Assert.That(freeze.RunAsync(new(canceled: true)).IsCanceled);
+                Thread.Sleep(200);
+            }
+
+            return null;
+        };
+
+        Assert.That((await node.Changes.RequestAsync(new(AdminKind.Freeze, 1) { IsDry = true }, end)).IsDone);
+
+        // Two retry intervals.
+        await Task.Delay(TimeSpan.FromSeconds(1), end);
+        Assert.That(checks, Is.EqualTo(1));
+    }
 }
