@@ -5,7 +5,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests;
@@ -35,9 +34,6 @@ internal sealed class ArrayDevice(IBlockDevice device) : PassingDevice(device)
     /// <summary>Reads of this byte fail.</summary>
     public long BadOffset { get; set; } = -1;
 
-    /// <summary>A read of one block also waits for the reads that start before it ends.</summary>
-    public bool ServesLargeReadsFirst { get; set; }
-
     /// <summary>Reads into one buffer that start now do not end before this task.</summary>
     public Task Stall { get; set; } = Task.CompletedTask;
 
@@ -56,15 +52,6 @@ internal sealed class ArrayDevice(IBlockDevice device) : PassingDevice(device)
             ? await base.ReadAsync(offsetBytes, buffers, default)
             : FsError.Io;
 
-    // Task.Delay would round to milliseconds.
-    private static async Task WaitUntilAsync(TimeProvider time, long end)
-    {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var timer = time.CreateTimer(
-            _ => done.SetResult(), null, TimeSpan.FromTicks(end - time.GetTimestamp()), Timeout.InfiniteTimeSpan);
-        await done.Task;
-    }
-
     private async ValueTask<bool> WaitAsync(long offsetBytes, int bytes, Task stall)
     {
         if (Time is not { } time)
@@ -74,9 +61,12 @@ internal sealed class ArrayDevice(IBlockDevice device) : PassingDevice(device)
         MaxInFlight = Math.Max(MaxInFlight, ++InFlight);
         long now = time.GetTimestamp();
         _busyUntil = Math.Max(_busyUntil, now + Latency.Ticks) + TimeSpan.FromSeconds(bytes / BytesPerSecond).Ticks;
-        await WaitUntilAsync(time, _busyUntil);
-        if (ServesLargeReadsFirst && bytes == FormatConstants.SmallBlockBytes)
-            await WaitUntilAsync(time, _busyUntil);
+
+        // Task.Delay would round to milliseconds.
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var timer = time.CreateTimer(
+            _ => done.SetResult(), null, TimeSpan.FromTicks(_busyUntil - now), Timeout.InfiniteTimeSpan);
+        await done.Task;
         await stall;
         InFlight--;
         return BadOffset < offsetBytes || BadOffset >= offsetBytes + bytes;

@@ -123,14 +123,14 @@ internal sealed class ReadaheadTests : MountedFixture
     [TestCase(100, false)]
     [TestCase(500, true)]
     [TestCase(8000, true)]
-    public async Task ConcurrentLargeReads_ThatDelayEachOther_StartReadaheadOnlyOnASlowDevice(int latencyUs, bool starts)
+    public async Task LargeReads_InBursts_StartReadaheadOnlyOnASlowDevice(int latencyUs, bool starts)
     {
         const int burst = 4;
         const int length = 40 * Mebibyte;
         ulong ino = await MakeFileAsync("f", Contents);
         await RunAsync(Standalone, async () =>
         {
-            (Device.Latency, Device.ServesLargeReadsFirst) = (TimeSpan.FromMicroseconds(latencyUs), true);
+            Device.Latency = TimeSpan.FromMicroseconds(latencyUs);
             for (int at = 0; at < length; at += burst * Mebibyte)
             {
                 await Task.WhenAll(Enumerable.Range(0, burst).Select(
@@ -138,6 +138,23 @@ internal sealed class ReadaheadTests : MountedFixture
             }
 
             Assert.That(Device.ReadBytes, starts ? Is.GreaterThan(length) : Is.EqualTo(length));
+        });
+    }
+
+    [Test]
+    public async Task LargeReads_AfterTwoPreemptedProbesOfAFastDevice_AreNotReadAhead()
+    {
+        const int length = 8 * Mebibyte;
+        ulong ino = await MakeFileAsync("f", Contents[..(2 * length)]);
+        await RunAsync(Standalone, async () =>
+        {
+            _ = await InodeAsync(ino);
+            Device.Latency = TimeSpan.FromMilliseconds(10);
+            var reading = ReadInOrderAsync(ino, 0, length, Mebibyte);
+            await Task.Delay(TimeSpan.FromMilliseconds(15), _time);
+            Device.Latency = TimeSpan.FromMicroseconds(100);
+            await reading;
+            Assert.That(Device.ReadBytes, Is.EqualTo(length));
         });
     }
 
