@@ -53,7 +53,7 @@ internal sealed class WinFspFileCaches(FileSystem fs, OpenFiles open, Action<str
     }
 
     /// <inheritdoc/>
-    public async ValueTask ExtendAsync(ulong ino, bool isHeld, Func<ValueTask> step)
+    public async ValueTask ExtendAsync(ulong ino, Func<ValueTask> step)
     {
         ulong before = await SizeOfAsync(ino);
         await RunUncachedAsync(ino, step);

@@ -148,7 +148,7 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
         // Earlier mmap changes belong to the retained data, so they are written back first.
         var error = FsError.WouldBlock;
         if (changes.IsRetained == true || changes.Size > 0)
-            await caches.ExtendAsync(ino, isHeld: changes.IsRetained == true, SetAsync);
+            await caches.ExtendAsync(ino, SetAsync);
         else
             await SetAsync();
         if (error == FsError.None)

@@ -167,14 +167,9 @@ internal sealed class FuseFileCaches : IPageCacheControl
         });
 
     /// <inheritdoc/>
-    public async ValueTask ExtendAsync(ulong ino, bool isHeld, Func<ValueTask> step)
-    {
-        // No process has an inode open that the kernel does not know, as is usual for the stubs of a rebuild.
-        if (isHeld || _notifier.DropAttributes(ino))
-            _ = await HoldAsync(ino, () => RunExtendingAsync(ino, step));
-        else
-            await RunExtendingAsync(ino, step);
-    }
+    /// <remarks>Also if the kernel does not know the inode: a lookup in progress could give it the old size.</remarks>
+    public async ValueTask ExtendAsync(ulong ino, Func<ValueTask> step) =>
+        _ = await HoldAsync(ino, () => RunExtendingAsync(ino, step));
 
     /// <inheritdoc/>
     public bool TakeWriteError(ulong ino)

@@ -67,6 +67,28 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         }
     }
 
+    // The freeze keeps the restore waiting, as a slow commit would.
+    [Test]
+    public async Task Append_DuringTheRestoreOfAFileThatTheKernelDoesNotKnow_NeverOverwrites()
+    {
+        const uint regular = 0x81a4;
+        using var node = (await NodeAdminClient.FindAsync(Mount, default))!;
+        ulong root = await node.Archive.FindFileAsync("/", default);
+        ulong ino = (await node.Archive.CreateInodeAsync(root, "unknown", regular, "", 0, default)).Ino;
+        _ = await PrintAsync("cluster", "freeze", Mount);
+        var restoring = node.Archive.SetFileAsync(new() { Ino = ino, DataVersion = 1, Size = 4096 }, default);
+        await Task.Delay(500);
+        var appending = RunAsync("sh", "-c", "printf x >>\"$0\"", At("unknown"));
+        await Task.Delay(500);
+        _ = await PrintAsync("cluster", "thaw", Mount);
+
+        // On a busy host the append can come first, and the restore then fails.
+        await restoring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ = await appending;
+        string restored = restoring.IsCompletedSuccessfully ? new('\0', 4096) : "";
+        Assert.That(await File.ReadAllTextAsync(At("unknown")), Is.EqualTo(restored + "x"));
+    }
+
     [Test]
     public async Task Stage_OfAProgramThatWaitsToBeExecuted_LetsItRun()
     {
