@@ -60,8 +60,8 @@ public interface IPageCacheControl
     /// cannot drop them, because the next write could overwrite the new data.</param>
     ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step);
 
-    /// <summary>Like <see cref="HoldAsync"/>, for a step that may extend a file. An OS that places appends at its cached
-    /// size has the new one before the next write.</summary>
+    /// <summary>Like <see cref="HoldAsync"/>, for a step that may extend a file. An OS that places appends at its
+    /// cached size has the new one before the next write.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="step">The step, which runs on the same condition as in <see cref="ReplaceAsync"/>.</param>
     async ValueTask ExtendAsync(ulong ino, Func<ValueTask> step) => _ = await HoldAsync(ino, step);

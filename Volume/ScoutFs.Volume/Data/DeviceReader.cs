@@ -66,8 +66,9 @@ public sealed class DeviceReader : IDisposable
         foreach (var read in reads)
             bytes += read.Bytes;
         bool isAlone = _latency.Begin();
-        var wait = _latency.FindWait(bytes);
-        await (wait ?? Task.CompletedTask);
+        bool waits = _latency.MustWait(bytes);
+        if (waits)
+            await _latency.WaitAsync();
         bool isProbe = isAlone && _latency.TryBeginProbes(bytes);
         long start = _latency.Now;
         for (int i = 0; i < reads.Count && result == FsError.None; i++)
@@ -81,7 +82,7 @@ public sealed class DeviceReader : IDisposable
                 if (isProbe || isLast)
                 {
                     // After a wait this is a thread of the pool, which must not block.
-                    var device = _latency.IsSlow || wait is not null ? _device : _device.Blocking;
+                    var device = _latency.IsSlow || waits ? _device : _device.Blocking;
                     result = await ReadPartAsync(device, part, isDirect, target, cancellationToken);
                     if (isProbe)
                     {

@@ -51,9 +51,16 @@ public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
     /// <returns>True if no other read is in progress.</returns>
     public bool Begin() => Interlocked.Increment(ref _inFlight) == 1;
 
-    /// <summary>Returns the wait that keeps a read from delaying the probes of another; null if it need not
-    /// wait.</summary>
-    public Task? FindWait(int bytes) => bytes > MaxSmallBytes && _probing is { } probing ? WaitAsync(probing) : null;
+    /// <summary>Whether a read would delay the probes of another, and must call <see cref="WaitAsync"/>.</summary>
+    public bool MustWait(int bytes) => bytes > MaxSmallBytes && _probing is not null;
+
+    /// <summary>Waits for a limited time until the probes have ended.</summary>
+    public async Task WaitAsync()
+    {
+        using var timeout = new CancellationTokenSource(ProbeTimeout, time);
+        _ = await (_probing?.Task ?? Task.CompletedTask).OrCancelledAsync(timeout.Token);
+        EndWaits();
+    }
 
     /// <summary>Whether a read that is alone must begin with probes. If so, call <see cref="SampleProbe"/> after each,
     /// until it returns false.</summary>
@@ -83,7 +90,7 @@ public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
             _probeAt = start + ((isSlow ? SlowIntervalSeconds : FastIntervalSeconds) * time.TimestampFrequency);
         }
 
-        EndWaits(_probing);
+        EndWaits();
         return false;
     }
 
@@ -105,17 +112,6 @@ public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
     private long SampleOf(long start, int bytes) =>
         Math.Clamp(time.GetElapsedTime(start).Ticks - (bytes / BytesPerTick), 0, MaxSampleTicks);
 
-    private async Task WaitAsync(TaskCompletionSource probing)
-    {
-        using var timeout = new CancellationTokenSource(ProbeTimeout, time);
-        _ = await probing.Task.OrCancelledAsync(timeout.Token);
-        EndWaits(probing);
-    }
-
     // The caller's read is in progress, so no new series can have begun.
-    private void EndWaits(TaskCompletionSource? probing)
-    {
-        _probing = null;
-        _ = probing?.TrySetResult();
-    }
+    private void EndWaits() => Interlocked.Exchange(ref _probing, null)?.SetResult();
 }
