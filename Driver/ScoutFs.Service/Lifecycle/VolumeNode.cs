@@ -60,6 +60,7 @@ internal sealed class VolumeNode : IAsyncDisposable
     private Space _space = new();
     private readonly CancellationTokenSource _forceLeaving = new();
     private DeviceMonitor? _watch;
+    private StallMonitor? _stalls;
     private RawBlockDevice[] _devices = [];
     private IBlockDevice? _meta;
     private int _unmountCount;
@@ -146,6 +147,8 @@ internal sealed class VolumeNode : IAsyncDisposable
             var node = _claim.Node as ClusterNode ?? _claim.JoiningNode;
             if (state != NodeState.Isolated && node?.StorageNotice is { Length: > 0 } notice)
                 return (state, notice);
+            if (state is NodeState.Starting or NodeState.Mounted && _stalls?.Notice is { Length: > 0 } stall)
+                return (state, stall);
             var pending = Fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
             if (state is NodeState.Starting or NodeState.Mounted && node?.Suspension is { Length: > 0 } suspension)
                 message = $"{message} {suspension}".TrimStart();
@@ -210,6 +213,8 @@ internal sealed class VolumeNode : IAsyncDisposable
         var linuxSpace = LinuxSpace = new LinuxSpaceMonitor(meta);
         _meta = meta;
         _devices = [.. new[] { meta, data }.OfType<RawBlockDevice>()];
+        if (!_plan.Options.IsCluster)
+            _stalls = new StallMonitor([(_plan.Meta, DeviceTimes[0]), (_plan.Data, DeviceTimes[1])], _time, _log);
         try
         {
             await ClaimUnlessRemovedAsync(meta, data, cancellationToken);
@@ -479,6 +484,7 @@ internal sealed class VolumeNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _watch?.Dispose();
+        _stalls?.Dispose();
         if (_frontEnd is not null && !_ended.Task.IsCompleted)
             _ = await _shutdown.CloseAsync(_frontEnd);
         await _shutdown.DisposeNodeAsync();

@@ -121,6 +121,15 @@ internal static partial class NodeMessages
     public static partial void DeviceAtRisk(this ILogger log, string warning);
 
     [LoggerMessage(
+        2171,
+        LogLevel.Warning,
+        "A request to {Device} has not completed for {Seconds} seconds, so calls wait. Check this host's paths to it")]
+    public static partial void DeviceStalled(this ILogger log, string device, int seconds);
+
+    [LoggerMessage(2172, LogLevel.Warning, "{Device} has completed its overdue requests after {Seconds} seconds")]
+    public static partial void DeviceResumed(this ILogger log, string device, int seconds);
+
+    [LoggerMessage(
         2330,
         LogLevel.Error,
         "{Reason} Failed reads of this device since the mount: {Count}. Check the disk, its paths and the system log")]

@@ -89,7 +89,7 @@ internal sealed class TimedDevice : IBlockDevice, IAllocatedRanges
 
     // Arguments are evaluated in order, so the timer starts before a blocking device transfers anything.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<FsError> EndAsync(LatencyTimer timer, ValueTask<FsError> transfer)
+    private async ValueTask<FsError> EndAsync((LatencyTimer Timer, int Epoch) request, ValueTask<FsError> transfer)
     {
         try
         {
@@ -97,7 +97,7 @@ internal sealed class TimedDevice : IBlockDevice, IAllocatedRanges
         }
         finally
         {
-            _times.End(timer);
+            _times.End(request);
         }
     }
 }

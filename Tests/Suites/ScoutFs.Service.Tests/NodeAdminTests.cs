@@ -119,6 +119,25 @@ public sealed class NodeAdminTests
     }
 
     [Test]
+    public async Task Status_DeviceSilent_NamesTheDevice(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.ListenAsync(time: new ScaledTime(0.01));
+        _ = await WriteToASilentDeviceAsync(service, cancellationToken);
+        _ = service.FrontEnd.Fs.SyncAsync(CancellationToken.None).AsTask();
+
+        string message;
+        do
+        {
+            await Task.Delay(20, cancellationToken);
+            message = (await service.Client.GetStatusAsync(cancellationToken)).Message;
+        }
+        while (!message.Contains("A request to data has not completed", StringComparison.Ordinal));
+
+        _ = await Assert.ThrowsAsync<NodeAdminException>(
+            () => service.Client.UnmountAsync(isForced: true, cancellationToken));
+    }
+
+    [Test]
     public async Task Unmount_DeviceSilent_SaysWhatItWaitsForAndForcedEnds(CancellationToken cancellationToken)
     {
         await using var service = await TestService.ListenAsync(time: new ScaledTime(ShortenAllButTheStop));

@@ -1,0 +1,37 @@
+using System;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using NUnit.Framework;
+using ScoutFs.Service.Observability;
+
+namespace ScoutFs.Service.Tests;
+
+internal sealed class StallMonitorTests
+{
+    [Test]
+    public void Notice_OneRequestHangsWhileOthersComplete_NamesTheDeviceUntilItEnds()
+    {
+        var time = new FakeTimeProvider();
+        var device = new DeviceLatencies("data", time);
+        using var monitor = new StallMonitor([("/dev/sdc", device)], time, NullLogger.Instance);
+        Assert.That(NoticeAfter(seconds: 60), Is.Empty, "a device that is always busy");
+
+        var hung = device.Begin(device.Writes);
+        Assert.That(NoticeAfter(seconds: 15), Is.Empty);
+        Assert.That(NoticeAfter(seconds: 1), Does.StartWith("A request to /dev/sdc has not completed for 15 seconds"));
+        device.End(hung);
+        Assert.That(NoticeAfter(seconds: 1), Is.Empty);
+
+        string NoticeAfter(int seconds)
+        {
+            for (int i = 0; i < seconds; i++)
+            {
+                var other = device.Begin(device.Reads);
+                time.Advance(TimeSpan.FromSeconds(1));
+                device.End(other);
+            }
+
+            return monitor.Notice;
+        }
+    }
+}
