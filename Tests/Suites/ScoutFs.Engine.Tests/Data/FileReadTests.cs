@@ -72,14 +72,20 @@ internal sealed class FileReadTests : MountedFixture
     public async Task Read_AlignedMemory_TakesOneTransferOfAllBlocks()
     {
         ulong ino = await MakeFileAsync("f", Random((1 << 20) - 100));
-        await RemountAsync();
-        var target = AlignedBuffer.Create(1 << 20);
-        Device.Reads.Clear();
-        Assert.That(await Fs.ReadAsync(ino, 0, target, None), Is.EqualTo((FsError.None, (1 << 20) - 100)));
-        Assert.That(Device.Reads, Is.EqualTo(new[] { 1 << 20 }));
+        await SimulateAsync(async _ =>
+        {
+            // The first large read of a mount probes the latency.
+            foreach (int[] transfers in (int[][])[[4096, (1 << 20) - 4096], [1 << 20]])
+            {
+                var target = AlignedBuffer.Create(1 << 20);
+                Device.Reads.Clear();
+                Assert.That(await Fs.ReadAsync(ino, 0, target, None), Is.EqualTo((FsError.None, (1 << 20) - 100)));
+                Assert.That(Device.Reads, Is.EqualTo(transfers));
 
-        // The device may hold anything there.
-        Assert.That(target.Span[^100..].ContainsAnyExcept((byte)0), Is.False);
+                // The device may hold anything there.
+                Assert.That(target.Span[^100..].ContainsAnyExcept((byte)0), Is.False);
+            }
+        });
     }
 
     [Test]
