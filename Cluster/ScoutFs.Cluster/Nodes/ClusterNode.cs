@@ -73,7 +73,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         var options = node.Mount;
         _context = context;
         _isolation = cut;
-        _meta = new IsolatableDevice(meta, cut);
+        _meta = new IsolatableDevice(meta, cut, context.MetaHealth);
         _rawMeta = meta;
         _leadership = new Leadership(context) { Failed = reason => LeaderFault = reason, Damaged = OnDamaged };
         _leadership.SetLogMergeWait(options.LogMergeWaitTimeout);
@@ -408,8 +408,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         Prng prng,
         CancellationToken cancellationToken)
     {
+        var cut = new IsolationSwitch();
+        var metaHealth = options.MetaHealth ?? new DeviceHealth("meta", time);
+        var dataHealth = options.DataHealth ?? new DeviceHealth("data", time);
         var (error, super, message) = await MountPreflight.ReadAsync(
-            meta, data, options.Mount, options.AcceptsOlderDisk, cancellationToken);
+            new IsolatableDevice(meta, cut, metaHealth), new IsolatableDevice(data, cut, dataHealth), options.Mount,
+            options.AcceptsOlderDisk, cancellationToken);
         if (error != FsError.None)
             return (error, null, message);
         var slots = QuorumSlot.Of(super.QuorumConfig);
@@ -422,10 +426,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         }
 
         ulong rid = options.Rid ?? prng.Fork("rid").NextUInt64();
-        var cut = new IsolationSwitch();
-        var (metaHealth, dataHealth) = (new DeviceHealth(meta.Name, time), new DeviceHealth(data.Name, time));
-        var shared = new SharedDevice(new IsolatableDevice(meta, cut, metaHealth));
-        var sharedData = new SharedDevice(new IsolatableDevice(data, cut, dataHealth));
+        var shared = new SharedDevice(new IsolatableDevice(meta, cut, metaHealth, isQueuing: true));
+        var sharedData = new SharedDevice(new IsolatableDevice(data, cut, dataHealth, isQueuing: true));
         var context = new NodeContext
         {
             Rid = rid is 0 or ulong.MaxValue ? 1 : rid,

@@ -1,5 +1,6 @@
 using System;
 using ScoutFs.Cluster.Leader;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Cluster.Nodes;
@@ -36,6 +37,12 @@ public sealed record ClusterNodeOptions
     /// <summary>Receives whether another node is proven to have the same disks, and a message that says so or why not.
     /// Called on any thread; must not block.</summary>
     public Action<bool, string> DisksCompared { get; init; } = static (_, _) => { };
+
+    /// <summary>Tracks the requests to the metadata device; null: the node creates one.</summary>
+    public DeviceHealth? MetaHealth { get; init; }
+
+    /// <summary>Tracks the requests to the data device; null: the node creates one.</summary>
+    public DeviceHealth? DataHealth { get; init; }
 
     /// <summary>Mounts even if one device is an older copy.</summary>
     public bool AcceptsOlderDisk { get; init; }

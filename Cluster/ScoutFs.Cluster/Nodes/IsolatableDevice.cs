@@ -9,25 +9,28 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Wraps a device so that isolating the node immediately fails all new I/O. If the device itself rejects the
-/// node, all the node's devices are isolated.</summary>
+/// <summary>Wraps a device so that its requests are measured, and isolating the node immediately fails all new ones.
+/// If the device itself rejects the node, all the node's devices are isolated.</summary>
 /// <remarks>Thread-safe. Requests that were already submitted may still reach the device.</remarks>
 internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
 {
     private readonly IBlockDevice _device;
     private readonly IsolationSwitch _isolation;
     private readonly DeviceHealth? _health;
+    private readonly bool _isQueuing;
 
     /// <summary>Wraps a device; the caller keeps ownership.</summary>
     /// <param name="device">The device.</param>
     /// <param name="cut">Shared by all devices of the node.</param>
-    /// <param name="health">Tracks the requests, which then wait for an unreachable device; null: neither.</param>
-    public IsolatableDevice(IBlockDevice device, IsolationSwitch cut, DeviceHealth? health = null)
+    /// <param name="health">Tracks the requests; null if nothing does, or a wrapper beneath this one.</param>
+    /// <param name="isQueuing">Whether tracked requests wait for an unreachable device instead of failing.</param>
+    public IsolatableDevice(
+        IBlockDevice device, IsolationSwitch cut, DeviceHealth? health = null, bool isQueuing = false)
     {
-        _device = device;
-        _isolation = cut;
-        _health = health;
-        Blocking = ReferenceEquals(device.Blocking, device) ? this : new IsolatableDevice(device.Blocking, cut, health);
+        (_device, _isolation, _health, _isQueuing) = (device, cut, health, isQueuing);
+        Blocking = ReferenceEquals(device.Blocking, device)
+            ? this
+            : new IsolatableDevice(device.Blocking, cut, health, isQueuing);
     }
 
     /// <inheritdoc/>
@@ -35,6 +38,9 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
 
     /// <inheritdoc/>
     public long SizeBytes => _device.SizeBytes;
+
+    /// <inheritdoc/>
+    public int AlignmentBytes => _device.AlignmentBytes;
 
     /// <inheritdoc/>
     public bool IsWritable => _device.IsWritable;
@@ -93,6 +99,12 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
         IAllocatedRanges.TryFind(_device, fromBytes, out startBytes, out endBytes);
 
     /// <inheritdoc/>
+    public ValueTask<long> MeasureAsync() => _device.MeasureAsync();
+
+    /// <inheritdoc/>
+    public void Extend(long sizeBytes) => _device.Extend(sizeBytes);
+
+    /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -108,11 +120,19 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
 
         // A discard may take long on a healthy array.
         var health = kind == RequestKind.Discard ? null : _health;
-        int generation = health?.Begin() ?? 0;
-        var error = await submit(_device, offsetBytes, argument, cancellationToken);
-        if (error == FsError.Io && health is not null && kind != RequestKind.Flush)
-            error = await RetryAsync(offsetBytes, argument, submit, health.Time, cancellationToken);
-        health?.End(generation, kind, error);
+        var request = health?.Begin(kind) ?? default;
+        var error = FsError.Io;
+        try
+        {
+            error = await submit(_device, offsetBytes, argument, cancellationToken);
+            if (error == FsError.Io && _isQueuing && health is not null && kind != RequestKind.Flush)
+                error = await RetryAsync(offsetBytes, argument, submit, health.Time, cancellationToken);
+        }
+        finally
+        {
+            health?.End(request, error);
+        }
+
         _isolation.Leave();
         if (error == FsError.Isolated)
             _isolation.OnRefusal(_device.Name);

@@ -115,6 +115,9 @@ public sealed class StandaloneNode : IMountedNode
         Prng prng,
         CancellationToken cancellationToken)
     {
+        var cut = new IsolationSwitch();
+        meta = new IsolatableDevice(meta, cut, options.MetaHealth);
+        data = new IsolatableDevice(data, cut, options.DataHealth);
         var (error, super, message) = await MountPreflight.ReadAsync(
             meta, data, options.Mount, options.AcceptsOlderDisk, cancellationToken);
         if (error != FsError.None)
@@ -126,8 +129,7 @@ public sealed class StandaloneNode : IMountedNode
         rid = rid is 0 or ulong.MaxValue ? 1 : rid;
 
         // Shared by the quorum records, the leader, the mount and its workers, which flush independently.
-        var cut = new IsolationSwitch();
-        var shared = new SharedDevice(new IsolatableDevice(meta, cut));
+        var shared = new SharedDevice(meta);
         (error, var claim, var use) = await StandaloneOwnership.TakeAsync(
             shared.Open(), slot, rid, options.Fencing, options.Settle, time, cancellationToken);
         if (claim is null)
@@ -137,7 +139,7 @@ public sealed class StandaloneNode : IMountedNode
         if (here.Any(own => own.Nr == slot))
             node.BeginHeartbeats([.. slots.Where(other => other.Nr != slot)], slot, super.Header.Fsid, options, time);
         (error, message) = await node.StartPartsAsync(
-            shared, new IsolatableDevice(data, cut), super, slot, rid, options, time, prng, cancellationToken);
+            shared, data, super, slot, rid, options, time, prng, cancellationToken);
         if (error == FsError.None)
         {
             node.Changes = new NodeChanges(node.Mount, node._channel!, meta, data, time);

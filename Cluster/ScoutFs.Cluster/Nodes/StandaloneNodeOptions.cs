@@ -1,6 +1,7 @@
 using System;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 
@@ -33,6 +34,12 @@ public sealed record StandaloneNodeOptions
 
     /// <summary>Stamps both devices while the volume changes, so that later mounts recognize older copies.</summary>
     public bool StampsDisks { get; init; }
+
+    /// <summary>Tracks the requests to the metadata device; null: nothing does.</summary>
+    public DeviceHealth? MetaHealth { get; init; }
+
+    /// <summary>Tracks the requests to the data device; null: nothing does.</summary>
+    public DeviceHealth? DataHealth { get; init; }
 
     /// <summary>Mounts even if one device is an older copy.</summary>
     public bool AcceptsOlderDisk { get; init; }

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Storage;
 
 /// <summary>The kinds of device requests that can fail independently.</summary>
-internal enum RequestKind
+public enum RequestKind
 {
     /// <summary>A read. Its failure is not tracked, because one bad sector says nothing about the host.</summary>
     Read,
@@ -20,12 +20,11 @@ internal enum RequestKind
     Discard,
 }
 
-/// <summary>Tracks whether a node's requests to one device hang or keep failing.</summary>
-/// <remarks>A request costs two interlocked operations and reads no clock. <see cref="Begin"/> and <see cref="End"/>
-/// are thread-safe; only one thread may call <see cref="Sample"/>.</remarks>
-/// <param name="name">Name of the device, for messages.</param>
+/// <summary>Measures a node's requests to one device, and detects that they hang or keep failing.</summary>
+/// <remarks>Thread-safe, but only one monitor may sample it.</remarks>
+/// <param name="role">"meta" or "data".</param>
 /// <param name="time">The node's clock.</param>
-internal sealed class DeviceHealth(string name, TimeProvider time)
+public sealed class DeviceHealth(string role, TimeProvider time)
 {
     // A failed request that is not retried within this many samples no longer counts. Commits retry every 2 s.
     private const int FailureSamples = 5;
@@ -38,24 +37,46 @@ internal sealed class DeviceHealth(string name, TimeProvider time)
     private readonly int[] _failing = new int[3];
     private volatile FsError _error;
 
+    /// <summary>"meta" or "data".</summary>
+    public string Role => role;
+
+    /// <summary>Latencies of reads.</summary>
+    public LatencyHistogram Reads { get; } = new(time);
+
+    /// <summary>Latencies of writes.</summary>
+    public LatencyHistogram Writes { get; } = new(time);
+
+    /// <summary>Latencies of cache flushes.</summary>
+    public LatencyHistogram Flushes { get; } = new(time);
+
+    /// <summary>Requests that have begun and not ended. The histograms do not show a request that hangs.</summary>
+    public int PendingCount => Volatile.Read(ref _inFlight[0]) + Volatile.Read(ref _inFlight[1]);
+
+    /// <summary>For how many consecutive samples the oldest requests have hung; 0 if none did at the last one.
+    /// </summary>
+    public int HungSamples { get; private set; }
+
     /// <summary>The node's clock.</summary>
-    public TimeProvider Time => time;
+    internal TimeProvider Time => time;
 
     /// <summary>Whether the last write or the last flush has failed recently.</summary>
-    public bool IsFailing => IsFailingAt(RequestKind.Write) || IsFailingAt(RequestKind.Flush);
+    internal bool IsFailing => IsFailingAt(RequestKind.Write) || IsFailingAt(RequestKind.Flush);
 
-    /// <summary>Counts a request as in flight.</summary>
+    /// <summary>Counts a read, write or flush as in flight.</summary>
     /// <returns>The value for <see cref="End"/>.</returns>
-    public int Begin()
+    public (RequestKind Kind, int Generation, LatencyTimer Timer) Begin(RequestKind kind)
     {
         int generation = _generation;
         _ = Interlocked.Increment(ref _inFlight[generation]);
-        return generation;
+        var latencies = kind == RequestKind.Read ? Reads : kind == RequestKind.Write ? Writes : Flushes;
+        return (kind, generation, latencies.Start());
     }
 
     /// <summary>Records the result of a request.</summary>
-    public void End(int generation, RequestKind kind, FsError error)
+    public void End((RequestKind Kind, int Generation, LatencyTimer Timer) request, FsError error)
     {
+        var (kind, generation, timer) = request;
+        _ = timer.Stop();
         _ = Interlocked.Decrement(ref _inFlight[generation]);
         if (error == FsError.None)
         {
@@ -69,12 +90,14 @@ internal sealed class DeviceHealth(string name, TimeProvider time)
         }
     }
 
-    /// <summary>Checks the device. Call it at a fixed interval.</summary>
+    /// <summary>Checks the device. Call it at a fixed interval. A request that outlasts one hangs.</summary>
+    /// <param name="name">Name of the device, for the result.</param>
     /// <returns>A clause that states the fault; empty if there is none.</returns>
-    public string Sample()
+    public string Sample(string name)
     {
         int other = 1 - _generation;
-        if (Volatile.Read(ref _inFlight[other]) > 0)
+        HungSamples = Volatile.Read(ref _inFlight[other]) > 0 ? HungSamples + 1 : 0;
+        if (HungSamples > 0)
             return $"{name} does not respond";
         _generation = other;
         if (!IsFailing)

@@ -156,7 +156,7 @@ internal sealed class StorageMonitor(NodeContext context)
     // Asked is the notice about a node that has recently sent a report, and null if none has.
     private (string Fault, bool IsSettled, string? Asked) Sample()
     {
-        string[] faults = [context.MetaHealth.Sample(), context.DataHealth.Sample()];
+        string[] faults = [context.MetaHealth.Sample(context.Meta.Name), context.DataHealth.Sample(context.Data.Name)];
         string fault = faults.FirstOrDefault(static one => one.Length > 0, "");
         long now = context.Time.GetTimestamp();
         lock (_mutex)

@@ -10,6 +10,7 @@ using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Changes;
 using ScoutFs.Service.Configuration;
@@ -67,6 +68,7 @@ internal static class ClusterMount
         ulong rid,
         IBlockDevice meta,
         IBlockDevice data,
+        DeviceHealth[] health,
         GrpcNodeNetwork network,
         int? slot,
         IFencing fencing,
@@ -85,6 +87,8 @@ internal static class ClusterMount
             MountPoint = plan.MountPoint,
             Mount = plan.Options.Engine,
             Leader = leader,
+            MetaHealth = health[0],
+            DataHealth = health[1],
             Waiting = waiting,
             Joining = joining,
             RequiresClusterFileLocks = plan.Options.FileLocks == FileLockScope.Cluster,

@@ -14,6 +14,7 @@ using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Hosts;
@@ -50,8 +51,8 @@ internal sealed class MountClaim(
     /// <summary>The mount ID; 0 before <see cref="ClaimAsync"/>.</summary>
     public ulong Rid { get; private set; }
 
-    /// <summary>The I/O latencies of the metadata device and of the data device.</summary>
-    public DeviceLatencies[] DeviceTimes { get; } = [new("meta", time), new("data", time)];
+    /// <summary>The requests to the metadata device and to the data device.</summary>
+    public DeviceHealth[] DeviceHealth { get; } = [new("meta", time), new("data", time)];
 
     /// <summary>The mounted node; null until the volume is claimed.</summary>
     public IMountedNode? Node => Volatile.Read(ref _node);
@@ -88,7 +89,6 @@ internal sealed class MountClaim(
             LocalMountRegistry.IsLocalImage(plan.Meta) && LocalMountRegistry.IsLocalImage(plan.Data);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         var proof = new DeadMountProof(records, meta, areLocalImages, time, OnRebootCheck);
-        var (timedMeta, timedData) = (new TimedDevice(meta, DeviceTimes[0]), new TimedDevice(data, DeviceTimes[1]));
         var leader = new LeaderOptions { CorruptLeaf = Corruption.OnCorruptItem };
         FsError error;
         IMountedNode? node;
@@ -100,7 +100,7 @@ internal sealed class MountClaim(
             _fences = new FenceCoordinator(records, areLocalImages, agent, time, log) { BootWait = bootWait };
             var (network, slot) = await PrepareToJoinAsync(meta, data, proof, _fences, cancellationToken);
             (error, node, message) = await ClusterMount.StartAsync(
-                plan, Rid, timedMeta, timedData, network, slot, _fences, state.SetMessage, OnJoining, leader, time,
+                plan, Rid, meta, data, DeviceHealth, network, slot, _fences, state.SetMessage, OnJoining, leader, time,
                 prng, log, cancellationToken);
             var method = new FenceMethod(plan, _fences, network, meta, log)
             {
@@ -119,13 +119,15 @@ internal sealed class MountClaim(
                 Mount = _options.Engine with { KeepsReadData = false },
                 Leader = leader,
                 StampsDisks = true,
+                MetaHealth = DeviceHealth[0],
+                DataHealth = DeviceHealth[1],
                 AcceptsOlderDisk = RunningNodes.IsCopy,
                 Fencing = (holder, token) => IsDeadAsync(holder, proof, token),
                 IsSlotHere = slot => addresses.Contains(slot.AddressText),
                 SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),
             };
             (error, node, message) =
-                await StandaloneNode.StartAsync(timedMeta, timedData, options, time, prng, cancellationToken);
+                await StandaloneNode.StartAsync(meta, data, options, time, prng, cancellationToken);
         }
 
         if (node is null)

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Grpc.Liveness;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Storage;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -165,8 +166,8 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Request and byte counters of the front end.</summary>
     public FrontEndCounts Counts => Volatile.Read(ref _frontEnd)?.ReadCounts() ?? default;
 
-    /// <inheritdoc cref="MountClaim.DeviceTimes"/>
-    public DeviceLatencies[] DeviceTimes => _claim.DeviceTimes;
+    /// <inheritdoc cref="MountClaim.DeviceHealth"/>
+    public DeviceHealth[] DeviceHealth => _claim.DeviceHealth;
 
     /// <summary>Memory limit of the daemon.</summary>
     public long MemoryLimitBytes => (long)_plan.Options.MemoryMib << 20;
@@ -214,7 +215,7 @@ internal sealed class VolumeNode : IAsyncDisposable
         _meta = meta;
         _devices = [.. new[] { meta, data }.OfType<RawBlockDevice>()];
         if (!_plan.Options.IsCluster)
-            _stalls = new StallMonitor([(_plan.Meta, DeviceTimes[0]), (_plan.Data, DeviceTimes[1])], _time, _log);
+            _stalls = new StallMonitor([(_plan.Meta, DeviceHealth[0]), (_plan.Data, DeviceHealth[1])], _time, _log);
         try
         {
             await ClaimUnlessRemovedAsync(meta, data, cancellationToken);
@@ -527,7 +528,7 @@ internal sealed class VolumeNode : IAsyncDisposable
         : null;
 
     private string DescribeDevices() => RawBlockDevice.ErrorsOf(_devices) + string.Concat(
-        DeviceTimes.Zip([_plan.Meta, _plan.Data]).Where(static device => device.First.PendingCount > 0).Select(
+        DeviceHealth.Zip([_plan.Meta, _plan.Data]).Where(static device => device.First.PendingCount > 0).Select(
             static device => $" {device.Second} has not completed its I/O; check this host's paths to it."));
 
     private void ListenTo(IMountedNode node)

@@ -60,7 +60,7 @@ internal sealed record LatencyFamily(
         ["device", "operation"],
         25e-6,
         50,
-        static node => node.DeviceTimes.SelectMany(static device => new (string[], LatencyHistogram)[]
+        static node => node.DeviceHealth.SelectMany(static device => new (string[], LatencyHistogram)[]
         {
             ([device.Role, "read"], device.Reads),
             ([device.Role, "write"], device.Writes),

@@ -48,7 +48,7 @@ internal sealed class NodeMetrics : IDisposable
             description: "Age of the commit that is in progress; 0 if there is none.");
         _ = _meter.CreateObservableGauge(
             "device_io_pending",
-            () => _node.DeviceTimes.Select(static device => new Measurement<long>(
+            () => _node.DeviceHealth.Select(static device => new Measurement<long>(
                 device.PendingCount, new KeyValuePair<string, object?>("device", device.Role))),
             description: "Requests that a device has not completed yet.");
         _ = _meter.CreateObservableGauge(

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Storage;
 
 namespace ScoutFs.Service.Observability;
 
@@ -13,18 +14,15 @@ internal sealed class StallMonitor : IDisposable
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private readonly (string Path, DeviceLatencies Times)[] _devices;
+    private readonly (string Path, DeviceHealth Health)[] _devices;
     private readonly ILogger _log;
     private readonly ITimer _timer;
-
-    // For each device, the checks that its oldest requests have outlasted.
-    private readonly int[] _ages;
     private volatile string _notice = "";
 
     /// <summary>Starts to watch the devices.</summary>
-    public StallMonitor((string Path, DeviceLatencies Times)[] devices, TimeProvider time, ILogger log)
+    public StallMonitor((string Path, DeviceHealth Health)[] devices, TimeProvider time, ILogger log)
     {
-        (_devices, _log, _ages) = (devices, log, new int[devices.Length]);
+        (_devices, _log) = (devices, log);
         _timer = time.CreateTimer(_ => Check(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         ScheduleCheck();
     }
@@ -37,20 +35,19 @@ internal sealed class StallMonitor : IDisposable
 
     private void Check()
     {
-        for (int i = 0; i < _devices.Length; i++)
+        foreach (var (path, health) in _devices)
         {
-            var (path, times) = _devices[i];
-            int age = times.TryAdvanceEpoch() ? 0 : _ages[i] + 1;
-            if (age == StallSeconds)
+            int before = health.HungSamples;
+            _ = health.Sample(path);
+            if (health.HungSamples == StallSeconds)
                 _log.DeviceStalled(path, StallSeconds);
-            else if (age == 0 && _ages[i] >= StallSeconds)
-                _log.DeviceResumed(path, _ages[i]);
-            _ages[i] = age;
+            else if (health.HungSamples == 0 && before >= StallSeconds)
+                _log.DeviceResumed(path, before);
         }
 
-        _notice = string.Join(' ', _devices.Zip(_ages).Where(static one => one.Second >= StallSeconds).Select(
-            static one => $"A request to {one.First.Path} has not completed for {one.Second} seconds, so calls wait. "
-                + "Check this host's paths to it."));
+        _notice = string.Join(' ', _devices.Where(static one => one.Health.HungSamples >= StallSeconds).Select(
+            static one => $"A request to {one.Path} has not completed for {one.Health.HungSamples} seconds, so calls "
+                + "wait. Check this host's paths to it."));
         ScheduleCheck();
     }
 

@@ -156,13 +156,6 @@ public sealed class NodeMetricsTests
         Assert.That(histogram.Read().Count, Is.EqualTo(127));
     }
 
-    // A default implementation would hide the device's own from the engine.
-    [Test]
-    public void TimedDevice_EveryMemberOfADevice_IsForwarded() => Assert.That(
-        typeof(TimedDevice).GetInterfaceMap(typeof(IBlockDevice)).TargetMethods
-            .Where(method => method.DeclaringType != typeof(TimedDevice)),
-        Is.Empty);
-
     // On a busy host a scrape may time out, so it is repeated until its values are current.
     private static async Task<Dictionary<string, double>> ScrapeAsync(
         NodeMetrics metrics, CancellationToken cancellationToken)
