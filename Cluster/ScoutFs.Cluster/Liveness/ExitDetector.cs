@@ -60,8 +60,8 @@ internal sealed class ExitDetector(NodeContext context)
         }
     }
 
-    /// <summary>Discards the evidence against a mount that has shown a sign of life.</summary>
-    public void OnAlive(ulong rid)
+    /// <summary>Ends the watch of a mount, and discards its evidence.</summary>
+    public void Unwatch(ulong rid)
     {
         lock (_mutex)
             _ = _watches.Remove(rid);

@@ -9,21 +9,39 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Liveness;
 
-/// <summary>Turns election messages, which name only a quorum slot, into signs of life of mounts. Thread-safe.
-/// </summary>
-/// <param name="fencing">Receives the signs of life.</param>
-/// <param name="time">Clock.</param>
-internal sealed class VoterLiveness(IFencing fencing, TimeProvider time)
+/// <summary>When each quorum slot last sent an election message. Thread-safe.</summary>
+/// <param name="context">The node.</param>
+internal sealed class VoterLiveness(NodeContext context)
 {
+    // Guarded by _mutex.
     private readonly Lock _mutex = new();
     private readonly long?[] _heardAt = new long?[FormatConstants.QuorumSlots];
+    private long _listeningSince;
 
     /// <summary>Records a message from a slot.</summary>
     public void OnMessage(int slot)
     {
         lock (_mutex)
-            _heardAt[slot] = time.GetTimestamp();
+            _heardAt[slot] = context.Time.GetTimestamp();
     }
+
+    /// <summary>The voter has started, or resumed after a stall. Earlier silence does not count.</summary>
+    public void OnListening()
+    {
+        lock (_mutex)
+            _listeningSince = context.Time.GetTimestamp();
+    }
+
+    /// <summary>For how long the running voter has received nothing from a slot.</summary>
+    public TimeSpan SilenceOf(int slot)
+    {
+        lock (_mutex)
+            return context.Time.GetElapsedTime(Math.Max(_heardAt[slot] ?? long.MinValue, _listeningSince));
+    }
+
+    /// <summary>Whether a slot was silent for a heartbeat timeout without an outage of the array.</summary>
+    public bool IsSilent(int slot) =>
+        !context.Storage.HadOutageWithin(context.Timing.Heartbeat) && SilenceOf(slot) >= context.Timing.Heartbeat;
 
     /// <summary>Reads all quorum blocks, and reports each mount that has sent messages as alive.</summary>
     /// <returns>The blocks, and the age of the last message from each of those mounts.</returns>
@@ -44,8 +62,8 @@ internal sealed class VoterLiveness(IFencing fencing, TimeProvider time)
             if (heardAt[slot.Nr] is not { } at)
                 continue;
             ulong rid = QuorumSnapshot.Event(block, QuorumEventKind.Begin).Rid;
-            ages[rid] = time.GetElapsedTime(at);
-            fencing.OnAlive(rid, ages[rid]);
+            ages[rid] = context.Time.GetElapsedTime(at);
+            context.Fencing.OnAlive(rid, ages[rid]);
         }
 
         return (error, snapshot, ages);

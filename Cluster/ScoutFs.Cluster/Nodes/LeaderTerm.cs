@@ -34,15 +34,13 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private readonly ReclaimedSlots _reclaimed;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Guarded by _mutex: mounts that are being fenced and reclaimed.
+    // Guarded by _mutex.
     private readonly Lock _mutex = new();
-    private readonly HashSet<ulong> _leaving = [];
+    private readonly Dictionary<ulong, MountLiveness> _mounts = [];
 
     // Used by StartAsync only.
     private QuorumSnapshot _quorumAtStart = new([]);
 
-    // When each recorded mount was first seen. Replaced as a whole, never modified.
-    private volatile Dictionary<ulong, long> _seen = [];
     private volatile bool _hasMissingMounts = true;
 
     /// <summary>Creates the term; nothing is read yet.</summary>
@@ -61,18 +59,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
             Broken = End,
             Damaged = damaged,
             Renewed = _leases.OnRenewed,
-            Greeted = rid =>
-            {
-                context.Fencing.OnAlive(rid, TimeSpan.Zero);
-                context.Exits.OnAlive(rid);
-            },
+            Greeted = OnAlive,
             MayHaveLinux = () => context.Admission.MayHaveLinux,
         };
     }
-
-    /// <summary>Returns whether a voter is presumed dead. Such a former leader cannot learn of its successor, so there
-    /// is no point in waiting for it to step down.</summary>
-    public Func<QuorumSlot, bool> IsSilent { get; init; } = static _ => false;
 
     /// <summary>The slots whose votes were counted. The election is void unless the superblock still has them once the
     /// former leaders have stopped.</summary>
@@ -97,8 +87,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private TimeSpan HealthyTime => _context.Storage.HealthyTime;
 
     /// <summary>Time since a mount joined this leader.</summary>
-    public TimeSpan AgeOf(ulong rid) =>
-        _seen.TryGetValue(rid, out long at) ? _context.Time.GetElapsedTime(at) : default;
+    public TimeSpan AgeOf(ulong rid)
+    {
+        lock (_mutex)
+            return _mounts.TryGetValue(rid, out var mount) ? _context.Time.GetElapsedTime(mount.JoinedAt) : default;
+    }
 
     /// <summary>Fences earlier leaders, reads the volume and begins to serve.</summary>
     /// <returns>Empty, or the reason why this node cannot be the leader.</returns>
@@ -121,16 +114,16 @@ internal sealed class LeaderTerm : IAsyncDisposable
         var expected = leader.Recovery.PendingRids;
         if (expected.Count > 0)
             ReportRecovery("waiting for the locks of " + string.Join(", ", expected.Select(rid => $"{rid:x16}")));
-        foreach (ulong rid in expected.Where(former.Contains))
-            StartRemoval(rid, reason: null);
-        foreach (ulong rid in expected.Where(rid => IsolationRecord.Exists(_quorumAtStart, rid)))
+        foreach (ulong rid in expected)
         {
-            ReportRecovery($"mount {rid:x16} has isolated itself and needs no fence; its log says why");
-            StartRemoval(rid, reason: null);
+            bool hasIsolated = IsolationRecord.Exists(_quorumAtStart, rid);
+            if (hasIsolated)
+                ReportRecovery($"mount {rid:x16} has isolated itself and needs no fence; its log says why");
+            if (hasIsolated || former.Contains(rid))
+                StartRemoval(rid, reason: null);
         }
 
         _host.Track(_context.Admission.CheckForLinuxAsync(_host.Stopping).AsTask());
-        _host.Track(AwaitMountsAsync(leader));
         _host.Track(WatchMountsAsync(leader));
         _host.Track(WatchRivalAsync());
         return "";
@@ -190,7 +183,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private async ValueTask<(FsError Error, IReadOnlyList<QuorumLeader> Former)> FindFormerLeadersAsync()
     {
         using var records = _context.OpenRecords();
-        var start = HealthyTime;
+        var awaited = new MountLiveness(MountPhase.FormerLeader, HealthyTime);
         while (true)
         {
             long readAt = _context.Time.GetTimestamp();
@@ -202,11 +195,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             _quorumAtStart = snapshot;
             _context.Witness?.Observe(snapshot, readAt);
             var former = snapshot.FindOldLeaders(_context.Rid, _term);
-            bool mayEnd = former.Any(leader => !_context.Fencing.IsDead(leader.Rid)
-                && (!IsSilent(leader.Slot) || _context.Witness?.MayBeRunning(leader) == true)
-                && !_context.Exits.HasExited(leader.Rid, hasSlot: true)
-                && HealthyTime - start < StepDownTimeOf(leader, snapshot));
-            if (!mayEnd)
+            if (!former.Any(leader => MayStepDown(leader, awaited, snapshot)))
             {
                 // An incompatible leader that was elected concurrently must not be fenced by this node.
                 foreach (var leader in former)
@@ -223,11 +212,19 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
     }
 
-    // A stall that the heartbeat timeout tolerates must not get a node fenced because another called an election.
-    private TimeSpan StepDownTimeOf(QuorumLeader leader, QuorumSnapshot snapshot) =>
-        snapshot.Slots.Any(slot => QuorumSnapshot.Event(slot.Block, QuorumEventKind.Begin).Rid == leader.Rid)
-            ? _context.Timing.Heartbeat
-            : _context.Timing.StepDown;
+    private bool MayStepDown(QuorumLeader leader, MountLiveness mount, QuorumSnapshot snapshot)
+    {
+        var evidence = new LivenessEvidence
+        {
+            IsDead = _context.Fencing.IsDead(leader.Rid),
+            HasSlot = snapshot.Slots.Any(
+                one => QuorumSnapshot.Event(one.Block, QuorumEventKind.Begin).Rid == leader.Rid),
+            IsSilent = _context.Heard.IsSilent(leader.Slot.Nr),
+            MayPulse = _context.Witness?.MayBeRunning(leader) == true,
+        };
+        return mount.Judge(evidence, HealthyTime, _context.Timing) != LivenessVerdict.Fence
+            && !_context.Exits.HasExited(leader.Rid, hasSlot: true);
+    }
 
     private static InetAddress AddressOf(in QuorumLeader leader) => new()
     {
@@ -252,80 +249,76 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
     }
 
-    // No locks are granted until every earlier mount has greeted and reported its locks, or has been reclaimed.
-    private async Task AwaitMountsAsync(LeaderServer leader)
-    {
-        var start = HealthyTime;
-        while (leader.Recovery.PendingRids is { Count: > 0 } missing)
-        {
-            // A mount that was wrongly confirmed dead needs time to find this leader and refute the confirmation.
-            var waited = HealthyTime - start;
-            bool isLate = waited >= _context.Timing.Recovery;
-            Func<ulong, bool> isDead = waited >= _context.Timing.ConfirmedRecovery
-                ? _context.Fencing.IsDead
-                : _context.Fencing.IsProvenDead;
-            foreach (ulong rid in missing.Where(rid => isLate || isDead(rid) || HasExited(rid)))
-                StartRemoval(rid, FenceReason.MissedRecovery);
-            if (!await DelayAsync(_context.Timing.LivenessPollInterval))
-                return;
-        }
-
-        ReportRecovery("complete; all earlier mounts have reconnected or were reclaimed");
-    }
-
     // Polls the recorded mounts instead of relying on closed connections. A mount may have died during its greeting, or
     // been refused after it was recorded, and would then block the last members' unmount forever.
     private async Task WatchMountsAsync(LeaderServer leader)
     {
-        var absent = new Dictionary<ulong, TimeSpan>();
-        while (await DelayAsync(_context.Timing.LivenessPollInterval))
+        bool wasRecovering = true;
+        do
         {
             var recovering = leader.Recovery.PendingRids;
-            var rids = leader.Commit.Stable.Clients.Keys;
-            if (!rids.All(_seen.ContainsKey))
-                _seen = rids.ToDictionary(
-                    rid => rid, rid => _seen.GetValueOrDefault(rid, _context.Time.GetTimestamp()));
-            var missing = rids.Where(rid => !Sessions!.IsConnected(rid) && !recovering.Contains(rid)).ToHashSet();
-            _hasMissingMounts = !rids.All(Sessions!.IsConnected);
-
-            // A confirmation may have crossed the mount's greeting.
-            foreach (ulong rid in rids.Where(Sessions!.IsConnected))
-                _context.Fencing.OnAlive(rid, TimeSpan.Zero);
-            foreach (ulong rid in absent.Keys.Where(rid => !missing.Contains(rid)).ToArray())
-                _ = absent.Remove(rid);
-            foreach (ulong rid in missing)
+            if (wasRecovering && recovering.Count == 0)
+                ReportRecovery("complete; all earlier mounts have reconnected or were reclaimed");
+            wasRecovering = recovering.Count > 0;
+            var clients = leader.Commit.Stable.Clients;
+            var mounts = clients.Keys.Union(recovering).Select(rid => Observe(rid, recovering.Contains(rid))).ToArray();
+            lock (_mutex)
             {
-                _ = absent.TryAdd(rid, HealthyTime);
-                bool isLate = HealthyTime - absent[rid] >= _context.Timing.Reconnect;
-                if (isLate || _context.Fencing.IsDead(rid) || HasExited(rid))
-                    StartRemoval(rid, FenceReason.LostConnection);
+                var gone = _mounts.Keys.Except(mounts.Select(static one => one.Rid));
+                foreach (ulong rid in gone.Where(rid => _mounts[rid].Phase != MountPhase.Leaving).ToArray())
+                    _ = _mounts.Remove(rid);
+            }
+
+            _hasMissingMounts = mounts.Any(static one => !one.IsConnected);
+            int missing = mounts.Count(static one => !one.IsConnected && one.Mount.Phase != MountPhase.Leaving);
+            foreach (var (rid, mount, isConnected) in mounts)
+            {
+                _ = clients.TryGetValue(rid, out var client);
+                bool hasSlot = (client.Flags & MountedClient.FlagQuorum) != 0;
+                if (mount.Phase != MountPhase.Connected)
+                    Judge(rid, mount, isConnected, hasSlot, areOthersMissing: missing > 1);
             }
         }
+        while (await DelayAsync(_context.Timing.LivenessPollInterval));
     }
 
-    // Reports the exit of a mount once, because its removal starts right afterward.
-    private bool HasExited(ulong rid)
+    private (ulong Rid, MountLiveness Mount, bool IsConnected) Observe(ulong rid, bool isRecovering)
     {
-        var clients = Leader!.Commit.Stable.Clients;
-        ulong[] missing = [.. clients.Keys.Where(one => !Sessions!.IsConnected(one))];
+        // A confirmation may have crossed the mount's greeting.
+        bool isConnected = Sessions!.IsConnected(rid);
+        if (isConnected)
+            OnAlive(rid);
+        var phase = isRecovering ? MountPhase.Recovering : isConnected ? MountPhase.Connected : MountPhase.Disconnected;
+        return (rid, Enter(rid, phase), isConnected);
+    }
+
+    private MountLiveness Enter(ulong rid, MountPhase phase)
+    {
+        var (now, timestamp) = (HealthyTime, _context.Time.GetTimestamp());
         lock (_mutex)
-            missing = [.. missing.Except(_leaving)];
-        if (!missing.Contains(rid))
-            return false;
+            return _mounts[rid] = _mounts.GetValueOrDefault(rid, new(phase, now, timestamp)).Enter(phase, now);
+    }
 
-        // A mount without a slot cannot show through the disk that it runs. If others are missing too, a firewall is
-        // the likelier cause.
-        bool hasSlot = (clients[rid].Flags & MountedClient.FlagQuorum) != 0;
-        if (missing.Length > 1 && !hasSlot)
-        {
-            _context.Exits.OnAlive(rid);
-            return false;
-        }
+    private void OnAlive(ulong rid)
+    {
+        _context.Fencing.OnAlive(rid, TimeSpan.Zero);
+        _context.Exits.Unwatch(rid);
+    }
 
-        if (!_context.Exits.HasExited(rid, hasSlot))
-            return false;
-        ReportRecovery($"the process of mount {rid:x16} has exited");
-        return true;
+    private void Judge(ulong rid, MountLiveness mount, bool isConnected, bool hasSlot, bool areOthersMissing)
+    {
+        bool isDead = _context.Fencing.IsDead(rid);
+        bool isProven = isDead && _context.Fencing.IsProvenDead(rid);
+        var evidence = new LivenessEvidence(isDead, isProven, isConnected, hasSlot, areOthersMissing);
+        var verdict = mount.Judge(evidence, HealthyTime, _context.Timing);
+        bool hasExited = verdict == LivenessVerdict.FenceIfExited && _context.Exits.HasExited(rid, hasSlot);
+        if (hasExited)
+            ReportRecovery($"the process of mount {rid:x16} has exited");
+        var reason = mount.Phase == MountPhase.Recovering ? FenceReason.MissedRecovery : FenceReason.LostConnection;
+        if (verdict == LivenessVerdict.Wait)
+            _context.Exits.Unwatch(rid);
+        else if (verdict == LivenessVerdict.Fence || hasExited)
+            StartRemoval(rid, reason);
     }
 
     // With two slots the other node can elect itself unheard, and then waits for this leader to step down. It may also
@@ -353,15 +346,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
     }
 
-    /// <summary>Reclaims a mount, after fencing it if a reason is given.</summary>
+    /// <summary>Reclaims a mount that is not leaving yet, after fencing it if a reason is given.</summary>
     private void StartRemoval(ulong rid, FenceReason? reason)
     {
-        lock (_mutex)
-        {
-            if (!_leaving.Add(rid))
-                return;
-        }
-
+        _ = Enter(rid, MountPhase.Leaving);
         _host.Track(RemoveAsync(rid, reason));
     }
 
@@ -406,7 +394,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
 
         lock (_mutex)
-            _ = _leaving.Remove(rid);
+            _ = _mounts.Remove(rid);
     }
 
     // A partitioned leader sees all other nodes as failed and receives no messages from its successor, so the two would

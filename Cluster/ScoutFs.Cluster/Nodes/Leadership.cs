@@ -27,9 +27,6 @@ internal sealed class Leadership
     /// <summary>Called, with no lock held, when <see cref="Status"/> changes asynchronously.</summary>
     public Action Changed { get; set; } = static () => { };
 
-    /// <summary>Returns whether a voter is presumed dead for lack of messages. Called with no lock held.</summary>
-    public Func<QuorumSlot, bool> IsSilent { get; set; } = static _ => false;
-
     /// <summary>Receives the reason when a term ends without the voter having stopped it.</summary>
     public Action<string> Failed { get; set; } = static _ => { };
 
@@ -84,7 +81,7 @@ internal sealed class Leadership
         {
             Invariant.Require(_status == LeaderServerStatus.Down);
             _status = LeaderServerStatus.Starting;
-            _term = started = new LeaderTerm(_context, term, Damaged) { IsSilent = IsSilent, Electors = slots };
+            _term = started = new LeaderTerm(_context, term, Damaged) { Electors = slots };
             started.Host.SetLogMergeWait(_logMergeWait);
         }
 

@@ -20,6 +20,7 @@ internal sealed class NodeContext
     /// <summary>Creates the context.</summary>
     public NodeContext()
     {
+        Heard = new VoterLiveness(this);
         Exits = new ExitDetector(this);
         Storage = new StorageMonitor(this);
     }
@@ -58,7 +59,7 @@ internal sealed class NodeContext
     public required IFencing Fencing { get; init; }
 
     /// <summary>Which voters have sent messages.</summary>
-    public required VoterLiveness Heard { get; init; }
+    public VoterLiveness Heard { get; }
 
     /// <summary>Decides which kernel-module nodes may have sessions.</summary>
     public required LinuxAdmission Admission { get; init; }
@@ -91,7 +92,7 @@ internal sealed class NodeContext
     public StorageMonitor Storage { get; }
 
     /// <summary>Rewrites of this node's quorum block.</summary>
-    public required QuorumPulse Pulse { get; init; }
+    public QuorumPulse Pulse { get; } = new();
 
     /// <summary>The tie-breaker; null unless this node has one of exactly two quorum slots.</summary>
     public DiskWitness? Witness { get; set; }

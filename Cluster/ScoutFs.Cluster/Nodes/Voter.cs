@@ -70,7 +70,6 @@ internal sealed class Voter : IDisposable
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
     private readonly Queue<QuorumMessage> _messages = new();
-    private readonly long[] _heard = new long[FormatConstants.QuorumSlots];
     private readonly TimeSpan?[] _contactAt = new TimeSpan?[FormatConstants.QuorumSlots];
     private TaskCompletionSource? _sleep;
     private bool _isWoken;
@@ -93,9 +92,8 @@ internal sealed class Voter : IDisposable
             slot.Nr, context.Slots, context.Timing.Heartbeat, context.Prng.Fork("votes"), context.Counters);
         _timer = _thread.Time.CreateTimer(
             static voter => ((Voter)voter!).Wake(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        Array.Fill(_heard, context.Time.GetTimestamp());
+        context.Heard.OnListening();
         leadership.Changed = Wake;
-        leadership.IsSilent = IsSilent;
         context.Pulse.Requested = Wake;
     }
 
@@ -133,7 +131,6 @@ internal sealed class Voter : IDisposable
         _context.Heard.OnMessage(message.From);
         lock (_mutex)
         {
-            _heard[message.From] = _context.Time.GetTimestamp();
             if (_messages.Count == MaxMessages)
                 _ = _messages.Dequeue();
             _messages.Enqueue(message);
@@ -263,12 +260,10 @@ internal sealed class Voter : IDisposable
     {
         if (_connector.Unreachable is not { } leader || leader.Rid == _context.Rid)
             return;
-        bool isHeard;
-        lock (_mutex)
-            isHeard = _context.Time.GetElapsedTime(_heard[leader.Slot.Nr]) < Tick;
+        bool isHeard = _context.Heard.SilenceOf(leader.Slot.Nr) < Tick;
         if (isHeard && _lastOfLeader?.Term == leader.Term && _member.Term == leader.Term)
         {
-            _context.Exits.OnAlive(leader.Rid);
+            _context.Exits.Unwatch(leader.Rid);
             return;
         }
 
@@ -285,12 +280,8 @@ internal sealed class Voter : IDisposable
     {
         if (_context.Witness is not { } witness || _member.Role == QuorumRole.Leader || Now < _witnessDue)
             return;
-        lock (_mutex)
-        {
-            if (_context.Time.GetElapsedTime(_heard[witness.Other]) < ContactOverdue)
-                return;
-        }
-
+        if (_context.Heard.SilenceOf(witness.Other) < ContactOverdue)
+            return;
         _witnessDue = Now + PulseInterval;
         _ = await ReadRecordsAsync();
     }
@@ -416,7 +407,7 @@ internal sealed class Voter : IDisposable
             return witness.IsOthersTurn;
         if (leader.Term == _exitedTerm || !witness.MayBeRunning(leader))
             return false;
-        if (leader.Term != _partitionedTerm && IsSilent(leader.Slot))
+        if (leader.Term != _partitionedTerm && _context.Heard.IsSilent(leader.Slot.Nr))
         {
             _partitionedTerm = leader.Term;
             _context.Report(new(ClusterEventKind.Partitioned, leader.Term, leader.Slot.AddressText));
@@ -470,13 +461,11 @@ internal sealed class Voter : IDisposable
         await sleep;
         bool hasStalled = Now - _member.Deadline > StallThreshold;
         lock (_mutex)
-        {
             _isWoken = false;
 
-            // Messages sent during the stall may still be in flight.
-            if (hasStalled)
-                Array.Fill(_heard, _context.Time.GetTimestamp());
-        }
+        // Messages sent during the stall may still be in flight.
+        if (hasStalled)
+            _context.Heard.OnListening();
 
         // Never yield twice in a row: a host that is always late must still start an election eventually.
         _hasYielded = hasStalled && !_hasYielded && _member.Role == QuorumRole.Follower;
@@ -581,16 +570,6 @@ internal sealed class Voter : IDisposable
                 return error;
             await Task.Delay(_context.Timing.Connect, _thread.Time, CancellationToken.None);
         }
-    }
-
-    // Whether the slot has sent nothing for a whole heartbeat timeout during which this voter was running, and in which
-    // no outage of the array can have blocked the other one.
-    private bool IsSilent(QuorumSlot slot)
-    {
-        if (_context.Storage.HadOutageWithin(_context.Timing.Heartbeat))
-            return false;
-        lock (_mutex)
-            return _context.Time.GetElapsedTime(_heard[slot.Nr]) >= _context.Timing.Heartbeat;
     }
 
     private bool IsIsolated()

@@ -136,16 +136,10 @@ internal static class PlantedFaults
             "ClusterNodeTests",
             new SourceChange(
                 Term,
+                "        if (verdict == LivenessVerdict.Wait)",
                 """
-                            if (!_leaving.Add(rid))
-                                return;
-                """,
-                """
-                            if (!_leaving.Add(rid))
-                            {
-                                Invariant.Require(!PLANTED);
-                                return;
-                            }
+                        Invariant.Require(!PLANTED || mount.Phase != MountPhase.Leaving);
+                        if (verdict == LivenessVerdict.Wait)
                 """)),
         new(
             "H-12",

@@ -3,13 +3,12 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Cluster.Nodes;
+namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>Lets other components have the voter rewrite its quorum block, and see when it last did.</summary>
 /// <remarks>Such a write, a <i>pulse</i>, shows other nodes that this one runs, and shows this one that it can write.
 /// Only the voter may write the block. Thread-safe.</remarks>
-/// <param name="time">Clock.</param>
-internal sealed class QuorumPulse(TimeProvider time)
+internal sealed class QuorumPulse
 {
     private const long Never = long.MinValue;
 
@@ -25,9 +24,6 @@ internal sealed class QuorumPulse(TimeProvider time)
 
     /// <summary>When the last successful pulse began; null if there was none.</summary>
     public long? WrittenAt => Volatile.Read(ref _writtenAt) is not Never and var at ? at : null;
-
-    /// <summary>Whether a successful pulse began within this time.</summary>
-    public bool IsYoungerThan(TimeSpan age) => WrittenAt is { } at && time.GetElapsedTime(at) < age;
 
     /// <summary>Asks for a pulse; does not wait.</summary>
     public void Trigger()

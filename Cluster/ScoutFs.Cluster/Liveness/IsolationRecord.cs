@@ -1,12 +1,13 @@
 using System;
 using System.Linq;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Cluster.Nodes;
+namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>A leader's proof, in its quorum block, that it has isolated itself and needs no fence.</summary>
 /// <remarks>Corrupt metadata isolates one leader after another. Without this proof each successor would fence its

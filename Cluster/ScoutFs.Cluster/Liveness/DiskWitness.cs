@@ -2,11 +2,12 @@ using System;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Cluster.Nodes;
+namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>Breaks the tie between two quorum slots through the metadata disk.</summary>
 /// <remarks>
