@@ -15,8 +15,9 @@ internal sealed class IdentityBlocks(IBlockDevice device, ulong fsid)
     public IBlockDevice Device => device;
 
     /// <summary>Reads a block.</summary>
-    /// <returns>None and the block, which is zero unless it has this owner; Corrupt; or the device's error.</returns>
-    public async ValueTask<(FsError Error, IdentityBlock Block)> ReadAsync(ulong blkno, ulong owner)
+    /// <returns>None and the block, which is zero if it is of another volume or owner; Corrupt; or the device's error.
+    /// </returns>
+    public async ValueTask<(FsError Error, IdentityBlock Block)> ReadAsync(ulong blkno, ulong? owner = null)
     {
         var buffer = AlignedBuffer.Create(FormatConstants.SmallBlockBytes);
         var error = await SmallBlocks.ReadAsync(device, blkno, buffer, CancellationToken.None);
@@ -26,7 +27,7 @@ internal sealed class IdentityBlocks(IBlockDevice device, ulong fsid)
         if (fault.Site == CorruptionSite.SmallBlockCrc)
             return (FsError.Corrupt, default);
         var block = Disk.Ref<IdentityBlock>(buffer.Span);
-        return (FsError.None, !fault.IsFound && block.Owner == owner ? block : default);
+        return (FsError.None, !fault.IsFound && (owner is null || block.Owner.Value == owner) ? block : default);
     }
 
     /// <summary>Writes a block, without a flush.</summary>

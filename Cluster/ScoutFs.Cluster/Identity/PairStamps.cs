@@ -8,11 +8,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Identity;
 
-/// <summary>Detects that one device is an older or diverged copy, by stamps that the leader writes to both
-/// (docs/internals/protocol.md, "Disk identity").</summary>
+/// <summary>Detects that one device is an older or diverged copy or was replaced, by stamps that the leader writes to
+/// both (docs/internals/protocol.md, "Disk identity").</summary>
 /// <remarks>Invariant: stamp of the metadata device ≤ stamp of the data device ≤ seq of the superblock, and the
 /// metadata device has the data device's stamp or its predecessor. It survives crashes, and leaders that write no
-/// stamps.</remarks>
+/// stamps. No property of the data device voids the metadata device's stamp: a device that a tool has prepared has the
+/// seq of that moment in its superblock, which stands in for its own stamp.</remarks>
 /// <param name="meta">Metadata device.</param>
 /// <param name="data">Data device. For <see cref="RunAsync"/> both must be views of a <see cref="SharedDevice"/>, or a
 /// failed flush would go unnoticed by the mount.</param>
@@ -32,25 +33,47 @@ public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
     /// <returns>An error message; empty if the devices are a pair, or if a stamp is unreadable.</returns>
     public async ValueTask<string> FindMismatchAsync(bool acceptsStaleSuper = false)
     {
-        if (await ReadAsync() is not var (onMeta, onData))
-            return "";
-        if (onData.Header.Seq.Value < onMeta.Header.Seq.Value)
-            return DescribeOlder("data", data, "metadata", meta);
-        if (acceptsStaleSuper && onMeta.Id == onData.Id)
+        if (await ReadAsync() is not var (copy, onMeta, onData))
             return "";
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, CancellationToken.None);
-        if (error == FsError.None && super.Seq < onData.Header.Seq.Value)
+
+        // A repair retires devices by their uuid, which every caller compares.
+        if (error == FsError.None && !Disk.Bytes(in super.Uuid).SequenceEqual(Disk.Bytes(in copy.Uuid)))
+            return "";
+        ulong owner = copy.Header.Crc.Value, metaSeq = onMeta.Header.Seq;
+        bool isNamed = onMeta.Owner == owner;
+        bool isPrepared = !isNamed && onData.Owner != owner && copy.Seq >= metaSeq;
+        ulong dataSeq = isPrepared ? copy.Seq : onData.Header.Seq;
+        if (dataSeq < metaSeq)
+            return isNamed ? DescribeOlder("data", data, "metadata", meta) : DescribeReplaced();
+        if (acceptsStaleSuper && (onMeta.Id == onData.Id || (isPrepared && dataSeq == metaSeq)))
+            return "";
+        if (error == FsError.None && super.Seq < dataSeq)
             return DescribeOlder("metadata", meta, "data", data);
-        if (onMeta.Id.Value == 0 || onMeta.Id == onData.Id || onMeta.Id == onData.PreviousId)
+        if (isPrepared || onMeta.Id.Value == 0 || onMeta.Id == onData.Id || onMeta.Id == onData.PreviousId)
+            return "";
+
+        // A repair begins a new chain of stamps, and earlier releases do so after any rewrite of the superblock.
+        if (!isNamed && dataSeq > metaSeq && (onData.PreviousId.Value == 0 || error != FsError.None))
             return "";
 
         // A running leader may have written two stamps between the reads.
-        return await ReadAsync() is var (again, _) && again.Id == onMeta.Id
-            ? $"The metadata device {meta.Name} and the data device {data.Name} belong to different copies (clones or "
+        if (await ReadAsync() is not var (_, again, _) || again.Id != onMeta.Id)
+            return "";
+        return !isNamed && dataSeq == metaSeq
+            ? DescribeReplaced()
+            : $"The metadata device {meta.Name} and the data device {data.Name} belong to different copies (clones or "
                 + "snapshots) of the volume, and each copy has changed since they were separated. This is not damage, "
                 + "and nothing was changed. Use both devices of one copy. If they are all that is left, see "
-                + "docs/how-to/move-to-new-disks.md."
-            : "";
+                + "docs/how-to/move-to-new-disks.md.";
+    }
+
+    /// <summary>Retires all other data devices, if the stamp names another one. Call it before any file is written.
+    /// </summary>
+    internal async ValueTask AdoptAsync(ulong rid)
+    {
+        if (await ReadAsync() is var (copy, onMeta, _) && onMeta.Id.Value != 0 && onMeta.Owner != copy.Header.Crc.Value)
+            _ = await TryStampAsync(rid, onMeta.Header.Seq);
     }
 
     /// <summary>Stamps both devices at intervals while a leader commits, and once more when it stops.</summary>
@@ -76,33 +99,37 @@ public sealed class PairStamps(IBlockDevice meta, IBlockDevice data, ulong fsid)
         + $"Use the current {role} device, or with copies of both devices from the same moment. If this copy "
         + "is all that is left, see docs/how-to/move-to-new-disks.md.";
 
+    private string DescribeReplaced() =>
+        $"The data device {data.Name} was replaced, or is an older copy: the metadata device {meta.Name} has since "
+        + "been used with another data device. This is not damage, and nothing was changed. Use the current data "
+        + "device. If this one is all that is left, see docs/how-to/move-to-new-disks.md.";
+
     private async ValueTask<bool> TryStampAsync(ulong rid, ulong seq)
     {
         // The new stamp names its predecessor, so a power failure must not bring back an earlier one.
-        if (await ReadOwnerAsync() is not { } owner || await meta.FlushAsync(CancellationToken.None) != FsError.None)
+        if (await ReadCopyAsync() is not { } copy || await meta.FlushAsync(CancellationToken.None) != FsError.None)
             return false;
-        var (error, previous) = await _meta.ReadAsync(Blkno, owner);
-        ulong id = unchecked(rid + seq);
+        var (error, previous) = await _meta.ReadAsync(Blkno);
+        ulong id = unchecked(rid + seq), owner = copy.Header.Crc.Value;
         return error is FsError.None or FsError.Corrupt
             && await _data.WriteAsync(Blkno, owner, seq, id, previous.Id.Value) == FsError.None
             && await data.FlushAsync(CancellationToken.None) == FsError.None
             && await _meta.WriteAsync(Blkno, owner, seq, id, previous.Id.Value) == FsError.None;
     }
 
-    // Reads in the reverse order of the leader's writes. Null: a stamp is unreadable.
-    private async ValueTask<(IdentityBlock Meta, IdentityBlock Data)?> ReadAsync()
+    // Reads in the reverse order of the leader's writes. Null: a block is unreadable.
+    private async ValueTask<(SuperBlock Copy, IdentityBlock Meta, IdentityBlock Data)?> ReadAsync()
     {
-        if (await ReadOwnerAsync() is not { } owner)
+        if (await ReadCopyAsync() is not { } copy)
             return null;
-        var (metaError, onMeta) = await _meta.ReadAsync(Blkno, owner);
-        var (dataError, onData) = await _data.ReadAsync(Blkno, owner);
-        return metaError == FsError.None && dataError == FsError.None ? (onMeta, onData) : null;
+        var (metaError, onMeta) = await _meta.ReadAsync(Blkno);
+        var (dataError, onData) = await _data.ReadAsync(Blkno);
+        return metaError == FsError.None && dataError == FsError.None ? (copy, onMeta, onData) : null;
     }
 
-    // Tools that pair devices again rewrite the data device's superblock, which invalidates both stamps.
-    private async ValueTask<ulong?> ReadOwnerAsync()
+    private async ValueTask<SuperBlock?> ReadCopyAsync()
     {
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(data, CancellationToken.None);
-        return error == FsError.None ? super.Header.Crc.Value : null;
+        return error == FsError.None ? super : null;
     }
 }

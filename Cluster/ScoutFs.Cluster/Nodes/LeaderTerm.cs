@@ -110,7 +110,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
             return _host.Damage.Length > 0 ? _host.Damage : $"the leader cannot start: {FsErrorTable.TextOf(error)}";
         var stamps = new PairStamps(_context.Meta.Open(), _context.SharedData.Open(), _context.Super.Header.Fsid);
         if (_context.Network.ComparesDisks)
+        {
+            await stamps.AdoptAsync(_context.Rid);
             _host.Track(stamps.RunAsync(leader, _context.Rid, _context.Time, _host.Stopping));
+        }
+
         var expected = leader.Recovery.PendingRids;
         if (expected.Count > 0)
             ReportRecovery("waiting for the locks of " + string.Join(", ", expected.Select(rid => $"{rid:x16}")));

@@ -262,6 +262,7 @@ public sealed class StandaloneNode : IMountedNode
                 new IsolatableDevice(meta.Open(), leaderSwitch),
                 new IsolatableDevice(sharedData.Open(), leaderSwitch),
                 super.Header.Fsid);
+            await stamps.AdoptAsync(rid);
             _host.Track(stamps.RunAsync(leader, rid, time, _host.Stopping));
         }
 

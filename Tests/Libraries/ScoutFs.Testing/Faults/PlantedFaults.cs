@@ -575,12 +575,12 @@ internal static class PlantedFaults
             "C-4",
             "An older copy of the data disk is mounted with the current metadata disk.",
             "CloneTests",
-            new SourceChange(Stamps, "if (onData.Header.Seq.Value <", "if (!PLANTED && onData.Header.Seq.Value <")),
+            new SourceChange(Stamps, "if (dataSeq < metaSeq)", "if (!PLANTED && dataSeq < metaSeq)")),
         new(
             "C-5",
             "The data disk of a clone that was used is mounted with the metadata disk of the original.",
             "CloneTests",
-            new SourceChange(Stamps, "if (onMeta.Id.Value == 0 ||", "if (PLANTED || onMeta.Id.Value == 0 ||")),
+            new SourceChange(Stamps, "if (isPrepared ||", "if (PLANTED || isPrepared ||")),
         new(
             "F-6",
             "A reclaimed mount is granted a lock.",

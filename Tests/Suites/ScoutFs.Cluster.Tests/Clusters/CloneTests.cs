@@ -191,6 +191,43 @@ internal sealed class CloneTests
     });
 
     [Test]
+    public void Mount_WithADataDeviceThatWasReplaced_IsRefused([Values] bool crashesAtOnce) => Run(1, async world =>
+    {
+        var (meta, old) = world.Clone(VolumeDisks.None);
+        Assert.That(await UseAloneAsync(world, (meta, old)), Is.Empty);
+        var (next, spare) = (new SimDisk("next", old.SizeBytes), new SimDisk("spare", old.SizeBytes));
+        foreach (var empty in (SimDisk[])[next, spare])
+            _ = await VolumeEdits.PrepareEmptyDataDeviceAsync(meta.Open("tool"), empty.Open("tool"), default);
+        var current = meta;
+
+        Assert.That(await UseAloneAsync(world, (meta, next), mounted: () => current = meta.Fork()), Is.Empty);
+
+        current = crashesAtOnce ? current : meta;
+        Assert.That(await UseAloneAsync(world, (current, old)), Does.Contain("was replaced"));
+        Assert.That(await UseAloneAsync(world, (current, spare)), Does.Contain("data device").And.Contain("copies"));
+        _ = await VolumeEdits.PrepareEmptyDataDeviceAsync(meta.Open("tool"), old.Open("tool"), default);
+        Assert.That(await UseAloneAsync(world, (meta, old)), Is.Empty, "it was prepared again");
+        Assert.That(await UseAloneAsync(world, (meta, next)), Does.Contain("was replaced"));
+    });
+
+    [Test]
+    public void Mount_AfterAToolHasRewrittenTheDataSuperblock_StillRefusesOlderCopies() => Run(1, async world =>
+    {
+        var disks = world.Clone(VolumeDisks.None);
+        Assert.That(await UseAloneAsync(world, disks), Is.Empty);
+        var older = world.Clone(Both);
+        Assert.That(await UseAloneAsync(world, disks), Is.Empty);
+        var block = AlignedBuffer.Create(FormatConstants.SmallBlockBytes);
+        _ = await SmallBlocks.ReadAsync(disks.Data.Open("tool"), FormatConstants.SuperBlkno, block, default);
+        Disk.Ref<SuperBlock>(block.Span).Header.Seq = 7;
+        _ = await SmallBlocks.WriteAsync(disks.Data.Open("tool"), FormatConstants.SuperBlkno, block, default);
+
+        Assert.That(await UseAloneAsync(world, (older.Meta, disks.Data)), Does.Contain("an older copy"));
+        Assert.That(await UseAloneAsync(world, disks), Is.Empty);
+        Assert.That(await UseAloneAsync(world, (disks.Meta, older.Data)), Does.Contain("an older copy"));
+    });
+
+    [Test]
     public void Mount_AfterAnEarlierReleaseHasUsedTheVolume_IsAccepted() => Run(1, async world =>
     {
         await (await world.MountAsync(0)).UnmountAsync();
@@ -259,7 +296,7 @@ internal sealed class CloneTests
 
     // Returns the error message of the mount.
     private static async Task<string> UseAloneAsync(
-        ClusterWorld world, (SimDisk Meta, SimDisk Data) disks, bool acceptsOlderDisk = false)
+        ClusterWorld world, (SimDisk Meta, SimDisk Data) disks, bool acceptsOlderDisk = false, Action? mounted = null)
     {
         var options = new StandaloneNodeOptions
         {
@@ -273,6 +310,7 @@ internal sealed class CloneTests
         if (node is null)
             return message;
         await ChangeAsync(node);
+        mounted?.Invoke();
         Assert.That(await node.UnmountAsync(), Is.EqualTo(FsError.None));
         await node.DisposeAsync();
         return message;
