@@ -6,6 +6,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
+using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
@@ -312,7 +313,29 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _isClosed ? null : await _comparisons.SendAsync(to, challenge, cancellationToken);
 
     /// <inheritdoc/>
-    public bool MayReach(uint address) => _dialer.MayReach(new(0, address, 1));
+    public string? FindAddressFault(uint address) => _dialer.MayReach(new(0, address, 1))
+        ? HostAddresses.FindFault(new(0, address, 1), OwnSlot)
+        : "It has no certificate, so it can only call loopback addresses.";
+
+    /// <inheritdoc/>
+    public async Task<AdminMessage?> AdministerAsync(
+        QuorumSlot to, AdminMessage request, CancellationToken cancellationToken)
+    {
+        if (_isClosed || !_dialer.MayReach(to))
+            return null;
+        using var channel = _dialer.Open(to);
+        try
+        {
+            using var call = new Peers.PeersClient(channel).AdministerAsync(
+                new AdminPayload { Payload = ByteString.CopyFrom(request.ToPayload()) },
+                cancellationToken: cancellationToken);
+            return AdminMessage.Read((await call).Payload.Span);
+        }
+        catch (Exception exception) when (exception is RpcException or OperationCanceledException)
+        {
+            return exception is RpcException { StatusCode: StatusCode.Unimplemented } ? AdminMessage.Unknown : null;
+        }
+    }
 
     /// <inheritdoc/>
     public bool CanProbe(ulong rid) => !_isClosed && Probes.Knows(rid);

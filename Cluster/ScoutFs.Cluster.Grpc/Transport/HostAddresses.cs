@@ -33,6 +33,42 @@ public static class HostAddresses
             + "fence it. Give its routes to all quorum slots one source address, that of its slot if it has one.");
     }
 
+    /// <summary>Returns why a node on this host could not exchange votes with a slot; null if no reason is known.
+    /// Sends no packets.</summary>
+    /// <param name="slot">The slot.</param>
+    /// <param name="own">The node's own slot; null: none.</param>
+    public static string? FindFault(QuorumSlot slot, QuorumSlot? own)
+    {
+        foreach (var card in ListUnicast())
+        {
+            uint address = PeerAddresses.ToVolume(card.Address, 0).Addr;
+            uint hosts = (uint)(uint.MaxValue / (1UL << card.PrefixLength));
+            if (hosts > 1 && (slot.Address == (address | hosts) || slot.Address == (address & ~hosts)))
+            {
+                return $"{slot.AddressText} is the broadcast or network address of its subnet "
+                    + $"{QuorumSlot.TextOf(address & ~hosts)}/{card.PrefixLength}. Give the address of a host.";
+            }
+        }
+
+        if (PeerAddresses.IsLoopback(slot) || All().Contains(slot.AddressText))
+            return null;
+        if (own is { } local && PeerAddresses.IsLoopback(local))
+        {
+            return $"It listens at {local.AddressText}, which {slot.AddressText} cannot reach. Move its slot to an "
+                + "address in the network first.";
+        }
+
+        try
+        {
+            _ = SourceFor(slot);
+            return null;
+        }
+        catch (VolumeException)
+        {
+            return $"Its host has no route to {slot.AddressText}. Check the address, and the routes.";
+        }
+    }
+
     private static uint SourceFor(QuorumSlot slot)
     {
         try
@@ -49,10 +85,11 @@ public static class HostAddresses
     }
 
     private static HashSet<string> Find(Func<IPAddress, bool> isWanted) =>
+        ListUnicast().Select(card => card.Address).Where(isWanted).Select(address => address.ToString())
+            .ToHashSet(StringComparer.Ordinal);
+
+    private static IEnumerable<UnicastIPAddressInformation> ListUnicast() =>
         NetworkInterface.GetAllNetworkInterfaces()
             .SelectMany(card => card.GetIPProperties().UnicastAddresses)
-            .Select(address => address.Address)
-            .Where(address => address.AddressFamily == AddressFamily.InterNetwork && isWanted(address))
-            .Select(address => address.ToString())
-            .ToHashSet(StringComparer.Ordinal);
+            .Where(card => card.Address.AddressFamily == AddressFamily.InterNetwork);
 }

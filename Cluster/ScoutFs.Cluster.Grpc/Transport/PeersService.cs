@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using ScoutFs.Cluster.Grpc.Wire;
@@ -94,6 +95,16 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog erro
         return network is { IsClosed: false, FenceCheckHandler: { } check }
             ? check(request, context.CancellationToken)
             : throw new RpcException(new Status(StatusCode.Unimplemented, "This node makes no fence checks."));
+    }
+
+    /// <inheritdoc/>
+    public override async Task<AdminPayload> Administer(AdminPayload request, ServerCallContext context)
+    {
+        _ = NodeListener.Greet(context.GetHttpContext());
+        var receiver = network.Receiver
+            ?? throw new RpcException(new Status(StatusCode.Unavailable, "This node is starting or stopping."));
+        var response = await receiver.AdministerAsync(AdminMessage.Read(request.Payload.Span));
+        return new AdminPayload { Payload = ByteString.CopyFrom(response.ToPayload()) };
     }
 
     private async Task<bool> TryReadHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)

@@ -19,8 +19,8 @@ internal static class Growth
         BytesOf(resize.TotalMetaBlocks == 0 ? super.TotalMetaBlocks : resize.TotalMetaBlocks, MetaBytes),
         BytesOf(resize.TotalDataBlocks, DataBytes));
 
-    /// <summary>Serves <see cref="AdminKind.Grow"/>, and calls an action before its commit.</summary>
-    public static async Task<string> RunAsync(Participants all, AdminMessage request, Action committing)
+    /// <summary>Serves <see cref="AdminKind.Grow"/>.</summary>
+    public static async Task<string> RunAsync(Participants all, AdminMessage request)
     {
         var seen = await all.AskAllAsync(new(AdminKind.MeasureDevices));
         var super = all.Leader.Super;
@@ -34,7 +34,6 @@ internal static class Growth
             return $"The volume would grow to {text}.";
         _ = await all.AskAllAsync(new(AdminKind.ExtendDevices, meta, data));
         var resize = new WireResize { TotalMetaBlocks = meta / MetaBytes, TotalDataBlocks = data / DataBytes };
-        committing();
         await all.CommitAsync(transaction => all.Leader.GrowAsync(transaction, resize));
         return $"The volume has grown to {text}.";
 
@@ -57,5 +56,6 @@ internal static class Growth
         }
     }
 
-    private static ulong BytesOf(ulong blocks, ulong unit) => Math.Min(blocks, ulong.MaxValue / unit) * unit;
+    /// <summary>Converts blocks to bytes without overflow.</summary>
+    public static ulong BytesOf(ulong blocks, ulong unit) => Math.Min(blocks, ulong.MaxValue / unit) * unit;
 }

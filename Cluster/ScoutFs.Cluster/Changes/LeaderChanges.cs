@@ -15,25 +15,17 @@ namespace ScoutFs.Cluster.Changes;
 /// <param name="time">Clock.</param>
 internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong term, TimeProvider time)
 {
-    // Longer than a mount takes from its read of the superblock to its greeting.
-    private const long MountSeconds = 30;
-
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly AsyncMutex _mutex = new();
     private VolumeFreeze? _freeze;
-    private long _requiresAdminUntil = long.MinValue;
-
-    /// <summary>Whether a new mount may have read slots or sizes that have changed since. The kernel module and earlier
-    /// releases would not notice that.</summary>
-    public bool RequiresAdmin => time.GetTimestamp() < Volatile.Read(ref _requiresAdminUntil);
 
     private VolumeFreeze? ActiveFreeze => _freeze is { Ended.IsCompleted: false } freeze ? freeze : null;
 
     /// <summary>Serves the command Admin.</summary>
     public async Task<AdminMessage> RunAsync(AdminMessage request)
     {
-        if (request.Kind >= AdminKind.ReloadSettings)
+        if (request.IsForMount)
             return await ForwardAsync(request);
         var (error, text) = await RunAloneAsync(() => ChangeAsync(request));
         if (error == FsError.None)
@@ -43,19 +35,17 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
         return AdminMessage.Refusal(text, isTransient: error == FsError.WouldBlock && ActiveFreeze is null);
     }
 
-    /// <summary>Serves the command ResizeDevices. It waits for disconnected mounts. If one cannot take part, only the
-    /// sizes that the leader already uses are checked.</summary>
-    public async ValueTask<FsError> ResizeAsync(ulong rid, WireResize resize)
+    /// <summary>Serves the command ResizeDevices. It waits for disconnected mounts. Those that cannot take part are not
+    /// checked.</summary>
+    public async ValueTask<FsError> ResizeAsync(WireResize resize)
     {
         do
         {
-            var all = new Participants(host, time);
-            if (all.HasEarlier)
-                return await all.Leader.ResizeDevicesAsync(rid, resize, host.Stopping);
+            var all = new Participants(host, time) { SkipsUnable = true };
             var (error, _) = await RunAloneAsync(async () =>
             {
                 await SettleAsync(all);
-                return await Growth.RunAsync(all, Growth.RequestOf(resize, all.Leader.Super), static () => { });
+                return await Growth.RunAsync(all, Growth.RequestOf(resize, all.Leader.Super));
             });
             if (error != FsError.WouldBlock)
                 return error;
@@ -79,7 +69,9 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
         }
         catch (VolumeException exception)
         {
-            return AdminMessage.Refusal(exception.Message, isTransient: exception.Error == FsError.WouldBlock);
+            return exception.Error == FsError.Unsupported
+                ? AdminMessage.Unsupported(exception.Message)
+                : AdminMessage.Refusal(exception.Message, isTransient: exception.Error == FsError.WouldBlock);
         }
     }
 
@@ -98,6 +90,9 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
         finally
         {
             _mutex.Leave();
+
+            // Whether an unmount must wait depends on the slots.
+            host.Server!.EvaluateFarewells();
         }
     }
 
@@ -109,11 +104,13 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
         if (request.Kind == AdminKind.Thaw)
             return request.IsDry ? freeze!.Notice : await freeze!.ThawAsync();
         var all = new Participants(host, time);
+        if (request.Kind == AdminKind.MoveLeader && context is not null)
+            return await LeaderTransfer.PassOnAsync(context, all, request.First);
         all.RequireAll();
         await SettleAsync(all);
         return request.Kind switch
         {
-            AdminKind.Grow => await Growth.RunAsync(all, request, RequireAdmin),
+            AdminKind.Grow => await Growth.RunAsync(all, request),
             AdminKind.Freeze => await FreezeAsync(all, request),
             AdminKind.AddVoter or AdminKind.RemoveVoter or AdminKind.MoveVoter => await ChangeVotersAsync(all, request),
             _ => throw Participants.Refusal("The leader runs a release that lacks this operation; upgrade it."),
@@ -141,9 +138,6 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
     {
         var node = context ?? throw Participants.Refusal(
             "The volume is mounted without -o cluster. Unmount it, and use \"scoutfs change-quorum-config\".");
-        return await new VoterChange(node, term, all) { Committing = RequireAdmin }.RunAsync(request);
+        return await new VoterChange(node, term, all).RunAsync(request);
     }
-
-    private void RequireAdmin() =>
-        Volatile.Write(ref _requiresAdminUntil, time.GetTimestamp() + (MountSeconds * time.TimestampFrequency));
 }

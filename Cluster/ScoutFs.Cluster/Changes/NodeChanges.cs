@@ -3,7 +3,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Sessions;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -26,18 +25,18 @@ public sealed class NodeChanges
 
     private readonly Mount _mount;
     private readonly LeaderChannel _channel;
-    private readonly IBlockDevice _meta;
-    private readonly IBlockDevice _data;
+    private readonly KnownSizes _sizes;
     private readonly TimeProvider _time;
 
     // Guarded by _mutex, which is taken before the mount-wide lock.
     private readonly Lock _mutex = new();
     private (ITimer Timer, ulong Term)? _freeze;
 
-    /// <summary>Begins to serve the leader's requests. The devices are those that the node was given.</summary>
-    internal NodeChanges(Mount mount, LeaderChannel channel, IBlockDevice meta, IBlockDevice data, TimeProvider time)
+    /// <summary>Begins to serve the leader's requests.</summary>
+    internal NodeChanges(Mount mount, LeaderChannel channel, KnownSizes sizes, TimeProvider time)
     {
-        (_mount, _channel, _meta, _data, _time) = (mount, channel, meta, data, time);
+        (_mount, _channel, _sizes, _time) = (mount, channel, sizes, time);
+        sizes.Extended = mount.UseDeviceSizes;
         channel.AdminHandler = RespondAsync;
     }
 
@@ -58,6 +57,14 @@ public sealed class NodeChanges
     public async Task<AdminMessage> RequestAsync(AdminMessage request, CancellationToken cancellationToken)
     {
         var response = await _channel.AdministerAsync(request, cancellationToken);
+        bool isUnderLinux = response == AdminMessage.Unknown && _channel.IsLedByLinux;
+        if (request.IsForMount && Context is { } node && (isUnderLinux || response.IsUnsupported))
+        {
+            return request.First == node.Rid
+                ? await RespondAsync(request)
+                : await MixedRequests.AskAsync(node, request, isUnderLinux ? null : response, cancellationToken);
+        }
+
         return response == AdminMessage.Unknown
             ? AdminMessage.Refusal($"The leader at {FindLeader()?.AddressText} {CannotTakePart}")
             : response;
@@ -86,6 +93,12 @@ public sealed class NodeChanges
             await Task.Delay(TimeSpan.FromSeconds(1), _time);
     }
 
+    /// <summary>Serves a request that another node has sent directly.</summary>
+    internal Task<AdminMessage> RespondToPeerAsync(AdminMessage request) =>
+        request.IsForMount && request.First == Context?.Rid
+            ? RespondAsync(request)
+            : Task.FromResult(AdminMessage.Refusal("It has mounted again. Try again."));
+
     /// <summary>Ends the freeze of an earlier leader.</summary>
     internal void OnLeader(ulong term)
     {
@@ -99,15 +112,14 @@ public sealed class NodeChanges
         {
             return request.Kind switch
             {
-                AdminKind.MeasureDevices =>
-                    new(AdminKind.Done, (ulong)await _meta.MeasureAsync(), (ulong)await _data.MeasureAsync()),
+                AdminKind.MeasureDevices => await MeasureAsync(),
                 AdminKind.ExtendDevices => Extend(request),
                 AdminKind.ReadSlots when Context is { } node => await ReadSlotsAsync(node, (uint)request.First),
                 AdminKind.HoldChanges when FindFreezeObstacle() is { } obstacle => AdminMessage.Refusal(obstacle),
                 AdminKind.HoldChanges when request.IsDry => AdminMessage.Done(),
                 AdminKind.HoldChanges => ResultOf("commit", await FreezeAsync(request.First)),
                 AdminKind.ResumeChanges => TryThaw() ? AdminMessage.Done() : AdminMessage.Refusal("It was not frozen."),
-                >= AdminKind.ReloadSettings => await Forwarded(request),
+                _ when request.IsForMount => await Forwarded(request),
                 _ => AdminMessage.Unknown,
             };
         }
@@ -122,15 +134,19 @@ public sealed class NodeChanges
         : AdminMessage.Refusal($"It cannot {action}: {FsErrorTable.TextOf(error)}.");
 
     private static async Task<AdminMessage> ReadSlotsAsync(NodeContext node, uint address) =>
-        address == 0 || node.Network.MayReach(address)
-            ? ResultOf("read the superblock", await node.RefreshSlotsAsync(CancellationToken.None))
-            : AdminMessage.Refusal("It has no certificate, so it can only call loopback addresses.");
+        address != 0 && node.Network.FindAddressFault(address) is { } fault
+            ? AdminMessage.Refusal(fault)
+            : ResultOf("read the superblock", await node.RefreshSlotsAsync(CancellationToken.None));
+
+    private async Task<AdminMessage> MeasureAsync()
+    {
+        var (metaBytes, dataBytes) = await _sizes.MeasureAsync();
+        return new(AdminKind.Done, metaBytes, dataBytes);
+    }
 
     private AdminMessage Extend(AdminMessage sizes)
     {
-        _meta.Extend((long)sizes.First);
-        _data.Extend((long)sizes.Second);
-        _mount.UseDeviceSizes();
+        _sizes.Extend(sizes.First, sizes.Second);
         return AdminMessage.Done();
     }
 

@@ -21,19 +21,30 @@ internal sealed class Participants(LeaderHost host, TimeProvider time)
     /// <summary>The leader.</summary>
     public LeaderServer Leader => host.Server!;
 
+    /// <summary>Canceled when the leader stops.</summary>
+    public CancellationToken Stopping => host.Stopping;
+
     /// <summary>The mounts, by rid.</summary>
     public IReadOnlyDictionary<ulong, MountedClient> Mounts { get; } = host.Server!.Commit.Stable.Clients;
 
-    /// <summary>Whether a connected mount runs the kernel module or an earlier release.</summary>
-    public bool HasEarlier =>
-        Mounts.Keys.Any(rid => host.Sessions!.Find(rid)?.Features?.HasFlag(LinkFeatures.Admin) == false);
+    /// <summary>Whether <see cref="AskAllAsync"/> omits the mounts that cannot take part.</summary>
+    public bool SkipsUnable { get; init; }
 
     /// <summary>Creates a refusal.</summary>
     public static VolumeException Refusal(string message) => new(FsError.Invalid, message);
 
     /// <summary>Names a mount at the start of a sentence.</summary>
-    public string NameOf(ulong rid) =>
-        $"The node at {QuorumSlot.TextOf(Mounts.GetValueOrDefault(rid).Address.Addr)} (mount {rid:x16})";
+    public static string NameOf(ulong rid, uint address) =>
+        $"The node at {QuorumSlot.TextOf(address)} (mount {rid:x16})";
+
+    /// <summary>Names a recorded mount at the start of a sentence.</summary>
+    public string NameOf(ulong rid) => NameOf(rid, Mounts.GetValueOrDefault(rid).Address.Addr);
+
+    /// <summary>Whether a mount is connected, and runs the kernel module or an earlier release.</summary>
+    public bool IsUnable(ulong rid) => host.Sessions!.Find(rid)?.Features?.HasFlag(LinkFeatures.Admin) == false;
+
+    /// <summary>Whether a mount is connected.</summary>
+    public bool IsConnected(ulong rid) => host.Sessions!.IsConnected(rid);
 
     /// <summary>Refuses unless all mounts are connected and can take part.</summary>
     public void RequireAll()
@@ -44,7 +55,8 @@ internal sealed class Participants(LeaderHost host, TimeProvider time)
 
     /// <summary>Sends a request to all mounts, and refuses unless all succeed.</summary>
     public Task<(ulong Rid, AdminMessage Response)[]> AskAllAsync(AdminMessage request) =>
-        Task.WhenAll(Mounts.Keys.Select(async rid => (rid, await AskAsync(rid, request))));
+        Task.WhenAll(Mounts.Keys.Where(rid => !(SkipsUnable && IsUnable(rid)))
+            .Select(async rid => (rid, await AskAsync(rid, request))));
 
     /// <summary>Sends a request to one mount, and refuses unless it succeeds.</summary>
     public async Task<AdminMessage> AskAsync(ulong rid, AdminMessage request)
@@ -89,5 +101,5 @@ internal sealed class Participants(LeaderHost host, TimeProvider time)
     private LeaderSession SessionOf(ulong rid) =>
         host.Sessions!.Find(rid) is not { Features: { } features } session ? throw Unavailable(rid, "is not connected")
         : features.HasFlag(LinkFeatures.Admin) ? session
-        : throw Refusal($"{NameOf(rid)} {NodeChanges.CannotTakePart}");
+        : throw new VolumeException(FsError.Unsupported, $"{NameOf(rid)} {NodeChanges.CannotTakePart}");
 }

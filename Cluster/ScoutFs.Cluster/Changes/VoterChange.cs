@@ -4,6 +4,7 @@ using System.Linq;
 using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
@@ -17,10 +18,10 @@ namespace ScoutFs.Cluster.Changes;
 /// </summary>
 internal sealed class VoterChange(NodeContext context, ulong term, Participants all)
 {
-    private readonly IReadOnlyList<QuorumSlot> _slots = QuorumSlot.Of(all.Leader.Super.QuorumConfig);
+    // Much longer than a node takes from its read of the slots to its BEGIN event, for which it needs no other node.
+    private static readonly TimeSpan BeginTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>Called when all checks have passed.</summary>
-    public required Action Committing { get; init; }
+    private readonly IReadOnlyList<QuorumSlot> _slots = QuorumSlot.Of(all.Leader.Super.QuorumConfig);
 
     /// <summary>Serves one of the three requests.</summary>
     public async Task<string> RunAsync(AdminMessage request)
@@ -33,13 +34,14 @@ internal sealed class VoterChange(NodeContext context, ulong term, Participants 
             return $"Nothing needs to change, because no slot has that address and port. The quorum slots are {list}.";
         if (removed == added)
             return $"Nothing needs to change. The quorum slots are {list}.";
-        if (QuorumSlot.FaultOf(slots) is { } fault)
+        if ((QuorumSlot.FaultOf(slots) ?? added?.FaultBeside(slots)) is { } fault)
             throw Participants.Refusal(fault);
-        var config = QuorumSlot.ConfigOf(slots, all.Leader.Super.QuorumConfig.Version + 1);
         _ = await all.AskAllAsync(new(AdminKind.ReadSlots, added?.Address ?? 0));
         using var records = context.OpenRecords();
-        int running = await CountRunningAsync(records, removed);
-        int needed = QuorumMember.VotesNeeded(QuorumSlot.MaskOf(config));
+        var (error, before) = await records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
+        Require(error);
+        int running = await CountRunningAsync(before, removed);
+        int needed = QuorumMember.VotesNeeded(QuorumSlot.MaskOf(QuorumSlot.ConfigOf(slots, version: 0)));
         if (running < needed)
         {
             throw Participants.Refusal(
@@ -51,15 +53,9 @@ internal sealed class VoterChange(NodeContext context, ulong term, Participants 
             return $"The quorum slots would be {list}.";
         if (removed is null)
             Require(await records.ClearAsync(added!.Value.Nr));
-        Committing();
-        await all.CommitAsync(async transaction =>
-        {
-            var error = await transaction.OpenAsync();
-            if (error == FsError.None)
-                transaction.Super.QuorumConfig = config;
-            return error;
-        });
+        await all.CommitAsync(transaction => StoreAsync(transaction, slots));
         all.TellAll(new(AdminKind.ReadSlots));
+        await AllowForLateVotersAsync(records, before, slots, (added ?? removed)!.Value);
         return $"The quorum slots are now {list}." + (added is { } vacant
             ? $" Slot {vacant.Nr} has no vote until a node at {vacant.AddressText} joins or restarts."
             : "");
@@ -70,6 +66,16 @@ internal sealed class VoterChange(NodeContext context, ulong term, Participants 
         if (error != FsError.None)
             throw Participants.Refusal($"The leader cannot use the quorum blocks: {FsErrorTable.TextOf(error)}.");
     }
+
+    private static async ValueTask<FsError> StoreAsync(LeaderTransaction transaction, IReadOnlyList<QuorumSlot> slots)
+    {
+        var error = await transaction.OpenAsync();
+        if (error == FsError.None)
+            transaction.Super.QuorumConfig = QuorumSlot.ConfigOf(slots, transaction.Super.QuorumConfig.Version + 1);
+        return error;
+    }
+
+    private static ulong RidOf(in QuorumBlock block) => QuorumSnapshot.Event(block, QuorumEventKind.Begin).Rid;
 
     private static QuorumSlot SlotAt(int nr, ulong endpoint, ushort usualPort) =>
         new(nr, (uint)(endpoint >> 16), (endpoint & 0xffff) is > 0 and var port ? (ushort)port : usualPort);
@@ -98,11 +104,52 @@ internal sealed class VoterChange(NodeContext context, ulong term, Participants 
             var several => throw Participants.Refusal($"The slots {string.Join(", ", several)} match. Give the port."),
         };
 
-    private async Task<int> CountRunningAsync(QuorumRecords records, QuorumSlot? removed)
+    // The kernel module and earlier releases read the slots once, and vote and lead whether or not a leader admits
+    // them. One that has begun during the change may have either version, so the volume keeps the slots that suit both.
+    private async Task AllowForLateVotersAsync(
+        QuorumRecords records, QuorumSnapshot before, List<QuorumSlot> slots, QuorumSlot changed)
     {
-        var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
-        Require(error);
+        if (!await context.Time.DelayAsync(BeginTime, all.Stopping))
+            return;
+        List<(QuorumSlot Slot, ulong Rid)> late = [];
+        foreach (var slot in slots.UnionBy(_slots, static slot => slot.Nr))
+        {
+            var (error, block) = await records.ReadAsync(slot.Nr, CancellationToken.None);
+            Require(error);
+            ulong rid = RidOf(block);
+            if (before.Slots.All(one => RidOf(one.Block) != rid)
+                && (QuorumSnapshot.HasLinux(block) || all.IsUnable(rid)))
+            {
+                late.Add((slot, rid));
+            }
+        }
 
+        if (late.Count == 0)
+            return;
+
+        // A node in the changed slot needs that slot. Any other is safe as long as it knows all slots that exist.
+        ulong occupant = late.Find(one => one.Slot.Nr == changed.Nr).Rid;
+        bool isAtNew = _slots.All(slot => slot.Nr != changed.Nr) || (slots.Contains(changed)
+            && all.Leader.Commit.Stable.Clients.GetValueOrDefault(occupant).Address.Addr == changed.Address);
+        IReadOnlyList<QuorumSlot> safe = occupant == 0 ? [.. slots.Intersect(_slots)] : isAtNew ? slots : _slots;
+        if (!safe.SequenceEqual(slots))
+        {
+            Require(await all.Leader.Commit.RunAsync(transaction => StoreAsync(transaction, safe), all.Stopping));
+            all.TellAll(new(AdminKind.ReadSlots));
+        }
+        else if (occupant == 0 || late.Count == 1)
+        {
+            return;
+        }
+
+        throw Participants.Refusal(
+            "A node that runs the kernel module or an earlier release began to mount during the change, in slot "
+            + $"{string.Join(" and ", late.Select(static one => one.Slot.Nr))}, so the quorum slots are now "
+            + $"{string.Join(", ", safe)}. Unmount it, and then complete the change.");
+    }
+
+    private async Task<int> CountRunningAsync(QuorumSnapshot snapshot, QuorumSlot? removed)
+    {
         // The removed slot may have the only other record that the leaders of earlier terms are fenced.
         if (snapshot.FencedTerm != term || snapshot.HasElectedAfter(term))
             throw new VolumeException(FsError.WouldBlock, "An election is in progress. Try again.");
@@ -111,7 +158,7 @@ internal sealed class VoterChange(NodeContext context, ulong term, Participants 
         int running = 0;
         foreach (var (slot, block) in snapshot.Slots)
         {
-            ulong rid = QuorumSnapshot.Event(block, QuorumEventKind.Begin).Rid;
+            ulong rid = RidOf(block);
             bool isMounted = all.Mounts.ContainsKey(rid);
             if (isMounted && slot == removed)
                 throw Participants.Refusal($"{all.NameOf(rid)} uses slot {slot.Nr}. Unmount the volume there first.");

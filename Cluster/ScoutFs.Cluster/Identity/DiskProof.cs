@@ -263,8 +263,7 @@ internal sealed class DiskProof : IDisposable
         if (error == FsError.None)
         {
             _context.Quorum.Learn(slots, super);
-            if (super.TotalMetaBlocks > (ulong)_meta.SizeBytes / FormatConstants.LargeBlockBytes
-                || super.TotalDataBlocks > (ulong)_context.Data.SizeBytes / FormatConstants.SmallBlockBytes)
+            if (await _context.Sizes.FollowAsync(super.TotalMetaBlocks, super.TotalDataBlocks) is { Length: > 0 })
                 _ = TryRefuse("The volume has grown while this node was mounting. Rescan its disks, and mount again.");
         }
 

@@ -364,6 +364,9 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     internal static bool IsDamage(FsError error) => error is FsError.Corrupt or FsError.Stale or FsError.Invalid
         or FsError.NotFound or FsError.Exists or FsError.OutOfRange;
 
+    /// <inheritdoc cref="MountedClients.Evaluate"/>
+    internal void EvaluateFarewells() => _clients.Evaluate();
+
     /// <inheritdoc cref="DeviceSizes.GrowAsync"/>
     internal ValueTask<FsError> GrowAsync(LeaderTransaction transaction, WireResize resize)
     {

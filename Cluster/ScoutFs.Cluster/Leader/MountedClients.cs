@@ -107,7 +107,8 @@ internal sealed class MountedClients
         return await farewell.Ended;
     }
 
-    /// <summary>Re-evaluates pending farewells after a farewell, greeting, reclaim or lock recovery.</summary>
+    /// <summary>Re-evaluates pending farewells after a farewell, greeting, reclaim, lock recovery or online change.
+    /// </summary>
     public void Evaluate()
     {
         lock (_mutex)

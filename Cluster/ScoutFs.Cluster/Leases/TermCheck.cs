@@ -54,6 +54,9 @@ internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership le
             && elect.Term == leader.Term && elect.Rid == context.Rid);
         IsChallenged = isOwn && SumWritesOfOthers() != _answeredWrites;
         HasSeenSuccessor = snapshot.HasElectedAfter(leader.Term);
+        var (metaBlocks, dataBlocks) = _records.TotalBlocks;
+        if (await context.Sizes.FollowAsync(metaBlocks, dataBlocks) is { Length: > 0 } tooSmall)
+            return (0, tooSmall);
         if (!hasLeader)
             return (0, "the volume has no leader");
         if (IsChallenged && !hasAnswered)

@@ -66,7 +66,6 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         NodeContext context,
         IsolationSwitch cut,
         IBlockDevice meta,
-        IBlockDevice data,
         QuorumSlot? slot,
         ClusterNodeOptions node)
     {
@@ -94,6 +93,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
                 MayCampaign = MayStandAsync,
                 Trusts = _disks.Trusts,
             };
+            context.HandOver = _voter.HandOver;
         }
 
         _mount = new Mount(
@@ -117,7 +117,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         cut.Refused = Isolate;
         var messages = new MountMessageDispatcher(_mount);
         _channel.Attach(messages, messages);
-        Changes = new NodeChanges(_mount, _channel, meta, data, context.Time)
+        Changes = new NodeChanges(_mount, _channel, context.Sizes, context.Time)
         {
             Context = context,
             FindLeader = () => LeaderSlot,
@@ -272,7 +272,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <returns>The new leader; or null and an error message.</returns>
     public ValueTask<(QuorumLeader? Leader, string Obstacle)> HandOverAsync(
         int? slot, CancellationToken cancellationToken) => _voter is { } voter && IsLeading
-        ? LeaderTransfer.RunAsync(_context, voter, _slot!.Value.Nr, slot, cancellationToken)
+        ? LeaderTransfer.RunAsync(_context, voter, Changes, _slot!.Value.Nr, slot, cancellationToken)
         : new((null, "This node is not the leader."));
 
     /// <summary>Unmounts cleanly: commits everything and has the leader reclaim the mount.</summary>
@@ -352,6 +352,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     }
 
     Task<DiskResponse> INodeReceiver.CompareDisksAsync(DiskChallenge challenge) => _disks.RespondAsync(challenge);
+
+    Task<AdminMessage> INodeReceiver.AdministerAsync(AdminMessage request) => Changes.RespondToPeerAsync(request);
 
     bool INodeReceiver.TrustsLeader(int slot, ulong rid) => _disks.TrustsLeader(slot, rid);
 
@@ -438,6 +440,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             DataHealth = dataHealth,
             Super = super,
             Quorum = new KnownSlots(super),
+            Sizes = new KnownSizes(meta, data),
             Network = network,
             Fencing = fencing,
             Admission = new LinuxAdmission(shared.Open(), time, options.MountPoint),
@@ -453,7 +456,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         if (await FindForeignLeaderAsync(context, options.Slot, cancellationToken) is { Length: > 0 } foreign)
             return (FsError.VolumeInUse, null, foreign);
 
-        var node = new ClusterNode(context, cut, meta, data, own, options);
+        var node = new ClusterNode(context, cut, meta, own, options);
         node.FileLocks.IsStrict = options.RequiresClusterFileLocks;
         node.FileLocks.LimitationChanged = options.FileLocksLimited;
         options.Joining(node);
@@ -568,7 +571,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // A paused node that was confirmed dead would depose the leader when it resumes, and need a second confirmation.
     private async ValueTask<bool> MayStandAsync()
     {
-        if (!_disks.MayCampaign())
+        if (!_disks.MayCampaign() || _context.Sizes.Obstacle.Length > 0)
             return false;
 
         // The volume records a mount from its first greeting until its farewell.

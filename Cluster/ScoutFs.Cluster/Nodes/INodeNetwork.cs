@@ -24,8 +24,13 @@ public interface INodeNetwork : IAsyncDisposable
     /// <summary>The slot at which this node listens; null if it has none, or the network has no addresses.</summary>
     QuorumSlot? OwnSlot => null;
 
-    /// <summary>Whether this node may call an IPv4 address.</summary>
-    bool MayReach(uint address) => true;
+    /// <summary>Returns why this node could not exchange votes with an IPv4 address; null if it knows no reason. Sends
+    /// nothing.</summary>
+    string? FindAddressFault(uint address) => null;
+
+    /// <summary>Sends a request directly to the user-mode node of a slot; null if it does not answer.</summary>
+    Task<AdminMessage?> AdministerAsync(QuorumSlot to, AdminMessage request, CancellationToken cancellationToken) =>
+        Task.FromResult<AdminMessage?>(null);
 
     /// <summary>Starts delivering incoming traffic to a node. Call once.</summary>
     void Open(INodeReceiver receiver);
@@ -136,6 +141,9 @@ public interface INodeReceiver
 
     /// <summary>Responds to a challenge of another node.</summary>
     Task<DiskResponse> CompareDisksAsync(DiskChallenge challenge) => Task.FromResult(default(DiskResponse));
+
+    /// <summary>Responds to a request that a kernel-module leader cannot forward.</summary>
+    Task<AdminMessage> AdministerAsync(AdminMessage request) => Task.FromResult(AdminMessage.Unknown);
 
     /// <summary>Whether the mount may use a connection to a leader that has named its mount ID.</summary>
     bool TrustsLeader(int slot, ulong rid) => true;

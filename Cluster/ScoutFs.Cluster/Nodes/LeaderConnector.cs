@@ -43,6 +43,7 @@ internal sealed class LeaderConnector : IDisposable
         _records = context.OpenRecords();
         channel.Disconnected = () => _connected?.TrySetResult();
         channel.IsCommitted = (log, token) => RecordedLogTrees.IsCommittedAsync(_meta, log, token);
+        channel.AwaitSizes = AwaitSizesAsync;
     }
 
     /// <summary>Called when a device or the leader rejects the node. This may be its only notice that it was
@@ -126,6 +127,22 @@ internal sealed class LeaderConnector : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _records.Dispose();
+
+    // A kernel-module leader grows the volume without notice, and so do earlier releases beside such a node.
+    private async ValueTask<FsError> AwaitSizesAsync(CancellationToken cancellationToken)
+    {
+        if (!IsLinux && !_context.Admission.MayHaveLinux)
+            return FsError.None;
+        while (await _context.RefreshSlotsAsync(cancellationToken) is var error && _context.Sizes.Obstacle.Length > 0)
+        {
+            if (error == FsError.Isolated)
+                return error;
+            if (!await _context.Time.DelayAsync(_context.Timing.Connect, cancellationToken))
+                break;
+        }
+
+        return cancellationToken.IsCancellationRequested ? FsError.Cancelled : FsError.None;
+    }
 
     // Returns a task that completes when the connection closes; null if no connection was made.
     private async ValueTask<Task?> TryConnectAsync(CancellationToken cancellationToken)

@@ -30,9 +30,6 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
     /// <summary>Runs the changes that administrators request.</summary>
     public LeaderChanges Changes { get; init; } = null!;
 
-    /// <inheritdoc/>
-    public bool RequiresAdmin => Changes.RequiresAdmin;
-
     /// <summary>Its sessions; null while it starts.</summary>
     public SessionTable? Sessions { get; set; }
 
@@ -69,7 +66,7 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
 
     /// <inheritdoc/>
     public ValueTask<FsError> ResizeAsync(ulong rid, WireResize resize, CancellationToken cancellationToken) =>
-        Changes.ResizeAsync(rid, resize);
+        Changes.ResizeAsync(resize);
 
     /// <inheritdoc/>
     public void OnRenewal(ulong rid) => Renewed(rid);

@@ -3,28 +3,42 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Changes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
 /// <summary>Transfers leadership to another node.</summary>
 /// <remarks>The leader first stops and records that, so it need not be fenced. Mounts then reconnect as after any other
-/// change of leader.</remarks>
+/// change of leader. The successor only starts its election first, so a slow one can lose. The winner is then asked to
+/// pass leadership on.</remarks>
 internal static class LeaderTransfer
 {
     // Covers the time from the old leader's last commit to the new one's first response, including lock recovery.
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
+    // How long an unintended winner may wait for the successor to connect, and how often one is asked.
+    private static readonly TimeSpan PassOnTimeout = TimeSpan.FromSeconds(5);
+    private const int MaxPasses = 3;
+
     /// <summary>Transfers leadership and waits for the new leader.</summary>
     /// <param name="context">The current leader's node.</param>
     /// <param name="voter">Its voter.</param>
+    /// <param name="changes">Sends its requests to later leaders.</param>
     /// <param name="own">Its slot.</param>
     /// <param name="wanted">Slot of the successor; null: any other node.</param>
     /// <param name="cancellationToken">Cancels the wait, but not a transfer that has begun.</param>
     /// <returns>The new leader; or null and an error message.</returns>
     public static async ValueTask<(QuorumLeader? Leader, string Obstacle)> RunAsync(
-        NodeContext context, Voter voter, int own, int? wanted, CancellationToken cancellationToken)
+        NodeContext context,
+        Voter voter,
+        NodeChanges changes,
+        int own,
+        int? wanted,
+        CancellationToken cancellationToken)
     {
         using var records = context.OpenRecords();
         var (error, before) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
@@ -41,6 +55,7 @@ internal static class LeaderTransfer
         voter.HandOver(wanted ?? others[0]);
 
         long start = context.Time.GetTimestamp();
+        int passes = 0;
         while (context.Time.GetElapsedTime(start) < WaitTimeout)
         {
             if (!await context.Time.DelayAsync(context.Timing.Connect, cancellationToken))
@@ -51,12 +66,48 @@ internal static class LeaderTransfer
             if (error == FsError.None && now.TryFindLeader(out var next) && next.Term > last.Term
                 && now.FencedTerm == next.Term)
             {
-                return (next, "");
+                if (wanted is not { } nr || next.Slot.Nr == nr || ++passes > MaxPasses
+                    || !await TryPassOnAsync(context, changes, nr, cancellationToken))
+                {
+                    return (next, "");
+                }
+
+                (last, start) = (next, context.Time.GetTimestamp());
             }
         }
 
         return (null, string.Create(
             CultureInfo.InvariantCulture, $"No node became the leader within {WaitTimeout.TotalSeconds} s."));
+    }
+
+    /// <summary>Serves <see cref="AdminKind.MoveLeader"/>.</summary>
+    /// <exception cref="VolumeException">No user-mode node is connected in that slot.</exception>
+    public static async Task<string> PassOnAsync(NodeContext context, Participants all, ulong wanted)
+    {
+        using var records = context.OpenRecords();
+        var (_, snapshot) = await records.ReadAllAsync(skipUnreadable: true, CancellationToken.None);
+        var (slot, block) = snapshot.Slots.FirstOrDefault(one => (ulong)one.Slot.Nr == wanted);
+        ulong rid = QuorumSnapshot.Event(block, QuorumEventKind.Begin).Rid;
+        if (!QuorumSnapshot.HasNode(block) || !all.IsConnected(rid))
+            throw new VolumeException(FsError.WouldBlock, $"The node of quorum slot {wanted} is not connected.");
+        if (rid != context.Rid)
+            context.HandOver(slot.Nr);
+        return "";
+    }
+
+    // A leader that stops before it has responded makes the request go to its successor.
+    private static async Task<bool> TryPassOnAsync(
+        NodeContext context, NodeChanges changes, int wanted, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(PassOnTimeout, context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        AdminMessage response;
+        do
+        {
+            response = await changes.RequestAsync(new(AdminKind.MoveLeader, (ulong)wanted), either.Token);
+        }
+        while (response.IsTransient && await context.Time.DelayAsync(context.Timing.Connect, either.Token));
+        return response.IsDone;
     }
 
     private static string Describe(QuorumSnapshot snapshot, int? wanted, int[] others)

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Changes;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Leases;
 using ScoutFs.Cluster.Liveness;
@@ -48,6 +49,9 @@ internal sealed class NodeContext
 
     /// <summary>The quorum slots.</summary>
     public required KnownSlots Quorum { get; init; }
+
+    /// <summary>The sizes of the devices.</summary>
+    public required KnownSizes Sizes { get; init; }
 
     /// <summary>Bit n: the volume has quorum slot n.</summary>
     public ushort Slots => Quorum.Current.Mask;
@@ -97,20 +101,25 @@ internal sealed class NodeContext
     /// <summary>The tie-breaker; null unless this node has one of exactly two quorum slots.</summary>
     public DiskWitness? Witness { get; set; }
 
+    /// <summary>Begins to transfer this node's leadership to a slot.</summary>
+    public Action<int> HandOver { get; set; } = static _ => { };
+
     /// <summary>This node's latest challenge of a leader; null if there was none. Thread-safe.</summary>
     public LeaseChallenge? Challenge { get => _challenge; set => _challenge = value; }
 
     /// <summary>Opens a separate accessor for the quorum blocks, so that readers never block the voter.</summary>
     public QuorumRecords OpenRecords() => new(Meta.Open(), Super.Header.Fsid, Quorum);
 
-    /// <summary>Reads <see cref="Quorum"/> from the superblock.</summary>
+    /// <summary>Reads <see cref="Quorum"/> and <see cref="Sizes"/> from the superblock.</summary>
     public async ValueTask<FsError> RefreshSlotsAsync(CancellationToken cancellationToken)
     {
         var before = Quorum.Current;
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(Meta.Open(), cancellationToken);
-        if (error == FsError.None)
-            Quorum.Learn(before, super);
-        return error;
+        if (error != FsError.None)
+            return error;
+        Quorum.Learn(before, super);
+        _ = await Sizes.FollowAsync(super.TotalMetaBlocks, super.TotalDataBlocks);
+        return FsError.None;
     }
 }
 

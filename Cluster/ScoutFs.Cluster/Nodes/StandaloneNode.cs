@@ -142,7 +142,7 @@ public sealed class StandaloneNode : IMountedNode
             shared, data, super, slot, rid, options, time, prng, cancellationToken);
         if (error == FsError.None)
         {
-            node.Changes = new NodeChanges(node.Mount, node._channel!, meta, data, time);
+            node.Changes = new NodeChanges(node.Mount, node._channel!, new KnownSizes(meta, data), time);
             return (FsError.None, node, "");
         }
 

@@ -41,6 +41,9 @@ public sealed class QuorumRecords : IDisposable
     /// <summary>Configured slots, ascending.</summary>
     public IReadOnlyList<QuorumSlot> Slots => _known.Current.Slots;
 
+    /// <summary>The volume's size in the last superblock that was read together with the quorum blocks.</summary>
+    public (ulong Meta, ulong Data) TotalBlocks { get; private set; }
+
     /// <summary>Reads and verifies a slot's block.</summary>
     /// <returns>None; Corrupt; or the device's error.</returns>
     public async ValueTask<(FsError Error, QuorumBlock Block)> ReadAsync(int slot, CancellationToken cancellationToken)
@@ -200,9 +203,11 @@ public sealed class QuorumRecords : IDisposable
             return error;
         if (SmallBlocks.Verify(all.Span[..blockBytes], BlockMagic.Super, first, _fsid).IsFound)
             return FsError.Corrupt;
-        if (!known.IsIn(Disk.Ref<SuperBlock>(all.Span)))
+        ref readonly var super = ref Disk.Ref<SuperBlock>(all.Span);
+        TotalBlocks = (super.TotalMetaBlocks, super.TotalDataBlocks);
+        if (!known.IsIn(super))
         {
-            _known.Learn(known, Disk.Ref<SuperBlock>(all.Span));
+            _known.Learn(known, super);
             return FsError.Stale;
         }
 

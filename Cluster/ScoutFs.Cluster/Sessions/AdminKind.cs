@@ -27,6 +27,9 @@ public enum AdminKind
     /// <summary>To the leader: thaw.</summary>
     Thaw = 7,
 
+    /// <summary>To the leader: begin to transfer leadership to this slot.</summary>
+    MoveLeader = 8,
+
     /// <summary>To a mount: report the bytes of both devices.</summary>
     MeasureDevices = 32,
 

@@ -26,6 +26,15 @@ public sealed record AdminMessage(AdminKind Kind, ulong First = 0, ulong Second 
     /// <summary>Whether this is a refusal whose cause usually ends within seconds, such as an election.</summary>
     public bool IsTransient => Kind == AdminKind.Refused && First != 0;
 
+    /// <summary>Whether this is a refusal because the mount that was asked cannot take part in any change.</summary>
+    public bool IsUnsupported => Kind == AdminKind.Refused && Second != 0;
+
+    /// <summary>Whether this is a request to the mount whose rid is the first number.</summary>
+    public bool IsForMount => Kind >= AdminKind.ReloadSettings;
+
+    /// <summary>Creates a refusal that <see cref="IsUnsupported"/>.</summary>
+    public static AdminMessage Unsupported(string text) => new(AdminKind.Refused, Second: 1, Text: text);
+
     /// <summary>Creates the response to a request that has succeeded.</summary>
     public static AdminMessage Done(string text = "") => new(AdminKind.Done, Text: text);
 
@@ -34,7 +43,7 @@ public sealed record AdminMessage(AdminKind Kind, ulong First = 0, ulong Second 
         new(AdminKind.Refused, isTransient ? 1UL : 0, Text: text);
 
     /// <summary>Reads the payload of a frame.</summary>
-    internal static AdminMessage Read(ReadOnlySpan<byte> payload) => payload.Length < HeaderBytes
+    public static AdminMessage Read(ReadOnlySpan<byte> payload) => payload.Length < HeaderBytes
         ? Unknown
         : new(
             (AdminKind)payload[16],
@@ -46,7 +55,7 @@ public sealed record AdminMessage(AdminKind Kind, ulong First = 0, ulong Second 
         };
 
     /// <summary>Returns the payload of a frame.</summary>
-    internal ReadOnlySpan<byte> ToPayload()
+    public ReadOnlySpan<byte> ToPayload()
     {
         byte[] payload = [.. new byte[16], (byte)Kind, IsDry ? (byte)1 : (byte)0, .. Encoding.UTF8.GetBytes(Text)];
         BinaryPrimitives.WriteUInt64LittleEndian(payload, First);

@@ -33,9 +33,6 @@ public interface ILeaderHandlers
     {
     }
 
-    /// <summary>Whether new mounts need <see cref="LinkFeatures.Admin"/> at the moment.</summary>
-    bool RequiresAdmin => false;
-
     /// <summary>Serves the command Admin.</summary>
     Task<AdminMessage> AdministerAsync(AdminMessage request) => Task.FromResult(AdminMessage.Unknown);
 

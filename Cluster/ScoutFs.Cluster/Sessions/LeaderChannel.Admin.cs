@@ -16,6 +16,9 @@ public sealed partial class LeaderChannel
     internal Func<AdminMessage, Task<AdminMessage>> AdminHandler { get; set; } =
         static _ => Task.FromResult(AdminMessage.Unknown);
 
+    /// <summary>Waits until the mount can reach every block that the leader has named so far.</summary>
+    internal Func<CancellationToken, ValueTask<FsError>> AwaitSizes { get; set; } = static _ => new(FsError.None);
+
     /// <summary>Sends a request to the current leader. Unlike other requests, it is not sent to a successor.</summary>
     internal async Task<AdminMessage> AdministerAsync(AdminMessage request, CancellationToken cancellationToken)
     {
@@ -33,6 +36,15 @@ public sealed partial class LeaderChannel
             ? AdminMessage.Read(call.Response)
             : AdminMessage.Refusal(
                 "The leader has changed or does not answer, so the result is unknown. Try again.", isTransient: true);
+    }
+
+    // All block numbers that a mount learns from its leader pass through here.
+    private async ValueTask<(FsError Error, T Value)> CallForBlocksAsync<T>(
+        WireCommand command, CancellationToken cancellationToken)
+        where T : unmanaged
+    {
+        var (error, value) = await CallAsync<T>(Submit(command), cancellationToken);
+        return (error == FsError.None ? await AwaitSizes(cancellationToken) : error, value);
     }
 
     private async Task AnswerAdminAsync(ulong token, AdminMessage request) =>

@@ -247,7 +247,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
 
     /// <inheritdoc/>
     public ValueTask<(FsError Error, LogTrees LogTrees)> GetLogTreesAsync(CancellationToken cancellationToken) =>
-        CallAsync<LogTrees>(Submit(WireCommand.GetLogTrees), cancellationToken);
+        CallForBlocksAsync<LogTrees>(WireCommand.GetLogTrees, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<FsError> CommitLogTreesAsync(LogTrees logTrees, CancellationToken cancellationToken)
@@ -286,7 +286,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
 
     /// <inheritdoc/>
     public ValueTask<(FsError Error, WireRoots Roots)> GetRootsAsync(CancellationToken cancellationToken) =>
-        CallAsync<WireRoots>(Submit(WireCommand.GetRoots), cancellationToken);
+        CallForBlocksAsync<WireRoots>(WireCommand.GetRoots, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<(FsError Error, ulong Seq)> GetLastSeqAsync(CancellationToken cancellationToken)
@@ -297,7 +297,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
 
     /// <inheritdoc/>
     public ValueTask<(FsError Error, SrchCompact Compact)> GetSrchCompactAsync(CancellationToken cancellationToken) =>
-        CallAsync<SrchCompact>(Submit(WireCommand.SrchGetCompact), cancellationToken);
+        CallForBlocksAsync<SrchCompact>(WireCommand.SrchGetCompact, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<FsError> CommitSrchCompactAsync(SrchCompact compact, CancellationToken cancellationToken) =>
@@ -305,7 +305,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
 
     /// <inheritdoc/>
     public ValueTask<(FsError Error, LogMergeRequest Request)> GetLogMergeAsync(CancellationToken cancellationToken) =>
-        CallAsync<LogMergeRequest>(Submit(WireCommand.GetLogMerge), cancellationToken);
+        CallForBlocksAsync<LogMergeRequest>(WireCommand.GetLogMerge, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<FsError> CommitLogMergeAsync(LogMergeComplete complete, CancellationToken cancellationToken) =>

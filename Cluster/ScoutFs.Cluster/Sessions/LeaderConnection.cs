@@ -122,7 +122,7 @@ internal sealed class LeaderConnection : IFrameEndpoint
     {
         try
         {
-            var error = await _table.CheckGreetingAsync(greeting, _peer, Features);
+            var error = await _table.CheckGreetingAsync(greeting, _peer);
             if (error == FsError.None)
                 error = Join(greeting, greetingId);
             if (error == FsError.Cancelled)

@@ -192,13 +192,11 @@ public sealed class SessionTable
 
     /// <summary>First phase of a greeting: checks the volume and that the leader knows the mount.</summary>
     /// <returns>None; Cancelled if this leader is stopping and a successor will respond; or the refusal.</returns>
-    internal async ValueTask<FsError> CheckGreetingAsync(WireGreeting greeting, InetAddress peer, LinkFeatures features)
+    internal async ValueTask<FsError> CheckGreetingAsync(WireGreeting greeting, InetAddress peer)
     {
         if (greeting.Fsid != _fsid || greeting.FormatVersion != _formatVersion)
             return FsError.Invalid;
         if (greeting.Rid == 0 || greeting.Rid == ulong.MaxValue)
-            return FsError.Invalid;
-        if (greeting.ServerTerm == 0UL && !features.HasFlag(LinkFeatures.Admin) && Handlers.RequiresAdmin)
             return FsError.Invalid;
 
         // The mount has greeted a later leader, so this one has been deposed and will stop soon.

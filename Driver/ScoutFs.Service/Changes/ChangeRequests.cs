@@ -88,9 +88,12 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         return response.IsDone ? response.Text : throw new NodeException(response.Text);
     }
 
+    // The response for a kernel-module node has no text.
     private async Task<string[]> AskAllAsync(AdminMessage request, CancellationToken cancellationToken) =>
-        await Task.WhenAll((await ClusterView.ListSessionsAsync(Member, cancellationToken)).Sessions
-            .Select(session => AskAsync(request with { First = session.Rid }, cancellationToken)));
+        Array.FindAll(
+            await Task.WhenAll((await ClusterView.ListSessionsAsync(Member, cancellationToken)).Sessions
+                .Select(session => AskAsync(request with { First = session.Rid }, cancellationToken))),
+            static text => text.Length > 0);
 
     // A caller that has given up takes no snapshot, and would leave the volume frozen until the timeout.
     private async Task<string> FreezeAsync(CancellationToken cancellationToken)

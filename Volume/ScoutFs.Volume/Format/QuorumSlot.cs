@@ -77,6 +77,17 @@ public readonly record struct QuorumSlot(int Nr, uint Address, ushort Port)
             + $"{first.AddressText}:{first.Port}.";
     }
 
+    /// <summary>Checks that a node in this slot could exchange votes with other slots.</summary>
+    /// <returns>An error message, or null.</returns>
+    public string? FaultBeside(IEnumerable<QuorumSlot> others)
+    {
+        string? kind = SpecialKindOf(Address);
+        return kind is null || (Address >> 24 != 0 && others.All(other => SpecialKindOf(other.Address) == kind))
+            ? null
+            : $"{AddressText} is a {kind} address, at which the other voters cannot reach a node. Give the address of "
+                + "its host in the cluster's network.";
+    }
+
     /// <summary>Builds the on-disk configuration from validated slots.</summary>
     public static QuorumConfig ConfigOf(IReadOnlyList<QuorumSlot> slots, ulong version)
     {
@@ -93,6 +104,14 @@ public readonly record struct QuorumSlot(int Nr, uint Address, ushort Port)
 
         return config;
     }
+
+    private static string? SpecialKindOf(uint address) => (address >> 24) switch
+    {
+        0 or >= 240 => "reserved",
+        127 => "loopback",
+        169 when ((address >> 16) & 255) == 254 => "link-local",
+        _ => null,
+    };
 
     // 0.0.0.0, 224.0.0.0/4 and 255.255.255.255 do not identify a single host.
     private static bool IsUnicast(uint address) =>

@@ -343,6 +343,18 @@ public sealed partial class SimPeer : INodeNetwork
     }
 
     /// <inheritdoc/>
+    public async Task<AdminMessage?> AdministerAsync(
+        QuorumSlot to, AdminMessage request, CancellationToken cancellationToken)
+    {
+        var peer = _network.Find(to);
+        if (peer is { IsLinux: true })
+            _network.Violation ??= $"slot {Slot?.Nr} sends an administrator's request to a node with the Linux module";
+        return peer?.Receiver is { } receiver && _network.Passes(this, peer) && _network.Passes(peer, this)
+            ? await receiver.AdministerAsync(request)
+            : null;
+    }
+
+    /// <inheritdoc/>
     public bool CanProbe(ulong rid) => IsProbed && IsThere && _network.FindProbed(rid) is not null;
 
     /// <inheritdoc/>
@@ -451,6 +463,14 @@ internal sealed class SimLink
 
         if (HasLinux)
             _mount.Peer.Rules.CheckToMount(frame, _leader.Peer.IsLinux);
+
+        // A refused greeting does not end a mount of the module: it connects again.
+        if (_mount.Peer.IsLinux && LinuxFrame.Read(frame) is { Command: LinuxFrame.Greeting, Error: not 0 })
+        {
+            Close();
+            return false;
+        }
+
         return true;
     }
 

@@ -139,12 +139,56 @@ internal sealed class OnlineChangeTests
     {
         var reply = await leader.ChangeAsync(AdminKind.RemoveVoter, (ulong)follower.Network.Slot!.Value.Address << 16);
         Assert.That(reply.Text, Does.Contain($"{follower.Node.Rid:x16}) uses slot"));
-        reply = await leader.Node.Changes.RequestAsync(new(AdminKind.AddVoter, 1 << 30) { IsDry = true }, None);
+        reply = await leader.Node.Changes.RequestAsync(new(AdminKind.AddVoter, NewAddress) { IsDry = true }, None);
         Assert.That(reply.IsDone);
         foreach (ulong nr in (ulong[])[1, 1, 2, 3])
             Assert.That((await follower.ChangeAsync(AdminKind.AddVoter, NewAddress + nr)).IsDone, Is.EqualTo(nr < 3));
         Assert.That(follower.Node.QuorumSlots, Has.Count.EqualTo(5));
         Assert.That((await leader.ChangeAsync(AdminKind.RemoveVoter, NewAddress)).Text, Does.Contain("Give the port"));
+    });
+
+    [Test]
+    public void Voter_AtAnAddressThatOthersCannotReach_IsRefused(
+        [Values("127.0.0.1", "0.1.2.3", "169.254.0.1", "240.0.0.1")] string text) => Run(async (_, leader, follower) =>
+    {
+        Assert.That(QuorumSlot.TryParseAddress(text, out uint address));
+        ulong endpoint = (ulong)address << 16, old = (ulong)follower.Network.Slot!.Value.Address << 16;
+        Assert.That((await leader.ChangeAsync(AdminKind.AddVoter, endpoint)).Text, Does.Contain("cannot reach"));
+        Assert.That((await leader.ChangeAsync(AdminKind.MoveVoter, old, endpoint)).Text, Does.Contain("cannot reach"));
+    });
+
+    [Test]
+    public void RemoveVoter_WhileAnUnmountWaitsForTheMajority_EndsIt([Values(3, 4)] int slots, [Values] bool leads)
+    {
+        var cluster = new SimCluster(1, slots);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var all = await Task.WhenAll(Enumerable.Range(0, slots - 1).Select(slot => cluster.MountAsync(slot)));
+            var leaving = all.First(member => member.Node.IsLeading == leads);
+            var unmount = leaving.Node.UnmountAsync().AsTask();
+            await Task.Delay(TimeSpan.FromSeconds(10), cluster.Time);
+            Assert.That(unmount.IsCompleted, Is.False);
+            var removal = new AdminMessage(AdminKind.RemoveVoter, (ulong)leaving.Node.QuorumSlots[^1].Address << 16);
+
+            var reply = await all.First(one => one != leaving).Node.Changes.RequestWithRetriesAsync(removal, None);
+
+            Assert.That(reply.IsDone, reply.Text);
+            Assert.That(await unmount.WaitAsync(TimeSpan.FromSeconds(10), cluster.Time), Is.EqualTo(FsError.None));
+            leaving.Kill();
+            await cluster.UnmountAsync();
+        });
+    }
+
+    [Test]
+    public void MoveLeader_ToASlotThatIsTooSlowToWin_StillEndsThere() => Run(static async (cluster, leader, slow) =>
+    {
+        await Task.Delay(TimeSpan.FromSeconds(2), cluster.Time);
+        cluster.Stall(slow, TimeSpan.FromSeconds(4));
+
+        var (next, obstacle) = await leader.Node.HandOverAsync(slow.Network.Slot!.Value.Nr, None);
+
+        Assert.That(next?.Rid, Is.EqualTo(slow.Node.Rid), obstacle);
     });
 
     [Test]

@@ -7,6 +7,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Testing.Linux;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
@@ -93,13 +94,13 @@ internal sealed class SimCluster : IFencing
     }
 
     /// <summary>Adds a machine that has not mounted yet.</summary>
-    public SimMember Join(int? slot) => JoinAt(slot is { } nr ? _slots[nr] : null);
+    public SimMember Join(int? slot, bool isLinux = false) => JoinAt(slot is { } nr ? _slots[nr] : null, isLinux);
 
     /// <summary>The same at any address.</summary>
-    public SimMember JoinAt(QuorumSlot? slot)
+    public SimMember JoinAt(QuorumSlot? slot, bool isLinux = false)
     {
         string name = $"node {_members.Count}";
-        var member = new SimMember(_meta.Open(name), _data.Open(name), Network.Join(slot));
+        var member = new SimMember(_meta.Open(name), _data.Open(name), Network.Join(slot, isLinux));
         _members.Add(member);
         return member;
     }
@@ -108,8 +109,9 @@ internal sealed class SimCluster : IFencing
     public async Task<(FsError Error, string Message)> StartAsync(SimMember member, int? slot)
     {
         var options = Options with { Slot = slot, Report = member.Events.Add };
+        IBlockDevice meta = member.Network.IsLinux ? new LinuxDress(member.Meta) : member.Meta;
         var (error, node, message) = await ClusterNode.StartAsync(
-            member.Meta, member.Data, options, member.Network, this, _time,
+            meta, member.Data, options, member.Network, this, _time,
             _prng.Fork($"node {_members.IndexOf(member)}"), None);
         member.Node = node!;
         return (error, message);

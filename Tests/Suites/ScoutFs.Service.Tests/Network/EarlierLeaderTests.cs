@@ -107,6 +107,23 @@ internal sealed class EarlierLeaderTests
         await cluster.UnmountAsync();
     }
 
+    [Test]
+    public async Task Request_SentDirectlyToASlot_IsServedOnlyByTheMountThatItNames()
+    {
+        await using var cluster = await GrpcCluster.CreateAsync(slots: 2);
+        GrpcMember[] nodes = [await cluster.MountAsync(0), await cluster.MountAsync(1)];
+        nodes[1].Node.Changes.Forwarded = static _ => Task.FromResult(AdminMessage.Done("name"));
+
+        Assert.That(await AskAsync(new(AdminKind.GetName, nodes[1].Node.Rid)), Is.EqualTo(AdminMessage.Done("name")));
+        Assert.That((await AskAsync(new(AdminKind.GetName, 5)))?.IsDone, Is.False);
+        Assert.That((await AskAsync(new(AdminKind.HoldChanges, nodes[1].Node.Rid)))?.IsDone, Is.False);
+        Assert.That(nodes[0].Network.FindAddressFault(0x7fffffff), Does.Contain("broadcast"));
+        await cluster.UnmountAsync();
+
+        Task<AdminMessage?> AskAsync(AdminMessage request) =>
+            nodes[0].Network.AdministerAsync(nodes[1].Node.QuorumSlots[1], request, GrpcCluster.Token);
+    }
+
     // On a slow machine another one may win the election.
     private static async Task MoveLeaderAsync(int slot, params GrpcMember[] nodes)
     {
