@@ -256,8 +256,8 @@ public sealed class OfflineVolume : IDisposable
         throw new VolumeException(
             FsError.TooSmall,
             $"The {role} device {device.Name} has {device.SizeBytes} bytes, but the volume needs {blocks} blocks of "
-            + $"{blockBytes} bytes. Give the whole device; a truncated copy cannot be used. If the rest is gone, see "
-            + "\"scoutfs repair\".");
+            + $"{blockBytes} bytes. If the disk was enlarged, rescan it on this host. Give the whole device; a "
+            + "truncated copy cannot be used. If the rest is gone, see \"scoutfs repair\".");
     }
 
     private static void RequirePair(in SuperBlock meta, in SuperBlock data)
