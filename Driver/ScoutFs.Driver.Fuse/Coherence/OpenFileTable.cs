@@ -72,6 +72,13 @@ internal sealed class OpenFileTable(FileSystem fs, WritablePages writable)
         }
     }
 
+    /// <summary>Records that a file has got a name, even if it has been closed in the meantime.</summary>
+    public void OnLinked(ulong ino)
+    {
+        lock (_files)
+            _files.GetValueOrDefault(ino)?.IsLinkable = false;
+    }
+
     /// <summary>Finds an open file; returns null if it is not open.</summary>
     public OpenFileState? FindOpen(ulong ino)
     {

@@ -1,7 +1,6 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -20,34 +19,17 @@ internal sealed partial class FuseOperations
 
     private async ValueTask GetAttrAsync(FuseRequest request)
     {
-        ulong ino = request.Header.Node;
-        if (_cachesUnderLocks
-            && await _gate!.PassAsync(ino, request.Header.Pid, request.Interrupted) is not FsError.None and var refusal)
+        if (await _kernelCaches.AdmitGetAttrAsync(request) is not FsError.None and var refusal)
         {
             request.Reply(refusal);
             return;
         }
 
-        // lseek(SEEK_END) and reads through the page cache, which name a handle here, use the cached size even if the
-        // kernel discards this reply because an invalidation crossed it.
-        var wanted = request.Arguments<FuseGetAttrIn>();
-        if ((wanted.Flags & FuseGetAttrIn.HasHandle) != 0 && _pages?.Files.FindOpen(ino) is { } file)
-            await CorrectSizeAsync(_pages, file, (SharedAccess)wanted.Handle, request.Interrupted);
+        await _kernelCaches.CorrectSizeAsync(request);
         var (error, item) = await GetAttributesAsync(request);
         if (error == FsError.None)
             item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
         ReplyAttributes(request, error, item);
-    }
-
-    // Only lseek(2) holds the inode lock.
-    private static async ValueTask CorrectSizeAsync(
-        PageCacheCoherence pages, OpenFileState file, SharedAccess access, CancellationToken interrupted)
-    {
-        await pages.SettleSizeAsync(file.Ino, interrupted);
-        bool mayBeRead = (access & SharedAccess.UsesPageCache) != 0;
-        bool mayBeWrong = mayBeRead ? pages.Sizes.MayBeTooLarge(file) : pages.Sizes.IsUnverified(file.Ino);
-        if (mayBeWrong && !interrupted.IsCancellationRequested)
-            await pages.CorrectSizeAsync(file.Ino, isLocked: !mayBeRead);
     }
 
     // For st_blocks only: du must show the space that fallocate(2) holds past EOF.
@@ -59,42 +41,18 @@ internal sealed partial class FuseOperations
     }
 
     // Applications treat a file with st_blocks 0 as one hole, and would miss data written to it through mmap, so write
-    // it back first. In cluster mode such data counts only after its normal writeback.
+    // it back first.
     private async ValueTask<(FsError Error, InodeItem Item)> GetAttributesAsync(FuseRequest request)
     {
         ulong ino = request.Header.Node;
         var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
-        if (_pages is not null)
-            await _pages.SettleSizeAsync(ino, request.Interrupted);
-        if (error != FsError.None || !IsHole(item) || _options.IsShared || _caches.IsOwn(request.Header.Pid))
+        await _kernelCaches.SettleSizeAsync(ino, request.Interrupted);
+        if (error != FsError.None || !_kernelCaches.MayHideMappedData(item) || _caches.IsOwn(request.Header.Pid))
             return (error, item);
 
         // Bounded wait: some callers hold the inode lock, which blocks the writeback.
         _ = await Task.WhenAny(_caches.HoldAsync(ino, static () => default).AsTask(), Task.Delay(HoleTimeoutMs));
         return await _fs.GetAttributesAsync(ino, request.Interrupted);
-    }
-
-    private static bool IsHole(in InodeItem item) => item.Size != 0UL && item.OnlineBlocks == 0UL
-        && item.OfflineBlocks == 0UL && InodeAccess.IsRegular(item);
-
-    // A timeout of 0 makes the kernel ask again for attributes that can change without its knowledge.
-    private ulong ValidSecOf(FuseRequest request, ulong ino, in InodeItem item)
-    {
-        if (!_options.IsShared)
-            return IsHole(item) ? 0 : StandaloneValidSec;
-
-        // Valid attributes would let path walks use the stale dentries of an unverified directory.
-        if (InodeAccess.IsDirectory(item) && _leases!.FindUnverifiedLoss(ino) != 0)
-            return 0;
-
-        // The kernel checks only the replies to these requests against concurrent invalidations. The caller of a
-        // GETATTR holds the inode, so it cannot be evicted in the meantime.
-        return request.Header.Opcode switch
-        {
-            FuseOpcode.GetAttr or FuseOpcode.Statx => SharedValidSec,
-            FuseOpcode.Lookup or FuseOpcode.ReadDirPlus when _kernel.CountsEvictions => SharedValidSec,
-            _ => 0UL,
-        };
     }
 
     private async ValueTask StatxAsync(FuseRequest request)
@@ -110,7 +68,7 @@ internal sealed partial class FuseOperations
         item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
         request.Reply(new FuseStatxOut
         {
-            ValidSec = ValidSecOf(request, request.Header.Node, item),
+            ValidSec = _kernelCaches.AttributesValidSec(request, request.Header.Node, item),
             Mask = basicAndBirthTime,
             BlockBytes = FormatConstants.SmallBlockBytes,
             Nlink = item.Nlink,
@@ -189,9 +147,9 @@ internal sealed partial class FuseOperations
         var (error, item) = _deferred.Has(ino)
             ? await _deferred.SetSizeAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
             : await _fs.TruncateAsync(ino, size, interrupted);
-        if (_notices is not null && error == FsError.None)
-            await _notices.OnTruncatedAsync(ino, size);
-        _pages?.Files.FindOpen(ino)?.Buffered?.ForgetSupplied();
+        if (error == FsError.None)
+            await _kernelCaches.ReportTruncationAsync(ino, size);
+        _kernelCaches.OnPagesDiscarded(ino);
         return (error, item);
     }
 
@@ -235,7 +193,7 @@ internal sealed partial class FuseOperations
         else
             request.Reply(new FuseAttrOut
             {
-                ValidSec = ValidSecOf(request, request.Header.Node, item),
+                ValidSec = _kernelCaches.AttributesValidSec(request, request.Header.Node, item),
                 Attr = AttributesOf(request.Header.Node, item),
             });
     }
@@ -245,7 +203,7 @@ internal sealed partial class FuseOperations
         if (error != FsError.None)
         {
             if (error == FsError.Exists)
-                OnDentryDiscarded(request);
+                _kernelCaches.OnDentryDiscarded(request);
             request.Reply(error);
             return;
         }
@@ -257,8 +215,8 @@ internal sealed partial class FuseOperations
     private FuseEntryOut EntryOf(FuseRequest request, ReadOnlySpan<byte> name, ulong ino, in InodeItem item) => new()
     {
         Node = ino,
-        EntryValidSec = GrantDentry(request, name, ino, item),
-        AttrValidSec = ValidSecOf(request, ino, item),
+        EntryValidSec = _kernelCaches.GrantDentry(request, name, ino, item),
+        AttrValidSec = _kernelCaches.AttributesValidSec(request, ino, item),
         Attr = AttributesOf(ino, item),
     };
 

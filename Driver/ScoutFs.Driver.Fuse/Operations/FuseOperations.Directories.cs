@@ -28,14 +28,14 @@ internal sealed partial class FuseOperations
         bool isPlus = request.Header.Opcode == FuseOpcode.ReadDirPlus;
         var space = request.GetBuffer((int)wanted.Length)[..(int)wanted.Length];
         int used = 0;
-        await BeginListingAsync(request.Header.Node, isStart: wanted.Offset == 0);
+        await _kernelCaches.BeginListingAsync(request.Header.Node, isStart: wanted.Offset == 0);
         if (wanted.Offset < 2)
         {
             // A directory that was removed while it is open has no parent, and no entries.
             var (error, parent) = await FindParentAsync(request, request.Header.Node);
             if (error != FsError.None)
             {
-                await EndListingAsync(request.Header.Node);
+                await _kernelCaches.EndListingAsync(request.Header.Node);
                 request.Reply(error == FsError.NotFound ? FsError.None : error);
                 return;
             }
@@ -47,9 +47,7 @@ internal sealed partial class FuseOperations
         }
 
         ulong lastPos = await FindLastPosAsync(request, isStart: wanted.Offset < 2);
-
-        // In a cluster, a request that has opened inodes must not wait for a lock; see FoundEntryOfAsync.
-        (var listed, used) = isPlus && !_options.IsShared
+        (var listed, used) = isPlus && _kernelCaches.MayWaitToIntroduce
             ? await ListInodesAsync(request, wanted.Offset, lastPos, space, used)
             : await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
 
@@ -57,7 +55,7 @@ internal sealed partial class FuseOperations
         if (listed == FsError.Corrupt && used == 0)
             (listed, used) = await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
         if (used == 0)
-            await EndListingAsync(request.Header.Node);
+            await _kernelCaches.EndListingAsync(request.Header.Node);
         if (listed != FsError.None && used == 0)
             request.Reply(listed);
         else

@@ -6,7 +6,6 @@ using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Operations;
@@ -30,19 +29,14 @@ internal sealed partial class FuseOperations
         var wanted = request.Arguments<FuseReadIn>();
         var (ino, thread) = (request.Header.Node, request.Header.Pid);
         var target = request.GetBuffer((int)wanted.Length)[..(int)wanted.Length];
-        bool isDirect = _options.IsShared
-            ? (wanted.ReadFlags & FuseReadIn.HasOwner) != 0
-            : IsDirect(wanted.FileFlags);
+        bool isDirect = _kernelCaches.IsDirect(wanted);
         bool isAccess = (wanted.FileFlags & FuseReadIn.NoAccessTime) == 0;
         bool isAhead = wanted.Length > FormatConstants.SmallBlockBytes && !isDirect;
         bool isLast = (!isAhead && _readaheadRetries.Forget(thread)) || isDirect;
         var failure = FsError.None;
         bool hasFailed = !isAhead && _readaheadRetries.TakeFailure(thread, ino, wanted.Offset, out failure);
-        var pages = isDirect ? null : _pages;
         bool waits = !isAhead && !hasFailed && _recalls.IsForAll && thread != 0;
-        if (isDirect && _pages is { IsIgnoredByDirectIo: true }
-            && _pages.Files.FindOpen(ino) is { LeasedMode: LockMode.Write, WriterCount: > 0 }
-            && await _pages.DropRangeAsync(ino, wanted.Offset, wanted.Length, request.Interrupted) != FsError.None)
+        if (isDirect && await _kernelCaches.BeginDirectReadAsync(request, wanted) != FsError.None)
         {
             request.Reply(FsError.Cancelled);
             return;
@@ -70,12 +64,8 @@ internal sealed partial class FuseOperations
         while (error == FsError.None
             && !_pendingWrites.TryShow(ino, pending, wanted.Offset, target.Span, request.Pinned, ref read));
 
-        if (error == FsError.None && isDirect && read > 0 && _writablePages is { MayExist: true })
-        {
-            request.Pinned?.MoveTo(target.Span);
-            error = await _pinnedBuffers!.FillAsync(request, target[..read]);
-        }
-
+        if (error == FsError.None && isDirect && read > 0)
+            error = await _kernelCaches.EndDirectReadAsync(request, target, read);
         if (error != FsError.None)
         {
             if (!isAhead && !isLast && error >= FsError.AgentError)
@@ -87,10 +77,10 @@ internal sealed partial class FuseOperations
         _ = Interlocked.Add(ref _readBytes, (ulong)read);
         request.ReplyBuffered(read);
 
-        ValueTask<(FsError Error, int Read)> FetchAsync(bool waitsForStaging) => pages is null
+        ValueTask<(FsError Error, int Read)> FetchAsync(bool waitsForStaging) => isDirect
             ? _fs.ReadAsync(
-                ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess, !isDirect, request.Pinned)
-            : pages.ReadAsync(request, target, waitsForStaging, isAccess);
+                ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess, false, request.Pinned)
+            : _kernelCaches.ReadPagesAsync(request, target, waitsForStaging, isAccess);
     }
 
     private async ValueTask WriteAsync(FuseRequest request)
@@ -101,10 +91,9 @@ internal sealed partial class FuseOperations
         bool isOfPages = (wanted.WriteFlags & FuseWriteIn.IsWriteBack) != 0;
 
         // Direct writes bypass the page cache.
-        bool isDirect = IsDirect(wanted.FileFlags) && !isOfPages;
+        bool isDirect = IsDirectWrite(wanted.FileFlags) && !isOfPages;
         long change = isDirect ? 0 : _inFlight.Begin(ino, wanted.Offset, bytes, isOfPages);
-        var file = isOfPages ? _pages?.Files.FindOpen(ino) : null;
-        file?.OnWritebackBegun();
+        var file = isOfPages ? _kernelCaches.BeginWriteback(ino) : null;
         ulong? sectors = isOfPages ? FindSectors(ino) : null;
         FsError error;
         int written;
@@ -148,18 +137,15 @@ internal sealed partial class FuseOperations
             return (FsError.Cancelled, 0);
 
         // With FOPEN_DIRECT_IO, the kernel also leaves the removal of file capabilities to us.
-        var (found, item) = clearsSetId || _options.IsShared
-            ? await _fs.GetAttributesAsync(ino, request.Interrupted)
-            : default;
+        bool killsPrivileges = clearsSetId || _kernelCaches.AreWritesDirect;
+        var (found, item) = killsPrivileges ? await _fs.GetAttributesAsync(ino, request.Interrupted) : default;
         if (found == FsError.Cancelled)
             return (found, 0);
         long startedMs = Environment.TickCount64;
-        var writing = _writes is null
-            ? _fs.WriteAsync(ino, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted)
-            : _writes.WriteAsync(request, item.Size);
+        var writing = _kernelCaches.WriteAsync(request, item.Size);
 
         // Direct writes are not visible in the page cache.
-        bool isDirect = IsDirect(wanted.FileFlags);
+        bool isDirect = IsDirectWrite(wanted.FileFlags);
         var pending = writing.IsCompleted || isDirect
             ? null
             : _pendingWrites.Add(ino, wanted.Offset, bytes);
@@ -175,7 +161,7 @@ internal sealed partial class FuseOperations
             _caches.OnRefused(ino, wanted.Offset, wanted.Length);
         if (!isDirect && wanted.Offset % FormatConstants.SmallBlockBytes != 0)
             _caches.OnAdded(ino, wanted.Offset, startedMs);
-        if (error != FsError.None || !(clearsSetId || _options.IsShared))
+        if (error != FsError.None || !killsPrivileges)
             return (error, written);
 
         // The kernel keeps its cached mode, and the modified program must not run set-user-ID or set-group-ID.
@@ -200,16 +186,14 @@ internal sealed partial class FuseOperations
         return error == FsError.None && item.OfflineBlocks != 0UL && !MayRecall(request.Header.Pid, ino);
     }
 
-    // Whether I/O bypasses the page cache. In cluster mode SharedWrites handles the writes that do not.
-    private bool IsDirect(uint fileFlags) => _options.IsShared || FuseReadIn.IsDirect(fileFlags);
+    private bool IsDirectWrite(uint fileFlags) => _kernelCaches.AreWritesDirect || FuseReadIn.IsDirect(fileFlags);
 
     // Writeback must not wait for a recall, because any close(2) of the file waits for this reply.
     private async ValueTask<FsError> WriteBackAsync(
         ulong ino, ulong offset, Memory<byte> bytes, CancellationToken interrupted)
     {
         _caches.OnWriteBack(ino);
-        if (_pages is not null)
-            bytes = bytes[..await _pages.CountWithinAsync(ino, offset, bytes.Length)];
+        bytes = bytes[..await _kernelCaches.CountWritebackAsync(ino, offset, bytes.Length)];
         if (bytes.IsEmpty)
             return FsError.None;
         var flags = _mtimeGuard.AreOlder(ino) ? WriteFlags.KeepsTime : WriteFlags.None;
@@ -239,7 +223,7 @@ internal sealed partial class FuseOperations
             return;
         }
 
-        _pages?.Files.FindOpen(request.Header.Node)?.Buffered?.ForgetSupplied();
+        _kernelCaches.OnPagesDiscarded(request.Header.Node);
         bool keepsSize = (wanted.Mode & KeepSize) != 0;
         var error = (wanted.Mode & ~KeepSize) switch
         {
@@ -253,8 +237,8 @@ internal sealed partial class FuseOperations
         // As after writeback, the kernel's own invalidation of st_blocks can lose a race with a GETATTR.
         _caches.DropAttributes(request.Header.Node);
         request.Reply(error);
-        if (_notices is not null && request.Errno == 0 && !keepsSize)
-            await _notices.OnExtendedAsync(request.Header.Node, wanted.Offset + wanted.Length);
+        if (request.Errno == 0 && !keepsSize)
+            await _kernelCaches.ReportExtensionAsync(request.Header.Node, wanted.Offset + wanted.Length);
     }
 
     // Deferred mmap writeback is applied first, as for any write.
@@ -327,12 +311,10 @@ internal sealed partial class FuseOperations
         var error = await _deferred.DrainAsync(ino, isAlone: true, request.Interrupted);
         if (error == FsError.None)
             error = _deferred.TakeLoss(ino);
-
-        // Taking the lock makes another node that changed the file commit first.
-        if (error == FsError.None && _options.IsShared
-            && await _fs.GetAttributesAsync(ino, request.Interrupted) is (not FsError.NotFound and var unseen, _))
+        if (error == FsError.None)
         {
-            error = unseen;
+            var (unseen, _) = await _kernelCaches.SyncOtherNodesAsync(ino, request.Interrupted);
+            error = unseen == FsError.NotFound ? FsError.None : unseen;
         }
 
         if (error != FsError.None)

@@ -19,14 +19,14 @@ internal sealed partial class FuseOperations
     {
         ulong directory = request.Header.Node;
         var name = request.Name;
-        if (name.Length <= 2 && IsDots(name.Span))
+        if (name.Length <= 2 && FuseWire.IsDots(name.Span))
         {
             await LookupDotsAsync(request, directory, name.Length);
             return;
         }
 
         var (error, ino, item, _) = await _fs.FindNameAsync(directory, name, isOpening: true, request.Interrupted);
-        if (error == FsError.None && _options.IsShared && !_fs.IsKnownToLackPreallocation(ino, item))
+        if (error == FsError.None && !_kernelCaches.MayWaitToIntroduce && !_fs.IsKnownToLackPreallocation(ino, item))
         {
             // Load the extents while the inode is not in use; see FoundEntryOfAsync.
             _fs.Close(ino, hasNoLinks: false);
@@ -37,7 +37,8 @@ internal sealed partial class FuseOperations
         if (error == FsError.NotFound && !_fs.IsIsolated)
         {
             // Node ID 0 lets the kernel cache a negative dentry.
-            request.Reply(new FuseEntryOut { EntryValidSec = GrantDentry(request, name.Span, 0, default) });
+            ulong validSec = _kernelCaches.GrantDentry(request, name.Span, 0, default);
+            request.Reply(new FuseEntryOut { EntryValidSec = validSec });
             return;
         }
 
@@ -70,15 +71,16 @@ internal sealed partial class FuseOperations
         request.Reply(entry);
     }
 
-    // A lock handoff waits until the kernel knows each inode in use, so a reply that introduces one must not wait for a
-    // lock. If counting the preallocation might, it is left to the GETATTR that follows expired attributes.
+    // If counting the preallocation might wait for a lock and must not, it is left to the GETATTR that follows expired
+    // attributes.
     private async ValueTask<FuseEntryOut> FoundEntryOfAsync(
         FuseRequest request, ReadOnlyMemory<byte> name, ulong ino, InodeItem item)
     {
-        if (!_options.IsShared)
+        bool mayWait = _kernelCaches.MayWaitToIntroduce;
+        if (mayWait)
             item = await WithPreallocationAsync(ino, item, request.Interrupted);
         var entry = EntryOf(request, name.Span, ino, item);
-        if (_options.IsShared && !_fs.IsKnownToLackPreallocation(ino, item))
+        if (!mayWait && !_fs.IsKnownToLackPreallocation(ino, item))
             entry.AttrValidSec = 0;
         return entry;
     }
@@ -90,8 +92,6 @@ internal sealed partial class FuseOperations
         var (error, link) = await _fs.GetParentAsync(directory, request.Interrupted);
         return (error, link.Directory);
     }
-
-    private static bool IsDots(ReadOnlySpan<byte> name) => name.SequenceEqual("."u8) || name.SequenceEqual(".."u8);
 
     private void Forget(FuseRequest request)
     {
@@ -113,8 +113,7 @@ internal sealed partial class FuseOperations
     {
         if (ino != FormatConstants.RootIno)
             _fs.Close(ino, hasNoLinks: false, (int)lookups);
-        _names?.OnForget(ino);
-        _listings?.OnForget(ino, _fs);
+        _kernelCaches.OnForget(ino);
     }
 
     private ValueTask MkNodAsync(FuseRequest request)
@@ -146,25 +145,23 @@ internal sealed partial class FuseOperations
         }
 
         uint mode = (wanted.Mode & FileMode.PermissionMask) | FileMode.Regular;
-        var access = _pages is null ? default : AccessOf(request);
+        var access = _kernelCaches.AccessOf(request);
         do
         {
-            ulong grantCount = _notices is null ? 0 : _fs.GrantCount;
+            ulong grantCount = _fs.GrantCount;
             await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
             if (request.Errno != 0)
                 continue;
-            _pages?.Files.Open(request.EntryNode, access).IsLinkable = isUnnamed;
-            _notices?.OnCreated(request.EntryNode, grantCount);
+            _kernelCaches.OnCreated(request.EntryNode, access, isUnnamed, grantCount);
             AddOpenOut(request, access);
         }
-        while (_pages is not null && request.Errno == ErrnoMap.Exists && (wanted.Flags & FuseCreateIn.Exclusive) == 0
-            && !await TryOpenExistingAsync(request, _pages, access));
+        while (request.Errno == ErrnoMap.Exists && (wanted.Flags & FuseCreateIn.Exclusive) == 0
+            && _kernelCaches.HasCreateRaces && !await TryOpenExistingAsync(request, access));
     }
 
     // Another node created the name after the kernel's lookup. After ESTALE the kernel would retry only once, and could
     // lose the race again. Returns false if the name has been removed again.
-    private async ValueTask<bool> TryOpenExistingAsync(
-        FuseRequest request, PageCacheCoherence pages, SharedAccess access)
+    private async ValueTask<bool> TryOpenExistingAsync(FuseRequest request, SharedAccess access)
     {
         var (error, ino, item, _) =
             await _fs.FindNameAsync(request.Header.Node, request.Name, isOpening: true, request.Interrupted);
@@ -182,10 +179,8 @@ internal sealed partial class FuseOperations
         if (error == FsError.None && truncates)
             error = await RemoveCapabilityAsync(ino, item);
         if (error == FsError.None)
-            error = await pages.OpenAsync(ino, access, request.Interrupted);
-
-        // The kernel takes the size from this reply even if an invalidation crosses it.
-        pages.Sizes.MarkStale(ino);
+            error = await _kernelCaches.OpenExistingAsync(ino, access, request.Interrupted);
+        _kernelCaches.MarkSizeStale(ino);
         ReplyEntry(request, error, ino, item);
         if (error == FsError.None)
             AddOpenOut(request, access);
@@ -223,7 +218,7 @@ internal sealed partial class FuseOperations
     {
         int entryBytes = request.ReplyBytes;
         int bytes = entryBytes + System.Runtime.CompilerServices.Unsafe.SizeOf<FuseOpenOut>();
-        var opened = _pages is null ? default : SharedFile(access);
+        var opened = _kernelCaches.NewOpenFile(access);
         System.Runtime.InteropServices.MemoryMarshal.Write(request.GetBuffer(bytes).Span[entryBytes..bytes], opened);
         request.ReplyBuffered(bytes);
     }
@@ -245,19 +240,17 @@ internal sealed partial class FuseOperations
     private async ValueTask LinkAsync(FuseRequest request)
     {
         ulong ino = request.Arguments<ulong>();
-
-        // The kernel allows linking a file with nlink 0 only for O_TMPFILE, but does not know of other nodes' unlinks.
-        var file = _pages?.Files.FindOpen(ino);
+        bool isLinkable = _kernelCaches.IsLinkable(ino);
         var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
         if (error == FsError.None)
         {
-            bool isUnnamed = item.Nlink == 0U && (_pages is null || file is { IsLinkable: true });
+            bool isUnnamed = item.Nlink == 0U && isLinkable;
             (error, item) = await _fs.LinkAsync(ino, request.Header.Node, request.Name, isUnnamed, request.Interrupted);
         }
 
         if (error == FsError.None)
         {
-            file?.IsLinkable = false;
+            _kernelCaches.OnLinked(ino);
             _fs.Open(ino);
             item = await WithPreallocationAsync(ino, item, request.Interrupted);
         }
@@ -270,7 +263,7 @@ internal sealed partial class FuseOperations
         var error = await _fs.UnlinkAsync(
             request.Header.Node, request.Name, request.Header.Opcode == FuseOpcode.RmDir, request.Interrupted);
         if (error == FsError.None)
-            OnUnlinked(request);
+            _kernelCaches.OnUnlinked(request);
         request.Reply(error);
     }
 
@@ -288,21 +281,13 @@ internal sealed partial class FuseOperations
             _ => FsError.Invalid,
         };
         if (error == FsError.None)
-            OnRenamed(request, to, flags == RenameExchange);
+            _kernelCaches.OnRenamed(request, to, flags == RenameExchange);
         request.Reply(error);
-        if (_notices is null || error != FsError.None)
+        if (error != FsError.None)
             return;
-        await ReportMoveAsync(_notices, to, request.SecondName);
+        await _kernelCaches.ReportMoveAsync(to, request.SecondName);
         if (flags == RenameExchange)
-            await ReportMoveAsync(_notices, from, request.Name);
-    }
-
-    // The kernel resolves ".." and getcwd(3) from its dentries alone.
-    private async ValueTask ReportMoveAsync(KernelNotices notices, ulong directory, ReadOnlyMemory<byte> name)
-    {
-        var (error, ino, item, _) = await _fs.FindNameAsync(directory, name, isOpening: false, default);
-        if (error == FsError.None && InodeAccess.IsDirectory(item))
-            await notices.OnMovedAsync(ino);
+            await _kernelCaches.ReportMoveAsync(from, request.Name);
     }
 
     private async ValueTask ReadLinkAsync(FuseRequest request)

@@ -4,8 +4,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Coherence;
-using ScoutFs.Driver.Fuse.Dentries;
-using ScoutFs.Driver.Fuse.Locks;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Transport;
@@ -22,31 +20,19 @@ namespace ScoutFs.Driver.Fuse.Operations;
 /// kernel's FORGET, whether or not a process has it open. OPEN is therefore unnecessary: if the kernel supports that,
 /// the first one fails with ENOSYS, and open and close cost no further requests.</para>
 /// <para>The kernel checks permissions, sticky bits and ACLs itself (default_permissions, POSIX_ACL).</para>
-/// <para>In standalone mode the kernel's caches stay valid, because all changes go through this mount. In cluster mode
-/// they are valid while the node holds their cluster locks (<see cref="AttributeInvalidator"/>,
-/// <see cref="PageCacheCoherence"/>, <see cref="DirectoryGate"/>).</para>
+/// <para><see cref="IKernelCaches"/> has all that differs between a standalone mount and a cluster mount.</para>
 /// <para>Any number of requests may run concurrently. A request that finds everything in memory completes
 /// synchronously.</para>
 /// </remarks>
 internal sealed partial class FuseOperations
 {
-    // In cluster mode, bounds the effect of a missed invalidation, and the wait for one that is blocked.
-    private const int SharedValidSec = 10;
-
     private readonly FileSystem _fs;
     private readonly FuseOptions _options;
     private readonly DurableRequests _durable;
-    private readonly FuseNotifier _notifier;
+    private readonly IKernelCaches _kernelCaches;
     private readonly FuseFileCaches _caches;
     private readonly DeferredWriteback _deferred;
     private readonly MtimeGuard _mtimeGuard;
-    private readonly PageCacheCoherence? _pages;
-    private readonly WritablePages? _writablePages;
-    private readonly PinnedBuffers? _pinnedBuffers;
-    private readonly KernelNames? _names;
-    private readonly KernelNotices? _notices;
-    private readonly SharedWrites? _writes;
-    private readonly FuseFileLocks? _fileLocks;
     private volatile RecallRules _recalls;
     private FuseKernel _kernel;
     private FuseFlags _flags;
@@ -55,7 +41,6 @@ internal sealed partial class FuseOperations
     private ulong _operations;
     private ulong _readBytes;
     private ulong _writtenBytes;
-    private ulong _openCount;
 
     /// <summary>Creates the operations of a mount.</summary>
     /// <param name="fs">The filesystem.</param>
@@ -72,35 +57,13 @@ internal sealed partial class FuseOperations
         _options = options;
         _durable = new DurableRequests(fs, options);
         _recalls = options.Recalls;
-        _notifier = notifier;
         _callerFiles = new CallerFiles(device);
         var files = new SelfMountFiles(fs, options.MountPoint, device);
-        if (options.IsShared)
-        {
-            _writablePages = new WritablePages(notifier.Device);
-            _pinnedBuffers = new PinnedBuffers(_callerFiles);
-            _pages = new PageCacheCoherence(fs, notifier, files, _writablePages);
-            _names = new KernelNames(fs);
-
-            // Without kernel stacks, a caller that has locked a directory may have to wait for a dentry's timeout.
-            int leaseSec = CallerStack.IsAvailable ? SharedValidSec : 1;
-            _leases = new DentryLeases(time, options.CacheDelayMs, leaseSec);
-            _gate = new DirectoryGate(_leases, new DentryHost(fs, notifier), time);
-            _listings = new CachedListings();
-            fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names, _leases, _listings));
-            var fileLocks = options.HasClusterFileLocks ? fs.FileLocks : null;
-            _notices = new KernelNotices(fs, _pages, files)
-            {
-                LockOwners = fileLocks is null ? null : new LockOwners(fileLocks),
-            };
-            if (fileLocks is not null)
-                _fileLocks = new FuseFileLocks(fileLocks, Deadline, new SingleWriterClaims(fs, fs.Shares!), _notices);
-            _writes = new SharedWrites(fs, _pages, _notices);
-            fs.Notices?.SetRecipient(_notices.ReceiveAsync);
-        }
-
+        _kernelCaches = options.IsShared
+            ? new ClusterKernelCaches(fs, options, notifier, files, _callerFiles, Deadline, time)
+            : new StandaloneKernelCaches(fs, notifier);
         _deferred = new DeferredWriteback(fs, files, _pendingWrites);
-        _caches = new FuseFileCaches(fs, files, _deferred, notifier) { Pages = _pages, Leases = _leases };
+        _caches = new FuseFileCaches(fs, files, _deferred, notifier, _kernelCaches);
         _mtimeGuard = new MtimeGuard(files);
         AtimeRefresher = new AtimeRefresher(fs, files);
         _archive = new ArchiveInterface(fs, _caches);
@@ -168,8 +131,7 @@ internal sealed partial class FuseOperations
     {
         if (Interlocked.Increment(ref _operations) % CpuLatencyRequest.Stride == 0)
             Processors?.OnRequests();
-        if (_cachesUnderLocks)
-            request.ReceivedMs = _leases!.NowMs;
+        _kernelCaches.OnReceived(request);
         switch (request.Header.Opcode)
         {
             case FuseOpcode.Lookup:
@@ -226,23 +188,15 @@ internal sealed partial class FuseOperations
                 return IoctlAsync(request);
             case FuseOpcode.StatFs:
                 return StatFsAsync(request);
-            case FuseOpcode.Open when _pages is not null:
-                return OpenSharedAsync(request, _pages);
-            case FuseOpcode.Open:
-                Open(request, FuseFlags.NoOpenSupport);
+            case FuseOpcode.Open when (_flags & FuseFlags.NoOpenSupport) == 0:
+                return _kernelCaches.OpenAsync(request);
+            case FuseOpcode.OpenDir when (_flags & FuseFlags.NoOpenDirSupport) == 0:
+                request.Reply(new FuseOpenOut { OpenFlags = _kernelCaches.DirectoryOpenFlags });
                 return default;
-            case FuseOpcode.OpenDir:
-                Open(request, FuseFlags.NoOpenDirSupport);
-                return default;
-            case FuseOpcode.SetLock or FuseOpcode.SetLockWait when _fileLocks is not null:
-                return _fileLocks.SetAsync(request);
-            case FuseOpcode.GetLock when _fileLocks is not null:
-                return _fileLocks.TestAsync(request);
-            case FuseOpcode.Flush when _fileLocks is not null:
-                return _fileLocks.FlushAsync(request);
+            case FuseOpcode.SetLock or FuseOpcode.SetLockWait or FuseOpcode.GetLock or FuseOpcode.Flush:
+                return _kernelCaches.HandleFileLockAsync(request);
             case FuseOpcode.Release:
-                _fileLocks?.OnRelease(request);
-                _pages?.Files.Close(request.Header.Node, request.Arguments<SharedAccess>());
+                _kernelCaches.OnRelease(request);
                 request.Reply(FsError.None);
                 return default;
             case FuseOpcode.ReleaseDir or FuseOpcode.Destroy:
@@ -255,7 +209,7 @@ internal sealed partial class FuseOperations
                 Init(request);
                 return default;
             default:
-                // This includes FLUSH, which only file locks need. After ENOSYS the kernel does not send it again.
+                // This includes an unnecessary OPEN or OPENDIR. After ENOSYS the kernel does not send it again.
                 request.Fail(ErrnoMap.NotImplemented);
                 return default;
         }
@@ -296,27 +250,8 @@ internal sealed partial class FuseOperations
             | FuseFlags.InitExt | FuseFlags.DirectIoAllowMmap;
         if (_options.HasAcl)
             wanted |= FuseFlags.PosixAcl;
-        if (_fileLocks is not null)
-            wanted |= FuseFlags.PosixLocks | FuseFlags.FlockLocks;
-
         _kernel = FuseKernel.Of(offer, (uint)_options.MaxProtocolMinor);
-
-        // Cluster mode needs OPEN, whose reply decides whether read(2) uses the page cache.
-        if (_options.IsShared)
-        {
-            _cachesUnderLocks = _options.CachesUnderLocks;
-            _pages!.IsIgnoredByDirectIo = !_kernel.MapsDirectFiles;
-            wanted &= ~FuseFlags.NoOpenSupport;
-            if (!_cachesUnderLocks)
-            {
-                wanted &= ~(FuseFlags.NoOpenDirSupport | FuseFlags.CacheSymlinks | FuseFlags.DoReadDirPlus
-                    | FuseFlags.ReadDirPlusAuto);
-            }
-
-            if (!_options.HasSharedMappings)
-                wanted &= ~FuseFlags.DirectIoAllowMmap;
-        }
-
+        wanted = _kernelCaches.Negotiate(_kernel, wanted);
         if (OffersIoUring)
             wanted |= FuseFlags.OverIoUring;
         int timeoutSec = (_kernel.Flags & FuseFlags.RequestTimeout) != 0
@@ -343,72 +278,6 @@ internal sealed partial class FuseOperations
             MaxPages = FuseWire.MaxTransferBytes / FormatConstants.SmallBlockBytes,
         });
     }
-
-    private void Open(FuseRequest request, FuseFlags unneeded)
-    {
-        const uint cacheDirectory = 1 << 3;
-        if ((_flags & unneeded) != 0)
-            request.Fail(ErrnoMap.NotImplemented);
-        else if (_options.IsShared)
-            request.Reply(new FuseOpenOut { OpenFlags = FuseOpenOut.DirectIo });
-        else
-            request.Reply(new FuseOpenOut { OpenFlags = FuseOpenOut.KeepCache | cacheDirectory });
-    }
-
-    private async ValueTask OpenSharedAsync(FuseRequest request, PageCacheCoherence pages)
-    {
-        var access = AccessOf(request);
-        if ((access & ~SharedAccess.UsesPageCache) == SharedAccess.Reads && ShouldUsePageCache(request, pages))
-            access |= SharedAccess.UsesPageCache | SharedAccess.IsQuiet;
-        var error = await pages.OpenAsync(request.Header.Node, access, request.Interrupted);
-        if (error == FsError.None)
-            request.Reply(SharedFile(access));
-        else
-            request.Reply(error);
-    }
-
-    // The choice lasts until the file is closed, and cached pages slow down each handoff of the lock. So they are for
-    // files that are unlikely to change. A read of an offline file must wait only for its own range.
-    private bool ShouldUsePageCache(FuseRequest request, PageCacheCoherence pages)
-    {
-        ulong ino = request.Header.Node;
-        return _cachesUnderLocks && _options.HasSharedMappings
-            && !FuseReadIn.IsDirect(request.Arguments<uint>())
-            && _leases!.IsQuiet(ino, request.ReceivedMs)
-            && pages.Files.FindOpen(ino) is not { MayBeOpenForWriting: true }
-            && _fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks == 0UL
-            && (_fs.WriteGrantOf(ino) != 0
-                || Math.Abs((double)_fs.Now.Sec.Value - item.Ctime.Sec.Value) * 1000 >= _options.CacheDelayMs);
-    }
-
-    // Only an O_RDWR file can be mapped writable. The arguments of every opening request begin with the flags.
-    private SharedAccess AccessOf(FuseRequest request) => (request.Arguments<uint>() & FuseCreateIn.AccessMode) switch
-    {
-        _ when _caches.IsOwn(request.Header.Pid) => SharedAccess.None,
-        FuseCreateIn.WriteOnly => SharedAccess.None,
-        _ when !_options.HasSharedMappings => SharedAccess.Reads,
-        FuseNative.ReadWrite => SharedAccess.Reads | SharedAccess.ChangesPages | RequiredCachingOf(request),
-        _ => SharedAccess.Reads | RequiredCachingOf(request),
-    };
-
-    // Direct I/O is not an option if the kernel could not map the file, or if the daemon could not protect a read into
-    // a mapping. Appends stay direct, because the kernel would split them and store them in pages at a stale size.
-    private SharedAccess RequiredCachingOf(FuseRequest request) =>
-        (request.Arguments<uint>() & FuseReadIn.Append) == 0 && !FuseReadIn.IsDirect(request.Arguments<uint>())
-        && !(_kernel.MapsDirectFiles && _pinnedBuffers!.CanReach(request.Header.Pid))
-            ? SharedAccess.UsesPageCache
-            : SharedAccess.None;
-
-    // KeepCache: invalidating at open would block on pages that wait for a recall, and so keep the agent from opening
-    // the file to stage it.
-    private FuseOpenOut SharedFile(SharedAccess access) => new()
-    {
-        Handle = NewHandle(access),
-        OpenFlags = FuseOpenOut.KeepCache | ((access & SharedAccess.UsesPageCache) == 0 ? FuseOpenOut.DirectIo : 0),
-    };
-
-    // File locks tell open files apart by their handles.
-    private ulong NewHandle(SharedAccess access) => (Interlocked.Increment(ref _openCount) << 8) | (ulong)access;
 
     private void OnInterrupt(FuseRequest request)
     {

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Coherence;
-using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Volume.Format;
@@ -46,6 +45,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     private readonly SelfMountFiles _files;
     private readonly DeferredWriteback _deferred;
     private readonly FuseNotifier _notifier;
+    private readonly IKernelCaches _kernelCaches;
 
     // By inode: invalidations of rejected writes that are in progress, or have completed since an agent last asked.
     private readonly Dictionary<ulong, Task> _refusals = [];
@@ -54,19 +54,19 @@ internal sealed class FuseFileCaches : IPageCacheControl
     private readonly Dictionary<ulong, long> _writtenBack = [];
 
     /// <summary>Creates the cache control of a mount.</summary>
-    public FuseFileCaches(FileSystem fs, SelfMountFiles files, DeferredWriteback deferred, FuseNotifier notifier)
+    public FuseFileCaches(
+        FileSystem fs,
+        SelfMountFiles files,
+        DeferredWriteback deferred,
+        FuseNotifier notifier,
+        IKernelCaches kernelCaches)
     {
         _fs = fs;
         _files = files;
         _deferred = deferred;
         _notifier = notifier;
+        _kernelCaches = kernelCaches;
     }
-
-    /// <summary>Tracks cached pages under cluster locks; null in standalone mode.</summary>
-    public PageCacheCoherence? Pages { get; init; }
-
-    /// <summary>Tracks cached dentries under cluster locks; null in standalone mode.</summary>
-    public DentryLeases? Leases { get; init; }
 
     /// <inheritdoc/>
     public void DropAttributes(ulong ino) => _ = _notifier.DropAttributes(ino);
@@ -74,8 +74,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     /// <inheritdoc/>
     public async Task DropNameAsync(ulong directory, byte[] name)
     {
-        // The name changed without the kernel's knowledge, as if on another node.
-        Leases?.OnLockLost([directory]);
+        _kernelCaches.OnDirectoryChanged(directory);
 
         // A directory that the kernel does not know has nothing cached.
         if (!_notifier.DropAttributes(directory))
@@ -137,7 +136,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
         _ = await RunHeldAsync(ino, new WriteExclusion(async () =>
         {
             await DrainDeferredAsync(ino);
-            isSuperfluous = await (Pages is null ? step() : Pages.ReleaseAsync(ino, step))
+            isSuperfluous = await _kernelCaches.ReleaseDataAsync(ino, step)
                 && !WasWrittenBackSince(ino, Environment.TickCount64 - ActiveMappingMs);
 
             // A release changes st_blocks: preallocated blocks do not count until they are offline.
@@ -250,8 +249,8 @@ internal sealed class FuseFileCaches : IPageCacheControl
 
     private Task ReadAgainAsync(ulong ino, ulong offset, ulong length)
     {
-        if (Pages is { IsIgnoredByDirectIo: true })
-            return Pages.DropRangeAsync(ino, offset, length, default).AsTask();
+        if (_kernelCaches.TryDropPagesAsync(ino, offset, length) is { } dropped)
+            return dropped;
         var (from, bytes) = RangeOf(offset, length);
         return _files.UseAsync(
             ino,
@@ -265,7 +264,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
         ulong before = await SizeOfAsync(ino);
         await step();
         if (await SizeOfAsync(ino) is var after && after > before && _notifier.DropAttributes(ino))
-            await (Pages?.Sizes.RaiseAsync(ino, after) ?? _notifier.RaiseSizeAsync(ino, after));
+            await _kernelCaches.RaiseSizeAsync(ino, after);
     }
 
     private async ValueTask<ulong> SizeOfAsync(ulong ino) =>

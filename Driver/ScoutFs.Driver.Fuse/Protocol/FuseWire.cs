@@ -1,3 +1,4 @@
+using System;
 using System.Runtime.InteropServices;
 
 namespace ScoutFs.Driver.Fuse.Protocol;
@@ -564,6 +565,9 @@ internal static class FuseWire
 
     /// <summary>Bytes before the payload of a WRITE: the header and <see cref="FuseWriteIn"/>.</summary>
     public const int WriteHeadBytes = 80;
+
+    /// <summary>Whether a name is "." or "..", which the kernel looks up only to resolve file handles.</summary>
+    public static bool IsDots(ReadOnlySpan<byte> name) => name.SequenceEqual("."u8) || name.SequenceEqual(".."u8);
 
     /// <summary>Size of a request's fixed arguments, which names and data follow.</summary>
     /// <param name="opcode">The request's opcode.</param>

@@ -21,7 +21,7 @@ public sealed class CSharpRulesTests
         ["ScoutFs.Testing.Defects.DefectCatalogue"] = 1600,
 
         // These must be split before they grow.
-        ["ScoutFs.Driver.Fuse.Operations.FuseOperations"] = 1950,
+        ["ScoutFs.Driver.Fuse.Operations.FuseOperations"] = 1750,
         ["ScoutFs.Devices.RawBlockDevice"] = 1100,
         ["ScoutFs.Volume.Btrees.BtreeWriter"] = 1000,
     };

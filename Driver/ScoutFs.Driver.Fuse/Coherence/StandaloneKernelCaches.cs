@@ -1,0 +1,200 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.Fuse.Coherence;
+
+/// <summary>The kernel's caches of a standalone mount. They stay valid, because all changes go through this mount.
+/// </summary>
+/// <param name="fs">The filesystem.</param>
+/// <param name="notifier">Sends notifications to the kernel.</param>
+internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifier) : IKernelCaches
+{
+    private const ulong ValidSec = 3600;
+    private const uint CacheDirectory = 1 << 3;
+
+    /// <inheritdoc/>
+    public bool MayWaitToIntroduce => true;
+
+    /// <inheritdoc/>
+    public bool HasCreateRaces => false;
+
+    /// <inheritdoc/>
+    public bool AreWritesDirect => false;
+
+    /// <inheritdoc/>
+    public uint DirectoryOpenFlags => FuseOpenOut.KeepCache | CacheDirectory;
+
+    /// <inheritdoc/>
+    public FuseFlags Negotiate(FuseKernel kernel, FuseFlags wanted) => wanted;
+
+    /// <inheritdoc/>
+    public void OnReceived(FuseRequest request)
+    {
+    }
+
+    /// <inheritdoc/>
+    public void OnForget(ulong ino)
+    {
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> AdmitGetAttrAsync(FuseRequest request) => new(FsError.None);
+
+    /// <inheritdoc/>
+    public ValueTask CorrectSizeAsync(FuseRequest request) => default;
+
+    /// <inheritdoc/>
+    public ValueTask SettleSizeAsync(ulong ino, CancellationToken interrupted) => default;
+
+    /// <inheritdoc/>
+    public Task RaiseSizeAsync(ulong ino, ulong sizeBytes) => notifier.RaiseSizeAsync(ino, sizeBytes);
+
+    /// <inheritdoc/>
+    public void MarkSizeStale(ulong ino)
+    {
+    }
+
+    /// <inheritdoc/>
+    public bool MayHideMappedData(in InodeItem item) => item.Size != 0UL && item.OnlineBlocks == 0UL
+        && item.OfflineBlocks == 0UL && InodeAccess.IsRegular(item);
+
+    /// <inheritdoc/>
+    public ulong AttributesValidSec(FuseRequest request, ulong ino, in InodeItem item) =>
+        MayHideMappedData(item) ? 0 : ValidSec;
+
+    /// <inheritdoc/>
+    public ulong GrantDentry(FuseRequest request, ReadOnlySpan<byte> name, ulong ino, in InodeItem item) => ValidSec;
+
+    /// <inheritdoc/>
+    public void OnDentryDiscarded(FuseRequest request)
+    {
+    }
+
+    /// <inheritdoc/>
+    public void OnUnlinked(FuseRequest request)
+    {
+    }
+
+    /// <inheritdoc/>
+    public void OnRenamed(FuseRequest request, ulong to, bool isExchange)
+    {
+    }
+
+    /// <inheritdoc/>
+    public ValueTask ReportMoveAsync(ulong directory, ReadOnlyMemory<byte> name) => default;
+
+    /// <inheritdoc/>
+    public void OnDirectoryChanged(ulong directory)
+    {
+    }
+
+    /// <inheritdoc/>
+    public bool IsLinkable(ulong ino) => true;
+
+    /// <inheritdoc/>
+    public void OnLinked(ulong ino)
+    {
+    }
+
+    /// <inheritdoc/>
+    public Task BeginListingAsync(ulong directory, bool isStart) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task EndListingAsync(ulong directory) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public ValueTask OpenAsync(FuseRequest request)
+    {
+        request.Reply(new FuseOpenOut { OpenFlags = FuseOpenOut.KeepCache | CacheDirectory });
+        return default;
+    }
+
+    /// <inheritdoc/>
+    public SharedAccess AccessOf(FuseRequest request) => SharedAccess.None;
+
+    /// <inheritdoc/>
+    public void OnCreated(ulong ino, SharedAccess access, bool isUnnamed, ulong grantCount)
+    {
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> OpenExistingAsync(ulong ino, SharedAccess access, CancellationToken interrupted) =>
+        new(FsError.None);
+
+    /// <inheritdoc/>
+    public FuseOpenOut NewOpenFile(SharedAccess access) => default;
+
+    /// <inheritdoc/>
+    public void OnRelease(FuseRequest request)
+    {
+    }
+
+    /// <inheritdoc/>
+    public ValueTask HandleFileLockAsync(FuseRequest request)
+    {
+        request.Fail(ErrnoMap.NotImplemented);
+        return default;
+    }
+
+    /// <inheritdoc/>
+    public bool IsDirect(in FuseReadIn read) => FuseReadIn.IsDirect(read.FileFlags);
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> BeginDirectReadAsync(FuseRequest request, in FuseReadIn read) => new(FsError.None);
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> EndDirectReadAsync(FuseRequest request, Memory<byte> target, int readBytes) =>
+        new(FsError.None);
+
+    /// <inheritdoc/>
+    public ValueTask<(FsError Error, int Read)> ReadPagesAsync(
+        FuseRequest request, Memory<byte> target, bool waitsForStaging, bool isAccess)
+    {
+        var (ino, offset) = (request.Header.Node, request.Arguments<FuseReadIn>().Offset);
+        return fs.ReadAsync(
+            ino, offset, target, waitsForStaging, request.Interrupted, isAccess, isPaging: true, request.Pinned);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        var bytes = request.Payload[..(int)wanted.Length];
+        bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
+        return fs.WriteAsync(
+            request.Header.Node, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted);
+    }
+
+    /// <inheritdoc/>
+    public OpenFileState? BeginWriteback(ulong ino) => null;
+
+    /// <inheritdoc/>
+    public ValueTask<int> CountWritebackAsync(ulong ino, ulong offset, int bytes) => new(bytes);
+
+    /// <inheritdoc/>
+    public void OnPagesDiscarded(ulong ino)
+    {
+    }
+
+    /// <inheritdoc/>
+    public Task? TryDropPagesAsync(ulong ino, ulong offset, ulong length) => null;
+
+    /// <inheritdoc/>
+    public ValueTask<bool> ReleaseDataAsync(ulong ino, Func<ValueTask<bool>> step) => step();
+
+    /// <inheritdoc/>
+    public ValueTask ReportExtensionAsync(ulong ino, ulong sizeBytes) => default;
+
+    /// <inheritdoc/>
+    public ValueTask ReportTruncationAsync(ulong ino, ulong sizeBytes) => default;
+
+    /// <inheritdoc/>
+    public ValueTask<(FsError Error, InodeItem Item)> SyncOtherNodesAsync(ulong ino, CancellationToken interrupted) =>
+        default;
+}
