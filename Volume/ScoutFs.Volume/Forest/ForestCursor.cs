@@ -25,10 +25,8 @@ public sealed class ForestCursor : IDisposable
     private readonly BlockCache _cache;
     private readonly IReadOnlyList<ForestSource> _sources;
     private readonly BtreeCursor[] _cursors;
-    private readonly ItemKey[] _keys;
-    private readonly int[] _heap;
     private readonly byte[] _totals = new byte[16];
-    private int _heapCount;
+    private SourceHeap _heap;
 
     // _toMove[0.._toMoveCount-1] holds the sources that still need positioning. They are processed from the end.
     private readonly int[] _toMove;
@@ -52,8 +50,7 @@ public sealed class ForestCursor : IDisposable
         _cache = cache;
         _sources = roots.Sources;
         _cursors = new BtreeCursor[_sources.Count];
-        _keys = new ItemKey[_sources.Count];
-        _heap = new int[_sources.Count];
+        _heap = new SourceHeap(_sources.Count);
         _toMove = new int[_sources.Count];
         for (int i = 0; i < _cursors.Length; i++)
         {
@@ -69,7 +66,7 @@ public sealed class ForestCursor : IDisposable
     public FsError Error { get; private set; }
 
     /// <summary>Key of the current item; valid after Found until the next call.</summary>
-    public ref readonly ItemKey Key => ref _keys[_winner];
+    public ref readonly ItemKey Key => ref _heap.KeyOf(_winner);
 
     /// <summary>Seq of the winning version; for totals the greatest seq of all versions.</summary>
     public ulong Seq => _winnerSeq;
@@ -90,7 +87,7 @@ public sealed class ForestCursor : IDisposable
         _seekKey = start;
         _end = end;
         _isSeeking = true;
-        _heapCount = 0;
+        _heap.Clear();
         _toMoveCount = _sources.Count;
         for (int i = 0; i < _toMoveCount; i++)
             _toMove[i] = i;
@@ -107,7 +104,7 @@ public sealed class ForestCursor : IDisposable
             if (status != BtreeStatus.Found)
                 return status;
             _isSeeking = false;
-            if (_heapCount == 0 || _keys[_heap[0]] > _end)
+            if (_heap.IsEmpty || _heap.FirstKey > _end)
                 return BtreeStatus.End;
             if (!TakeVersions(out bool isLive))
                 return BtreeStatus.Corrupt;
@@ -195,10 +192,7 @@ public sealed class ForestCursor : IDisposable
 
             _toMoveCount--;
             if (status == BtreeStatus.Found)
-            {
-                _keys[source] = _cursors[source].Key;
-                Push(source);
-            }
+                _heap.Push(source, _cursors[source].Key);
         }
 
         return BtreeStatus.Found;
@@ -238,15 +232,14 @@ public sealed class ForestCursor : IDisposable
     {
         isLive = false;
         _toMoveCount = 0;
-        int first = _heap[0];
-        var key = _keys[first];
+        var key = _heap.FirstKey;
         _isTotal = key.Zone == KeyZone.XattrTotal;
-        _winner = first;
+        _winner = _heap.First;
         _winnerSeq = 0;
         var sum = default(TotalsSum);
-        while (_heapCount > 0 && _keys[_heap[0]] == key)
+        while (!_heap.IsEmpty && _heap.FirstKey == key)
         {
-            int source = Pop();
+            int source = _heap.Pop();
             ref readonly var item = ref _cursors[source].Item;
             if (_toMoveCount == 0 || item.Seq > _winnerSeq)
             {
@@ -286,50 +279,5 @@ public sealed class ForestCursor : IDisposable
         }
 
         return true;
-    }
-
-    private void Push(int source)
-    {
-        int child = _heapCount++;
-        while (child > 0)
-        {
-            int parent = (child - 1) / 2;
-            if (!IsBefore(source, _heap[parent]))
-                break;
-            _heap[child] = _heap[parent];
-            child = parent;
-        }
-
-        _heap[child] = source;
-    }
-
-    private int Pop()
-    {
-        int top = _heap[0];
-        int last = _heap[--_heapCount];
-        int parent = 0;
-        while (true)
-        {
-            int child = (2 * parent) + 1;
-            if (child >= _heapCount)
-                break;
-            if (child + 1 < _heapCount && IsBefore(_heap[child + 1], _heap[child]))
-                child++;
-            if (!IsBefore(_heap[child], last))
-                break;
-            _heap[parent] = _heap[child];
-            parent = child;
-        }
-
-        _heap[parent] = last;
-        return top;
-    }
-
-    // Among equal keys, fs_root (source 0) comes first and so wins a seq tie with a log tree. The contents are
-    // identical.
-    private bool IsBefore(int left, int right)
-    {
-        int order = ItemKey.Compare(_keys[left], _keys[right]);
-        return order != 0 ? order < 0 : left < right;
     }
 }

@@ -23,8 +23,7 @@ internal sealed class ItemPass : IDisposable
     private readonly List<Source> _sources = [];
     private readonly byte[] _totals = new byte[16];
     private readonly int[] _toMove;
-    private readonly int[] _heap;
-    private int _heapCount;
+    private SourceHeap _heap;
     private int _toMoveCount;
 
     /// <summary>Creates a pass.</summary>
@@ -46,7 +45,7 @@ internal sealed class ItemPass : IDisposable
         }
 
         _toMove = new int[_sources.Count];
-        _heap = new int[_sources.Count];
+        _heap = new SourceHeap(_sources.Count);
     }
 
     /// <summary>Live items of each zone and type.</summary>
@@ -102,11 +101,11 @@ internal sealed class ItemPass : IDisposable
                 if (status == BtreeStatus.Found)
                 {
                     source.OnItem();
-                    Push(index);
+                    _heap.Push(index, source.Key);
                 }
             }
 
-            if (_heapCount == 0)
+            if (_heap.IsEmpty)
                 return null;
             TakeVersions();
         }
@@ -114,16 +113,16 @@ internal sealed class ItemPass : IDisposable
 
     private void TakeVersions()
     {
-        var winner = _sources[_heap[0]];
+        var winner = _sources[_heap.First];
         var key = winner.Key;
         bool isTotal = key.Zone == KeyZone.XattrTotal;
         bool isValid = true;
         var sum = default(TotalsSum);
         ulong seq = 0;
         int versions = 0;
-        while (_heapCount > 0 && _sources[_heap[0]].Key == key)
+        while (!_heap.IsEmpty && _heap.FirstKey == key)
         {
-            int index = Pop();
+            int index = _heap.Pop();
             var source = _sources[index];
             ref readonly var item = ref source.Walk.Item;
             if (versions++ == 0 || item.Seq > seq)
@@ -194,49 +193,6 @@ internal sealed class ItemPass : IDisposable
             string.Create(CultureInfo.InvariantCulture, $"item {key}"),
             $"{winner.Walk.Structure} has another version of the item with the same seq {left.Seq.Value}.",
             FindingSeverity.Warning);
-    }
-
-    private void Push(int index)
-    {
-        int child = _heapCount++;
-        while (child > 0)
-        {
-            int parent = (child - 1) / 2;
-            if (!IsBefore(index, _heap[parent]))
-                break;
-            _heap[child] = _heap[parent];
-            child = parent;
-        }
-
-        _heap[child] = index;
-    }
-
-    private int Pop()
-    {
-        int top = _heap[0];
-        int last = _heap[--_heapCount];
-        int parent = 0;
-        while (true)
-        {
-            int child = (2 * parent) + 1;
-            if (child >= _heapCount)
-                break;
-            if (child + 1 < _heapCount && IsBefore(_heap[child + 1], _heap[child]))
-                child++;
-            if (!IsBefore(_heap[child], last))
-                break;
-            _heap[parent] = _heap[child];
-            parent = child;
-        }
-
-        _heap[parent] = last;
-        return top;
-    }
-
-    private bool IsBefore(int left, int right)
-    {
-        int order = ItemKey.Compare(_sources[left].Key, _sources[right].Key);
-        return order != 0 ? order < 0 : left < right;
     }
 
     // One tree of the pass.
