@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;

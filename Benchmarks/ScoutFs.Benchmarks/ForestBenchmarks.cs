@@ -4,7 +4,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using BenchmarkDotNet.Attributes;
 using ScoutFs.Testing;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Forest;
 using ScoutFs.Volume.Format;

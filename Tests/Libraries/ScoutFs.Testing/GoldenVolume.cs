@@ -5,7 +5,6 @@ using System.IO.Compression;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Testing;

@@ -10,6 +10,7 @@ using ScoutFs.AdminApi;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Admin;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Blocks;

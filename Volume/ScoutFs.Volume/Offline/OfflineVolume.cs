@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
@@ -52,12 +51,6 @@ public sealed class OfflineVolume : IDisposable
 
     /// <summary>The volume is mounted or was not unmounted cleanly (format §5).</summary>
     public bool IsInUse { get; private set; }
-
-    /// <summary>The fsid as tools print it: 16 hexadecimal digits.</summary>
-    public string FsidText => _super.Header.Fsid.Value.ToString("x16", CultureInfo.InvariantCulture);
-
-    /// <summary>The uuid as tools print it.</summary>
-    public string UuidText => FormatUuid(_super);
 
     /// <summary>Opens a volume.</summary>
     /// <param name="meta">Metadata device.</param>

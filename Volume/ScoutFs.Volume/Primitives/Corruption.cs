@@ -145,15 +145,6 @@ public enum CorruptionSite : ushort
     /// <summary>A srch compaction item does not have 584 bytes (format §12.2, I76).</summary>
     SrchCoordinatorCompact,
 
-    /// <summary>A list block's start and nr exceed its array (format §8.2, I51).</summary>
-    ListBlockBounds,
-
-    /// <summary>An allocator list is longer than the device has blocks: it loops (format §8.2, I51).</summary>
-    ListCycle,
-
-    /// <summary>A list's counts are not those of its blocks (format §8.2, I52).</summary>
-    ListCounts,
-
     /// <summary>A fixed-size item has the wrong value length (format §6.2, §19).</summary>
     ItemValueLength,
 
@@ -162,15 +153,6 @@ public enum CorruptionSite : ushort
 
     /// <summary>A log trees item's key is not its rid and nr (format §9.1, I84).</summary>
     LogTreesKey,
-
-    /// <summary>A srch file's height, reference and block count contradict each other (format §12.1, I70).</summary>
-    SrchFileShape,
-
-    /// <summary>A srch file lacks a block inside its count (format §12.1, I71).</summary>
-    SrchBlockMissing,
-
-    /// <summary>A srch entry starts or ends past the decodable area (format §12.1, I72).</summary>
-    SrchEntryBounds,
 
     /// <summary>A srch file to append to has a height that contradicts its blocks (format §12.1, I70).</summary>
     SrchLogShape,

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;

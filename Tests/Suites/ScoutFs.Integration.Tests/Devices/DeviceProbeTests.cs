@@ -7,7 +7,6 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Devices;
 using ScoutFs.Testing;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests.Devices;

@@ -5,6 +5,7 @@ using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Devices;
+using ScoutFs.Testing;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Integration.Tests.Devices;

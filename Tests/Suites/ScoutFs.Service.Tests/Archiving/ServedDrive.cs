@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Service.Windows;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;

@@ -223,7 +223,7 @@ public sealed class FormatterTests
             DateTimeOffset.UnixEpoch) with
         {
             Fsid = super.Header.Fsid,
-            Uuid = Guid.Parse(volume.UuidText),
+            Uuid = Guid.Parse(OfflineVolume.FormatUuid(volume.Super)),
 
             // The root inode's time as printed by Linux scoutfs: 1795423795.996390000.
             Created = DateTimeOffset.UnixEpoch.AddTicks(17954237959963900),

@@ -7,7 +7,6 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Sizes;
-using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Forest;
 using ScoutFs.Volume.Format;

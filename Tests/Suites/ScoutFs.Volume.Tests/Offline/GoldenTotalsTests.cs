@@ -83,7 +83,7 @@ public sealed class GoldenTotalsTests(string name)
             .ToDictionary(words => words[0], words => words[1]);
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(volume.FsidText, Is.EqualTo(statfs["fsid"]));
+            Assert.That($"{volume.Super.Header.Fsid.Value:x16}", Is.EqualTo(statfs["fsid"]));
             Assert.That(volume.Super.TotalMetaBlocks.ToString(), Is.EqualTo(statfs["total_meta_blocks"]));
             Assert.That(volume.Super.TotalDataBlocks.ToString(), Is.EqualTo(statfs["total_data_blocks"]));
         }

@@ -146,28 +146,6 @@ public sealed class VolumeWalkTests
         Assert.That(result.Entries, Has.Count.EqualTo(11));
     }
 
-    [Test]
-    public async Task SkipChildren_OfADirectory_NeitherVisitsNorLeavesIt()
-    {
-        var items = new ItemVolume().AddDirectory(1);
-        items.AddDirectory(10).Link(1, 2, "a", 10, DirentType.Directory);
-        items.AddFile(11).Link(10, 2, "x", 11);
-        items.AddFile(12).Link(1, 3, "b", 12);
-        using var volume = await items.OpenAsync();
-        using var reader = new VolumeReader(volume);
-        var walk = new VolumeWalk(reader, WalkOrder.Position);
-        walk.Start(await new PathResolver(reader).ResolveAsync(default, false, None));
-        var visits = new List<string>();
-        while (await walk.MoveNextAsync(None))
-        {
-            visits.Add($"{walk.Visit} {Encoding.UTF8.GetString(walk.Path.Span)} {walk.Depth}");
-            if (walk.Name.SequenceEqual("a"u8))
-                walk.SkipChildren();
-        }
-
-        Assert.That(visits, Is.EqualTo(new[] { "Entry / 0", "Entry /a 1", "Entry /b 1", "Leave / 0" }));
-    }
-
     private static bool IsDirectoryItem(KeyValuePair<ItemKey, byte[]> item) =>
         item.Key.Type == KeyType.Inode
         && (Disk.Ref<InodeItem>(item.Value.AsSpan()).Mode & FileMode.TypeMask) == FileMode.Directory;

@@ -143,13 +143,6 @@ public sealed class VolumeWalk
         _isDescending = false;
     }
 
-    /// <summary>Skips the current directory's subtree and its Leave visit. Not allowed in path order.</summary>
-    public void SkipChildren()
-    {
-        Invariant.Require(_order != WalkOrder.Path);
-        _isDescending = false;
-    }
-
     /// <summary>Moves to the next visit.</summary>
     /// <returns>False at the end.</returns>
     public async ValueTask<bool> MoveNextAsync(CancellationToken cancellationToken)

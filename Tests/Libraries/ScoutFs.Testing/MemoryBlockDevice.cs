@@ -3,12 +3,13 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Volume.Blocks;
+namespace ScoutFs.Testing;
 
 /// <summary>A sparse device in memory: chunks that were never written read as zeros and take no memory.</summary>
-/// <remarks>Completes synchronously. Thread-safe (one lock). Intended for tests, samples and benchmarks.</remarks>
+/// <remarks>Completes synchronously. Thread-safe (one lock).</remarks>
 public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
 {
     private const int ChunkBytes = 65536;
