@@ -51,6 +51,9 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     private readonly Lock _mutex = new();
     private HashSet<ulong> _waiting = [];
 
+    // The inodes that wait or are being polled because their lock was released; same guard.
+    private readonly HashSet<ulong> _released = [];
+
     private Task _task = Task.CompletedTask;
 
     // Accessed only by the polling task.
@@ -106,7 +109,11 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     public Task InvalidateAsync(ulong[] inos)
     {
         lock (_mutex)
+        {
             _waiting.UnionWith(inos);
+            _released.UnionWith(inos);
+        }
+
         _ = _ready.Writer.TryWrite(true);
         return Task.CompletedTask;
     }
@@ -148,6 +155,8 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
                 if (inos.Count == 0)
                     await WatchSubtreesAsync();
                 ForgetClosed();
+                lock (_mutex)
+                    _released.IntersectWith(_waiting);
             }
         }
         catch (OperationCanceledException)
@@ -185,15 +194,28 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         // Everything in a new directory is new too.
         if (_newDirectories.Remove(ino))
             before ??= new Known(0, []);
-        if (before is null)
+        if (before is null && !HasChangedSinceOpen(ino, item))
             return;
         foreach (string path in paths)
         {
-            if (names is null || before.Names is null)
+            if (names is null || before?.Names is null)
                 Changed(path);
             else
                 Compare(path.TrimEnd('\\') + '\\', before.Names, names);
         }
+    }
+
+    // The first poll follows the open, and Windows may have read pages in between.
+    private bool HasChangedSinceOpen(ulong ino, InodeItem item)
+    {
+        lock (_mutex)
+        {
+            if (!_released.Contains(ino))
+                return false;
+        }
+
+        return InodeAccess.IsRegular(item)
+            && _open.ListOf(ino).Exists(file => file.KnownDataVersion != item.DataVersion);
     }
 
     private void Compare(string directory, Dictionary<ulong, Child> before, Dictionary<ulong, Child> now)

@@ -1,0 +1,41 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Platform.Text;
+using ScoutFs.Testing.Nodes;
+
+namespace ScoutFs.Driver.Tests.WinFsp;
+
+/// <summary>Windows is notified of what other nodes change in open files.</summary>
+internal sealed class RemoteChangeWatcherTests : MountedFixture
+{
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task File_ChangedBetweenItsOpenAndTheFirstPoll_IsReported(CancellationToken cancellationToken)
+    {
+        var open = new OpenFiles(UpcaseTable.Exact);
+        var changed = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var watcher = new RemoteChangeWatcher(Fs, open, NameMap.Sfu, TimeProvider.System);
+        watcher.Changed = path => changed.TrySetResult(path);
+        ulong same = await OpenAsync("same");
+        ulong written = await OpenAsync("written");
+
+        // Another node takes the lock of both files.
+        await watcher.InvalidateAsync([same, written]);
+        await WriteAsync(written, 0, Random(10));
+        watcher.Begin();
+        Assert.That(await changed.Task.WaitAsync(cancellationToken), Is.EqualTo(@"\written"));
+
+        async Task<ulong> OpenAsync(string name)
+        {
+            ulong ino = await CreateAsync(name);
+            var file = new OpenFile { Ino = ino, Path = $@"\{name}", KnownDataVersion = await VersionAsync(ino) };
+            Assert.That(open.TryAdd(file, open.Stamp, out _), Is.True);
+            watcher.Watch(ino);
+            return ino;
+        }
+    }
+}
