@@ -59,6 +59,10 @@ internal sealed partial class ClusterKernelCaches
     };
 
     /// <inheritdoc/>
+    public void OnOpenUndelivered(ulong ino, in FuseOpenOut opened) =>
+        _pages.Files.Close(ino, (SharedAccess)opened.Handle);
+
+    /// <inheritdoc/>
     public void OnRelease(FuseRequest request)
     {
         _fileLocks?.OnRelease(request);
@@ -109,6 +113,9 @@ internal sealed partial class ClusterKernelCaches
     /// <inheritdoc/>
     public ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes) =>
         _writes.WriteAsync(request, sizeBytes);
+
+    /// <inheritdoc/>
+    public void OnWriteIncomplete(FuseRequest request) => _writes.OnIncomplete(request);
 
     /// <inheritdoc/>
     public OpenFileState? BeginWriteback(ulong ino)

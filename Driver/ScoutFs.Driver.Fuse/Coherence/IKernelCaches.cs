@@ -106,6 +106,9 @@ internal interface IKernelCaches
     /// <summary>The handle and flags of the file that CREATE or TMPFILE has opened.</summary>
     FuseOpenOut NewOpenFile(SharedAccess access);
 
+    /// <summary>Undoes an open whose reply does not reach the kernel, so that no RELEASE follows.</summary>
+    void OnOpenUndelivered(ulong ino, in FuseOpenOut opened);
+
     /// <summary>Records a RELEASE.</summary>
     void OnRelease(FuseRequest request);
 
@@ -134,6 +137,10 @@ internal interface IKernelCaches
     /// <param name="request">The request.</param>
     /// <param name="sizeBytes">If <see cref="AreWritesDirect"/>, the file's size after the request arrived.</param>
     ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes);
+
+    /// <summary>Records that an application's WRITE has failed or was short, also before <see cref="WriteAsync"/>.
+    /// </summary>
+    void OnWriteIncomplete(FuseRequest request);
 
     /// <summary>Records the arrival of a writeback.</summary>
     /// <returns>The file to which the caller reports its end, if writebacks are counted.</returns>

@@ -136,21 +136,12 @@ internal sealed class PageCacheCoherence(
 
     /// <summary>Has the kernel write back and drop a byte range of a file, if it may have pages.</summary>
     /// <returns>None or Cancelled.</returns>
-    public async ValueTask<FsError> DropRangeAsync(
-        ulong ino, ulong offset, ulong length, CancellationToken interrupted)
-    {
-        var file = Files.Open(ino, SharedAccess.None);
-        var error = await file.PageLock.EnterAsync(interrupted);
-        if (error == FsError.None)
-        {
-            if (file.HasPages)
-                await DropAsync(file, OpenFileState.PagesOf(offset, length));
-            file.PageLock.Leave();
-        }
+    public ValueTask<FsError> DropRangeAsync(ulong ino, ulong offset, ulong length, CancellationToken interrupted) =>
+        LockAndDropAsync(ino, offset, length, isUnleased: false, interrupted);
 
-        Files.Close(ino, SharedAccess.None);
-        return error;
-    }
+    /// <summary>Drops a byte range of pages that the kernel has filled by itself, without a READ.</summary>
+    public Task DropUnleasedAsync(ulong ino, ulong offset, ulong length) =>
+        LockAndDropAsync(ino, offset, length, isUnleased: true, CancellationToken.None).AsTask();
 
     /// <summary>Returns how many bytes of a writeback lie before EOF. The kernel may not know yet that another node has
     /// truncated the file.</summary>
@@ -319,6 +310,22 @@ internal sealed class PageCacheCoherence(
             return await fs.BorrowAsync(file.Ino, mode, this, interrupted);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(interrupted, buffered.Arrival);
         return await fs.BorrowAsync(file.Ino, mode, this, either.Token);
+    }
+
+    private async ValueTask<FsError> LockAndDropAsync(
+        ulong ino, ulong offset, ulong length, bool isUnleased, CancellationToken interrupted)
+    {
+        var file = Files.Open(ino, SharedAccess.None);
+        var error = await file.PageLock.EnterAsync(interrupted);
+        if (error == FsError.None)
+        {
+            if (isUnleased || file.HasPages)
+                await DropAsync(file, OpenFileState.PagesOf(offset, length));
+            file.PageLock.Leave();
+        }
+
+        Files.Close(ino, SharedAccess.None);
+        return error;
     }
 
     private async Task DropAllAsync(OpenFileState file)

@@ -38,13 +38,19 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         buffered?.OnBegun(wanted);
         var outcome = await PlaceAsync(request, file, sizeBytes);
         buffered?.OnEnded();
-
-        // Mappings still show the data of a failed write.
-        if (buffered is not null && outcome.Written < wanted.Length && file.HasPages)
-            _ = pages.DropRangeAsync(file.Ino, wanted.Offset, wanted.Length, default).AsTask();
         if (outcome.SizeBytes > sizeBytes && Volatile.Read(ref file.Append) is null)
             await notices.OnExtendedAsync(file.Ino, outcome.SizeBytes);
         return (outcome.Error, outcome.Written);
+    }
+
+    /// <summary>Drops the pages of a buffered WRITE that has failed or was short, at whichever step.</summary>
+    /// <remarks>Mappings still show its data, and no lease makes a handoff drop it. The drop runs in the background,
+    /// because the last page may stay locked until the reply.</remarks>
+    public void OnIncomplete(FuseRequest request)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        if (IsBuffered(wanted))
+            _ = pages.DropUnleasedAsync(request.Header.Node, wanted.Offset, wanted.Length);
     }
 
     private static bool IsBuffered(in FuseWriteIn write) =>

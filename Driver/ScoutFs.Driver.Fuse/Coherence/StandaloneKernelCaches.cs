@@ -131,6 +131,11 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public FuseOpenOut NewOpenFile(SharedAccess access) => default;
 
     /// <inheritdoc/>
+    public void OnOpenUndelivered(ulong ino, in FuseOpenOut opened)
+    {
+    }
+
+    /// <inheritdoc/>
     public void OnRelease(FuseRequest request)
     {
     }
@@ -169,6 +174,11 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
         bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
         return fs.WriteAsync(
             request.Header.Node, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted);
+    }
+
+    /// <inheritdoc/>
+    public void OnWriteIncomplete(FuseRequest request)
+    {
     }
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Transport;
@@ -9,12 +10,13 @@ namespace ScoutFs.Driver.Fuse.Operations;
 /// <summary>The requests whose changes must be durable before their reply. Thread-safe.</summary>
 /// <remarks>The kernel leaves the mount options sync and dirsync to the filesystem. With FOPEN_DIRECT_IO, which cluster
 /// mounts use, it also sends no FSYNC after a synchronous write.</remarks>
-internal sealed class DurableRequests(FileSystem fs, FuseOptions options)
+/// <param name="fs">The filesystem.</param>
+/// <param name="options">The mount options.</param>
+/// <param name="discard">Drops what a successful reply holds for the kernel, before a failure replaces it.</param>
+internal sealed class DurableRequests(FileSystem fs, FuseOptions options, Action<FuseRequest> discard)
 {
     private readonly bool _syncsAll = options.SyncsAll;
-
-    /// <inheritdoc cref="FuseOptions.SyncsNames"/>
-    public bool SyncsNames { get; } = options.SyncsNames;
+    private readonly bool _syncsNames = options.SyncsNames;
 
     /// <summary>Whether a request is one of them.</summary>
     public bool Includes(FuseRequest request) => request.Header.Opcode switch
@@ -23,7 +25,7 @@ internal sealed class DurableRequests(FileSystem fs, FuseOptions options)
             && (write.WriteFlags & FuseWriteIn.HasOwner) != 0
             && ((write.FileFlags & FuseWriteIn.SyncsData) != 0 || _syncsAll),
         FuseOpcode.Create or FuseOpcode.MkNod or FuseOpcode.MkDir or FuseOpcode.Symlink or FuseOpcode.Link
-            or FuseOpcode.Unlink or FuseOpcode.RmDir or FuseOpcode.Rename or FuseOpcode.Rename2 => SyncsNames,
+            or FuseOpcode.Unlink or FuseOpcode.RmDir or FuseOpcode.Rename or FuseOpcode.Rename2 => _syncsNames,
         FuseOpcode.SetAttr or FuseOpcode.SetXattr or FuseOpcode.RemoveXattr or FuseOpcode.Fallocate => _syncsAll,
         _ => false,
     };
@@ -44,7 +46,9 @@ internal sealed class DurableRequests(FileSystem fs, FuseOptions options)
         // must neither take it for durable nor repeat it, as it would after EINTR.
         if (error == FsError.Cancelled)
             error = FuseInterruptions.HasCancelingSignal(request) ? FsError.None : FsError.Io;
-        if (error != FsError.None)
-            request.Reply(error);
+        if (error == FsError.None)
+            return;
+        discard(request);
+        request.Reply(error);
     }
 }

@@ -67,9 +67,12 @@ internal sealed partial class FuseOperations
         if (!isStart && _readdirLimits.TryFind(request.Header.Node, out ulong lastPos))
             return lastPos;
         var (error, directory) = await _fs.GetAttributesAsync(request.Header.Node, request.Interrupted);
-        return error == FsError.None
-            ? _readdirLimits.Begin(request.Header.Node, directory.NextReaddirPos)
-            : ulong.MaxValue;
+        if (error == FsError.None)
+            return _readdirLimits.Begin(request.Header.Node, directory.NextReaddirPos);
+
+        // The reply may still have the dots, and the rest of this listing must not end where an earlier one did.
+        _readdirLimits.Forget(request.Header.Node);
+        return ulong.MaxValue;
     }
 
     private async ValueTask<(FsError Error, int Used)> ListNamesAsync(

@@ -110,6 +110,8 @@ internal sealed partial class FuseOperations
             file?.OnWritebackEnded();
         }
 
+        if (!isOfPages && written < bytes.Length)
+            _kernelCaches.OnWriteIncomplete(request);
         if (error != FsError.None)
         {
             request.Reply(error);

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
@@ -55,7 +56,7 @@ internal sealed partial class FuseOperations
         _readaheadRetries = new ReadaheadRetries(time);
         _fs = fs;
         _options = options;
-        _durable = new DurableRequests(fs, options);
+        _durable = new DurableRequests(fs, options, OnUndelivered);
         _recalls = options.Recalls;
         _callerFiles = new CallerFiles(device);
         var files = new SelfMountFiles(fs, options.MountPoint, device);
@@ -215,13 +216,21 @@ internal sealed partial class FuseOperations
         }
     }
 
-    /// <summary>Drops the inode references of a reply that the kernel did not accept.</summary>
+    /// <summary>Drops the inode references and the open file of a reply that the kernel does not get.</summary>
     public void OnUndelivered(FuseRequest request)
     {
+        if (request.Errno != 0)
+            return;
+        if (request.Header.Opcode == FuseOpcode.Open)
+            _kernelCaches.OnOpenUndelivered(request.Header.Node, MemoryMarshal.Read<FuseOpenOut>(Reply()));
+        if (request.Header.Opcode is FuseOpcode.Create or FuseOpcode.TmpFile)
+            _kernelCaches.OnOpenUndelivered(request.EntryNode, MemoryMarshal.Read<FuseOpenOut>(Reply()[EntryBytes..]));
+        if (request.Header.Opcode == FuseOpcode.ReadDirPlus)
+            CloseListed(Reply());
         if (request.EntryNode != 0)
             Close(request.EntryNode, 1);
-        if (request.Header.Opcode == FuseOpcode.ReadDirPlus && request.Errno == 0)
-            CloseListed(request.GetBuffer(request.ReplyBytes).Span[..request.ReplyBytes]);
+
+        ReadOnlySpan<byte> Reply() => request.GetBuffer(request.ReplyBytes).Span[..request.ReplyBytes];
     }
 
     /// <summary>Isolates the mount after an internal error in the engine, so that nothing more is written.</summary>

@@ -25,6 +25,13 @@ internal sealed class ReaddirLimits
             return _lastPositions.TryGetValue(directory, out lastPos);
     }
 
+    /// <summary>Removes the limit of a directory, so that the next request of a listing sets a new one.</summary>
+    public void Forget(ulong directory)
+    {
+        lock (_mutex)
+            _ = _lastPositions.Remove(directory);
+    }
+
     /// <summary>Records the limit of a new listing.</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="nextPos">Position that the next entry of the directory will get.</param>
