@@ -1,5 +1,8 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
+using System.Linq;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.AdminApi;
 
@@ -7,6 +10,9 @@ namespace ScoutFs.AdminApi;
 /// a mount point can also be a drive, "X:".</summary>
 public static class MountPointPath
 {
+    /// <summary>The type of a volume's mount in the mount table of Linux.</summary>
+    public const string FsType = "fuse.scoutfs";
+
     // The limit of the Linux kernel.
     private const int MaxSymlinks = 40;
 
@@ -30,42 +36,15 @@ public static class MountPointPath
 
     /// <summary>Resolves a path as typed.</summary>
     /// <remarks>Reads only names and links, never attributes, so it does not block on the mount point of a hung
-    /// node.</remarks>
+    /// node. It does block below that.</remarks>
     /// <exception cref="IOException">The path has too many symbolic links.</exception>
-    public static string Resolve(string path)
-    {
-        // GetFullPath would resolve a bare drive to its current directory.
-        if (OperatingSystem.IsWindows() && DriveOf(path) is { } drive)
-            return drive;
-        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (OperatingSystem.IsWindows())
-            return full;
-        int linkCount = 0;
-        string resolved = "/";
-        string rest = full[1..];
-        while (rest.Length > 0)
-        {
-            int end = rest.IndexOf('/', StringComparison.Ordinal);
-            string name = end < 0 ? rest : rest[..end];
-            rest = end < 0 ? "" : rest[(end + 1)..];
-            string next = Path.Combine(resolved, name);
-            string? target = LinkTarget(next);
-            if (target is null)
-            {
-                resolved = next;
-                continue;
-            }
+    public static string Resolve(string path) => Walk(path, []);
 
-            if (++linkCount > MaxSymlinks)
-                throw new IOException($"{path} has too many symbolic links.");
-            // Start over: the target may contain links or "..".
-            full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(resolved, target, rest)));
-            resolved = "/";
-            rest = full[1..];
-        }
-
-        return resolved;
-    }
+    /// <summary>Resolves a path as typed without accessing any mounted volume: the part below a volume's mount point is
+    /// taken literally. Commands that end a wait use this, because a lookup in the volume could wait too.</summary>
+    /// <exception cref="IOException">The path has too many symbolic links.</exception>
+    public static string ResolveOutsideVolumes(string path) => Walk(
+        path, [.. ListMounts().Where(static mount => mount.FsType == FsType).Select(static mount => mount.Path)]);
 
     /// <summary>Returns a path relative to a mount point, separated by "/".</summary>
     /// <param name="mountPoint">A resolved mount point.</param>
@@ -95,6 +74,48 @@ public static class MountPointPath
         {
             return null;
         }
+    }
+
+    /// <summary>The mount table of Linux, in mount order; empty if it cannot be read.</summary>
+    internal static IEnumerable<MountLine> ListMounts() => OperatingSystem.IsLinux()
+        ? NodeSockets.ReadLines("/proc/self/mountinfo").Select(MountLine.TryParse).OfType<MountLine>()
+        : [];
+
+    private static string Walk(string path, HashSet<string> opaque)
+    {
+        // GetFullPath would resolve a bare drive to its current directory.
+        if (OperatingSystem.IsWindows() && DriveOf(path) is { } drive)
+            return drive;
+        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        if (OperatingSystem.IsWindows())
+            return DriveOf(full) ?? full;
+        int linkCount = 0;
+        string resolved = "/";
+        string rest = full[1..];
+        while (rest.Length > 0)
+        {
+            int end = rest.IndexOf('/', StringComparison.Ordinal);
+            string name = end < 0 ? rest : rest[..end];
+            rest = end < 0 ? "" : rest[(end + 1)..];
+            string next = Path.Combine(resolved, name);
+            if (opaque.Contains(next))
+                return Path.Combine(next, rest);
+            string? target = LinkTarget(next);
+            if (target is null)
+            {
+                resolved = next;
+                continue;
+            }
+
+            if (++linkCount > MaxSymlinks)
+                throw new IOException($"{path} has too many symbolic links.");
+            // Start over: the target may contain links or "..".
+            full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(resolved, target, rest)));
+            resolved = "/";
+            rest = full[1..];
+        }
+
+        return resolved;
     }
 
     private static string WithoutPrefix(string path) =>

@@ -50,7 +50,7 @@ public sealed class NodeAdminClient : IDisposable
     /// <returns>A client that the caller disposes of; null if no responding node serves the mount point.</returns>
     public static async Task<NodeAdminClient?> FindAsync(string mountPoint, CancellationToken cancellationToken)
     {
-        string resolved = MountPointPath.Resolve(mountPoint);
+        string resolved = MountPointPath.ResolveOutsideVolumes(mountPoint);
         var found = await NodeSearch.OfMountAsync(resolved, cancellationToken);
         var node = found.FirstOrDefault(node => node.Status?.MountPoint == resolved);
         return node is null ? null : new NodeAdminClient(node.SocketPath);

@@ -22,6 +22,28 @@ public static class NodeSearch
             socket => FindMount(mountPoint) is { } mount && mount.Path == mountPoint && MayServe(socket, mount),
             cancellationToken);
 
+    /// <summary>Finds the mount point of the volume that contains a path, without accessing any volume.</summary>
+    /// <param name="path">As typed.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    /// <returns>The resolved path itself if no volume contains it.</returns>
+    public static async Task<string> FindMountPointAsync(string path, CancellationToken cancellationToken)
+    {
+        path = MountPointPath.ResolveOutsideVolumes(path);
+        var mount = FindMount(path);
+        if (OperatingSystem.IsWindows()
+            ? MountPointPath.IsDrive(path)
+            : mount?.FsType != MountPointPath.FsType || mount.Path == path)
+        {
+            return path;
+        }
+
+        // A node that is still starting is not in the mount table, and may be about to mount inside another volume.
+        var found = await OfMountAsync(path, cancellationToken);
+        return found.Any(node => node.Status?.MountPoint == path)
+            ? path
+            : mount?.Path ?? FoundNode.FindNearest(found, path)?.Node.Status!.MountPoint ?? path;
+    }
+
     /// <summary>Searches for the node whose mount contains a resolved path.</summary>
     /// <returns>The candidates for <see cref="FoundNode.FindNearest"/>.</returns>
     public static Task<IReadOnlyList<FoundNode>> OfFileAsync(string path, CancellationToken cancellationToken) =>
@@ -115,9 +137,7 @@ public static class NodeSearch
         mount.FsType.StartsWith("fuse", StringComparison.Ordinal) && NodeSockets.MayBeOf(socket, mount.Path);
 
     // The innermost mount that contains a path; null if that is unknown.
-    private static MountLine? FindMount(string path) => NodeSockets.ReadLines("/proc/self/mountinfo")
-        .Select(MountLine.TryParse)
-        .OfType<MountLine>()
+    private static MountLine? FindMount(string path) => MountPointPath.ListMounts()
         .Where(mount => MountPointPath.Below(mount.Path, path) is not null)
         .OrderBy(mount => mount.Path.Length)
         .LastOrDefault();

@@ -47,10 +47,9 @@ internal sealed partial class DebianPackage
         ("fish", "usr/share/fish/vendor_completions.d/scoutfs.fish"),
     ];
 
-    // The runtime starts this program to write a crash dump.
-    private const string Dumper = "createdump";
-
-    private const string FenceProgram = "fence-agent";
+    // Executables that are not commands: the one that the script scoutfs starts, the runtime's writer of crash dumps,
+    // and the fence program.
+    private static readonly string[] InternalPrograms = ["scoutfs.bin", "createdump", "fence-agent"];
 
     private static readonly string[] Scripts = ["postinst", "prerm", "postrm"];
 
@@ -176,7 +175,7 @@ internal sealed partial class DebianPackage
             File.SetUnixFileMode(folder, ProgramMode);
         string[] programs =
         [
-            .. _programs.Append(Dumper).Append(FenceProgram).Select(name => Path.Combine(_root, Programs, name)),
+            .. _programs.Concat(InternalPrograms).Select(name => Path.Combine(_root, Programs, name)),
             .. Scripts.Select(name => Path.Combine(_root, "DEBIAN", name)),
         ];
         foreach (string file in Files())

@@ -36,7 +36,7 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
     public async Task<(NodeAdminClient Node, string MountPoint)> FindAsync(
         string? mountPoint, string? location, CancellationToken cancellationToken)
     {
-        string? resolved = mountPoint is null ? null : MountPointPath.Resolve(mountPoint);
+        string? resolved = mountPoint is null ? null : MountPointPath.ResolveOutsideVolumes(mountPoint);
         bool IsWanted(FoundNode node) =>
             node.Status is { } status && (resolved is null || status.MountPoint == resolved);
         var found = HasRecent(IsWanted) && (_hasAll || resolved is not null) ? _found
@@ -46,7 +46,7 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
         if (resolved is not null && nodes.Count == 0)
             throw StatusCommand.NotMounted(resolved);
         if (resolved is null && nodes.Count > 1 && location is not null
-            && FoundNode.FindNearest(nodes, MountPointPath.Resolve(location)) is var (nearest, _))
+            && FoundNode.FindNearest(nodes, MountPointPath.ResolveOutsideVolumes(location)) is var (nearest, _))
         {
             nodes = [nearest];
         }

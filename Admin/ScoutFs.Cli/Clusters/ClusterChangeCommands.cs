@@ -148,8 +148,11 @@ internal static class ClusterChangeCommands
                 ? "warning: the volume may still be frozen. Check \"scoutfs status\"."
                 : InterruptWarning;
             await using var interrupted = cancellationToken.Register(() => console.Note(warning));
-            using var node = await StatusCommand.ConnectAsync(
-                MountPointPath.Resolve(parse.GetRequiredValue(directory)), cancellationToken);
+            string path = parse.GetRequiredValue(directory);
+            string mountPoint = change.Kind == ChangeKind.Thaw
+                ? await NodeSearch.FindMountPointAsync(path, cancellationToken)
+                : MountPointPath.Resolve(path);
+            using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);
             foreach (string line in (await node.ChangeClusterAsync(change, cancellationToken)).Text.Split('\n'))
                 console.Print(line);
             return 0;

@@ -46,9 +46,9 @@ internal static class FenceCommand
         };
         command.Add(directory);
         command.Add(mount);
-        command.OnRun((parse, console, cancellationToken) => RunAsync(
+        command.OnRun(async (parse, console, cancellationToken) => await RunAsync(
             console,
-            MountPointPath.Resolve(parse.GetRequiredValue(directory)),
+            await NodeSearch.FindMountPointAsync(parse.GetRequiredValue(directory), cancellationToken),
             parse.GetValue(mount) ?? [],
             cancellationToken));
         return command;

@@ -46,8 +46,8 @@ internal static class MountCommand
                 + "Taking over from a running holder corrupts the volume.",
                 "On Windows, if the ScoutFs service is running and you are an elevated administrator, the service "
                 + "starts the node. The mount then survives logoff, and is restored after a failure until \"umount\".",
-                DaemonPath.Note,
             },
+            FindLastNote = static () => DaemonPath.Note,
         };
         command.Add(options);
         command.Add(takeOver);

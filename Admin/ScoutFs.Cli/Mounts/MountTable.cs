@@ -6,6 +6,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
+using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Cli.Mounts;
@@ -51,13 +52,13 @@ internal static class MountTable
             return null;
         try
         {
-            string resolved = MountPointPath.Resolve(path);
+            string resolved = MountPointPath.ResolveOutsideVolumes(path);
             var nearest = File.ReadLines("/proc/self/mountinfo").Select(MountLine.TryParse).OfType<MountLine>()
                 .Where(line => MountPointPath.Below(line.Path, resolved) is not null)
                 .OrderBy(line => line.Path.Length)
                 .LastOrDefault();
             string own = FormattableString.Invariant($"user_id={Libc.EffectiveUser()}");
-            return nearest is { FsType: "fuse.scoutfs" } && !nearest.Options.Split(',').Contains(own)
+            return nearest is { FsType: MountPointPath.FsType } && !nearest.Options.Split(',').Contains(own)
                 ? nearest.Path
                 : null;
         }
@@ -107,13 +108,10 @@ internal static class MountTable
         string[] command = Environment.IsPrivilegedProcess
             ? ["umount", "-i", "-l", mountPoint]
             : ["fusermount3", "-u", "-z", mountPoint];
-        var start = new ProcessStartInfo(command[0], command[1..])
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-        };
         try
         {
+            var start = CliSearchPath.StartOf(command);
+            start.RedirectStandardError = start.RedirectStandardOutput = true;
             using var process = Process.Start(start)!;
             string stderr = await process.StandardError.ReadToEndAsync(cancellationToken);
             await process.WaitForExitAsync(cancellationToken);

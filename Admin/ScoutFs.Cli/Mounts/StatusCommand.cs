@@ -43,21 +43,21 @@ internal static class StatusCommand
             Notes =
             {
                 "Root sees the volumes of all users. Other users see only their own.",
-                "The exit code is 1 if nothing is mounted at DIR, or if a node does not respond. An isolated volume "
+                "The exit code is 1 if DIR is in no mounted volume, or if a node does not respond. An isolated volume "
                 + "counts as mounted, and its state shows the isolation.",
             },
         };
         command.Add(json);
         command.Add(watch);
         command.Add(directory);
-        command.OnRun((parse, console, cancellationToken) =>
+        command.OnRun(async (parse, console, cancellationToken) =>
         {
             string? path = parse.GetValue(directory);
-            string? mountPoint = path is null ? null : MountPointPath.Resolve(path);
+            string? mountPoint = path is null ? null : await NodeSearch.FindMountPointAsync(path, cancellationToken);
             bool isJson = parse.GetValue(json);
             return parse.GetValue(watch)
-                ? WatchAsync(console, mountPoint, isJson, cancellationToken)
-                : ShowAsync(console, mountPoint, isJson, cancellationToken);
+                ? await WatchAsync(console, mountPoint, isJson, cancellationToken)
+                : await ShowAsync(console, mountPoint, isJson, cancellationToken);
         });
         return command;
     }

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
-using System.Text;
 using ScoutFs.AdminApi;
 
 namespace ScoutFs.Cli.Mounts;
@@ -24,6 +23,7 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
     private const int ExitFailed = 32;
 
     private const string MetaOption = "metadev_path=";
+    private const string NameVariable = "SCOUTFS_INVOKED_AS";
 
     private static readonly string[] MountNames = ["mount.scoutfs", "mount.fuse.scoutfs"];
 
@@ -46,22 +46,23 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
     /// <returns>Null if scoutfs was not invoked as a helper.</returns>
     public static SystemMountLine? OfProcess(string[] args)
     {
-        if (!OperatingSystem.IsLinux())
-            return null;
-        try
+        // launcher.sh sets it. Programs that this one starts must not inherit it.
+        string? name = Environment.GetEnvironmentVariable(NameVariable);
+        Environment.SetEnvironmentVariable(NameVariable, null);
+        return name is null ? null : Read(name, args, IsForeign);
+
+        static bool IsForeign(string directory)
         {
-            // .NET reports the resolved executable path, not argv[0].
-            byte[] line = File.ReadAllBytes("/proc/self/cmdline");
-            int end = Array.IndexOf(line, (byte)0);
-            return Read(
-                Encoding.UTF8.GetString(line, 0, Math.Max(end, 0)),
-                args,
-                static directory =>
-                    MountTable.Find(MountPointPath.Resolve(directory)) is { FsType: not "fuse.scoutfs" });
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return null;
+            try
+            {
+                return MountTable.Find(MountPointPath.ResolveOutsideVolumes(directory))
+                    is { FsType: not MountPointPath.FsType };
+            }
+            catch (Exception exception) when (exception is IOException or ArgumentException)
+            {
+                // The command reports it.
+                return false;
+            }
         }
     }
 

@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 
@@ -18,7 +17,7 @@ internal static class SystemProgram
     {
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(command[0], command.Skip(1)))!;
+            using var process = Process.Start(CliSearchPath.StartOf(command))!;
             await process.WaitForExitAsync();
             return process.ExitCode;
         }

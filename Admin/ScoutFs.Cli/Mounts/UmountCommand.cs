@@ -39,7 +39,7 @@ internal static class UmountCommand
         command.Add(directory);
         command.OnRun((parse, console, cancellationToken) => RunAsync(
             console,
-            MountPointPath.Resolve(parse.GetRequiredValue(directory)),
+            MountPointPath.ResolveOutsideVolumes(parse.GetRequiredValue(directory)),
             parse.GetValue(force),
             cancellationToken));
         return command;
@@ -124,7 +124,15 @@ internal static class UmountCommand
         CliConsole console, string mountPoint, CancellationToken cancellationToken)
     {
         if (MountTable.Find(mountPoint) is not { } mounted)
-            throw new VolumeException(FsError.Invalid, $"Nothing is mounted at {mountPoint}. Check the path.");
+        {
+            // The user may mean a mount inside that volume which is already gone.
+            string outer = await NodeSearch.FindMountPointAsync(mountPoint, cancellationToken);
+            string advice = outer == mountPoint
+                ? "Check the path."
+                : $"To unmount the volume that contains it, name its mount point: {CliQuoting.Quote(outer)}";
+            throw new VolumeException(FsError.Invalid, $"Nothing is mounted at {mountPoint}. {advice}");
+        }
+
         string socket = NodeSockets.PathOf(NodeSockets.NameOf(mountPoint));
         bool hangs = System.IO.File.Exists(socket) && NodeSockets.IsListening(socket);
         if (hangs)

@@ -65,8 +65,8 @@ internal static class UpCommand
                 "A new volume is stored in two sparse image files next to DIR. To remove it, stop \"up\" and delete "
                 + "the images and DIR. Ctrl-C unmounts cleanly and waits while the volume is busy; a second Ctrl-C "
                 + "forces the unmount. After a crash, the next \"up\" recovers the volume automatically.",
-                DaemonPath.Note,
             },
+            FindLastNote = static () => DaemonPath.Note,
         };
         command.Add(directory);
         foreach (var option in new Option[] { meta, data, size, nodes, options, takeOver })

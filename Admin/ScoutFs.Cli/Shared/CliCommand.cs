@@ -44,6 +44,12 @@ internal sealed class CliCommand : Command
     /// <summary>Paragraphs after the options: what the command reads and writes, its exit codes.</summary>
     public List<string> Notes { get; } = [];
 
+    /// <summary>Returns a last paragraph that needs the filesystem, which only help may access for it.</summary>
+    public Func<string>? FindLastNote { get; init; }
+
+    /// <summary>All paragraphs after the options.</summary>
+    public IEnumerable<string> AllNotes => FindLastNote is null ? Notes : [.. Notes, FindLastNote()];
+
     /// <summary>Sets the command's action. <see cref="CliErrors.RunAsync"/> reports its failures.</summary>
     /// <param name="run">The action. Returns the exit code, 0 for success.</param>
     /// <param name="failureExitCode">Exit code of a failure, 1 unless the command's help says otherwise.</param>

@@ -30,7 +30,7 @@ internal sealed class CliHelpAction : SynchronousCommandLineAction
         int exitCode = _plain.Invoke(parseResult);
         if (parseResult.CommandResult.Command is not CliCommand command)
             return exitCode;
-        foreach (string note in command.Notes)
+        foreach (string note in command.AllNotes)
         {
             output.WriteLine(note);
             output.WriteLine();

@@ -1,4 +1,9 @@
 using System;
+using System.Collections.Generic;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
 
 namespace ScoutFs.Cli.Shared;
 
@@ -13,5 +18,19 @@ internal static class CliSearchPath
     {
         if (OperatingSystem.IsLinux() && string.IsNullOrEmpty(Environment.GetEnvironmentVariable(Variable)))
             Environment.SetEnvironmentVariable(Variable, Usual);
+    }
+
+    /// <summary>Returns how to start a system program. Given a bare name, .NET would search the working directory
+    /// first, which may be on a waiting volume or hold another user's program.</summary>
+    /// <param name="command">The program and its arguments.</param>
+    /// <exception cref="Win32Exception">The program is not installed.</exception>
+    public static ProcessStartInfo StartOf(IReadOnlyList<string> command)
+    {
+        const int NoSuchFile = 2;
+        string name = OperatingSystem.IsWindows() && !Path.HasExtension(command[0]) ? $"{command[0]}.exe" : command[0];
+        string program = (Environment.GetEnvironmentVariable(Variable) ?? "").Split(Path.PathSeparator)
+            .Where(Path.IsPathFullyQualified).Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists)
+            ?? throw new Win32Exception(NoSuchFile);
+        return new ProcessStartInfo(program, command.Skip(1));
     }
 }

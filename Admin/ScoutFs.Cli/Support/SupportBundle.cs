@@ -7,6 +7,7 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Support;
 
@@ -48,12 +49,9 @@ internal sealed partial class SupportBundle : IDisposable
     /// <summary>Runs a program, and returns its output, its errors and its exit code.</summary>
     public static async Task<string> RunAsync(string[] command, CancellationToken cancellationToken)
     {
-        using var process = Process.Start(new ProcessStartInfo(command[0], command[1..])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
+        var start = CliSearchPath.StartOf(command);
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        using var process = Process.Start(start)!;
         process.StandardInput.Close();
         await using var kill = cancellationToken.Register(process.Kill);
         string[] texts = await Task.WhenAll(

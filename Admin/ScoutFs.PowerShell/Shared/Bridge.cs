@@ -46,6 +46,8 @@ internal sealed class Bridge : IDisposable
             // On Windows, CreateNoWindow gives it its own console, so that it does not receive PowerShell's Ctrl-C.
             return new Bridge(Process.Start(new ProcessStartInfo(program, "admin-bridge")
             {
+                // The current directory may be on a volume that waits for a cmdlet.
+                WorkingDirectory = Path.GetDirectoryName(Path.GetFullPath(program)),
                 UseShellExecute = false,
                 CreateNoWindow = true,
                 RedirectStandardInput = true,

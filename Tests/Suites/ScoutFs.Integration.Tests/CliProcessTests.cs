@@ -4,6 +4,7 @@ using System.IO;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Testing;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -145,6 +146,36 @@ internal sealed class CliProcessTests
             run.Output.ReplaceLineEndings("|"),
             Is.EqualTo($"1|ended, notes: 0|1|Unmounted {_images.InDirectory("m")}.|ended, notes: 0|"),
             run.Error);
+    }
+
+    // Any access could block: on the path of the command's operand, or on the working directory.
+    [Test]
+    public async Task CommandsThatEndAWait_FromInsideTheVolume_AccessNoPathInIt()
+    {
+        if (FuseSupport.FindFault() is { } fault)
+            Assert.Ignore(fault);
+        string slot = $"0,127.0.0.1,{LoopbackPorts.Reserve(1)[0]}";
+        _ = (await CliRun.RunAsync("mkfs", "--force", "-A", "-Q", slot, _images.Meta, _images.Data)).Expect(0);
+        var run = await RunAsync("""
+            top=$PWD; mkdir m; ln -s m link; ln -s "$S" umount.fuse.scoutfs
+            trap 'cd /; "$S" umount --force "$top/m" >/dev/null 2>&1' EXIT
+            "$S" mount -o cluster,quorum_slot_nr=0 "$A" "$B" m >/dev/null || exit 1
+            mkdir -p m/a/b; cd m/a/b; cd ..
+            trace() {
+              PATH=.:$top/m/bin:$PATH strace -fqq -y -o "$top/trace" -e trace=%file "$@" >/dev/null; echo $?
+              grep -E "^[0-9]+ +[a-z0-9]+\((AT_FDCWD<$top/m[^>]*>, )?\"([^/\"]|$top/m[/\"])" "$top/trace" |
+                grep -v ' getcwd('
+            }
+            trace "$S" status
+            trace "$S" status b
+            trace "$S" fence "$top/link/a"
+            "$S" cluster freeze .. >/dev/null; trace "$S" cluster thaw .
+            trace "$S" umount --force .
+            trace "$top/umount.fuse.scoutfs" -f ..
+            """);
+        CliSession.DeleteLog(_images.InDirectory("m"));
+        Assert.That(run.Output, Is.EqualTo("0\n0\n0\n0\n1\n0\n"), run.Error);
+        Assert.That(run.Error, Does.Contain($"name its mount point: {_images.InDirectory("m")}"));
     }
 
     [Test]

@@ -67,7 +67,7 @@ internal sealed partial class ReferencePageTests
 
     private static IEnumerable<string> NotesOf(Command command) => command is not CliCommand known ? [] :
     [
-        .. known.Notes.Select(note => Paragraphs(DaemonHelp().Replace(note, "\"scoutfsd --help\""))),
+        .. known.AllNotes.Select(note => Paragraphs(DaemonHelp().Replace(note, "\"scoutfsd --help\""))),
         known.Examples.Count == 0 ? "" : Block(
             "sh",
             known.Examples.SelectMany(example => new[] { $"# {example.Meaning}", $"scoutfs {example.CommandLine}" }),
