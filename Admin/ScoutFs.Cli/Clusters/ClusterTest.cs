@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Net.Sockets;
@@ -39,6 +40,9 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
 
     private readonly List<ClusterFinding> _findings = [];
 
+    // The addresses of the other hosts whose nodes have accepted a connection.
+    private readonly HashSet<string> _running = [];
+
     // A node on this host has the volume mounted, so its disks and port are expected to be in use.
     private bool _isMounted;
     private FoundNode? _node;
@@ -55,6 +59,9 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
     /// <summary>Where this host's node mounts the volume, if that is known. It may still be starting.</summary>
     public string? MountPoint { get; init; }
 
+    /// <summary>The timeouts of this host's paths; null if they are unknown.</summary>
+    public PathTimeouts? Paths { get; init; } = PathTimeouts.OfHost;
+
     /// <summary>Runs every check whose prerequisites are met.</summary>
     public async Task<IReadOnlyList<ClusterFinding>> RunAsync(CancellationToken cancellationToken)
     {
@@ -66,6 +73,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             if (NewSlots is { } planned)
             {
                 await CheckDisksAsync(meta, data, planned, ClusterSettings.ValueOf(Options, "fence"));
+                CheckStorageTimeout(Options);
                 CheckQuorum(planned);
                 foreach (var slot in planned.Where(IsHere))
                     CheckOwnPort(slot, hasNode: false);
@@ -81,10 +89,11 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
                     && (status.Fsid == super.Header.Fsid || status.MountPoint == MountPoint));
             _isMounted = _node is not null;
             var stored = await ClusterSettings.ReadAsync(meta, cancellationToken);
-            var fencing = new FencingTest(
-                StateDirectory.ConfigurationFile,
-                [.. ClusterSettings.Split(stored.ToString()), .. files is null ? [] : FindOwnOptions(), .. Options]);
+            string[] options =
+                [.. ClusterSettings.Split(stored.ToString()), .. files is null ? [] : FindOwnOptions(), .. Options];
+            var fencing = new FencingTest(StateDirectory.ConfigurationFile, options);
             await CheckDisksAsync(meta, data, slots, fencing.Method);
+            CheckStorageTimeout(options);
             if (files is not null)
                 CheckCertificates(files, super.Header.Fsid, AreLocal(slots));
             await CheckSlotsAsync(meta, super, slots, cancellationToken);
@@ -155,6 +164,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
         return await fencing.RunAsync(
             [.. FenceTargets.Of(slots, use?.Holders ?? []).Select(static host => QuorumSlot.TextOf(host.Address))],
+            _running,
             cancellationToken);
     }
 
@@ -188,6 +198,26 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             Good("disk", path, $"The disk has the ID {disk.Ids[0]} on every host.");
         if (fence is not ("program" or "redfish"))
             CheckFencing(path, device, fence);
+    }
+
+    private void CheckStorageTimeout(IReadOnlyList<string> options)
+    {
+        const string check = "timeout";
+        const string name = "storage_timeout_ms";
+        if (Paths is not { } paths)
+            return;
+        if (!long.TryParse(ClusterSettings.ValueOf(options, name), CultureInfo.InvariantCulture, out long timeoutMs))
+            timeoutMs = paths.StorageTimeoutMs;
+        string failover = $"A path failover can take {paths.FailoverSec} s: twice the disk timeout of {paths.DiskSec} "
+            + $"s, and the MPIO removal period of {paths.RemovalSec} s.";
+        if (timeoutMs == 0 || timeoutMs > paths.FailoverSec * 1000)
+        {
+            Good(check, $"{name}={timeoutMs}", $"{failover} The node waits for it.");
+            return;
+        }
+
+        Warn(check, $"{name}={timeoutMs}", $"{failover} The node would isolate itself first, and its host could be "
+            + $"powered off. Mount with {name}={paths.StorageTimeoutMs}, or shorten the timeouts of Windows.");
     }
 
     private void CheckFencing(string path, IBlockDevice device, string? fence)
@@ -321,6 +351,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         try
         {
             await client.ConnectAsync(PeerAddresses.EndPointOf(slot), timeout.Token);
+            _ = _running.Add(slot.AddressText);
             Good(check, slot.ToString(), "The node is reachable.");
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)

@@ -80,8 +80,10 @@ internal sealed class FencingTest(string configurationFile, IReadOnlyList<string
 
     /// <summary>Checks from this host only.</summary>
     /// <param name="hosts">The addresses of the volume's nodes.</param>
+    /// <param name="running">Those at which a node has answered.</param>
     /// <param name="cancellationToken">Cancels it.</param>
-    public async Task<IEnumerable<ClusterFinding>> RunAsync(string[] hosts, CancellationToken cancellationToken)
+    public async Task<IEnumerable<ClusterFinding>> RunAsync(
+        string[] hosts, IReadOnlySet<string> running, CancellationToken cancellationToken)
     {
         string[] others = [.. hosts.Except(HostAddresses.All())];
         List<ClusterFinding> findings = [];
@@ -95,6 +97,8 @@ internal sealed class FencingTest(string configurationFile, IReadOnlyList<string
                     : await CheckProgramAsync(hosts, cancellationToken),
                 _ => [],
             };
+            checks = [.. checks.Select(
+                one => running.Contains(one.Address) ? (one.Address, one.Check.OfRunningHost()) : one)];
             findings.AddRange(checks.Select(static one => new ClusterFinding(
                 Check,
                 $"{one.Address} from this host",

@@ -1,9 +1,11 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -49,6 +51,9 @@ internal sealed class LeaseRenewer : IDisposable
         ? $"This node is suspended, and calls on its mount wait, because {cause}. It continues by itself unless it is "
             + "fenced. Check its network and its paths to the disks."
         : "";
+
+    /// <inheritdoc cref="TermCheck.UserModeSlots"/>
+    public IEnumerable<QuorumSlot> UserModeSlots => _check.UserModeSlots;
 
     /// <summary>Runs until <see cref="Stop"/>. Call once, after a leader has accepted the mount.</summary>
     /// <param name="guard">Handles an exception of a loop.</param>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Numerics;
 using System.Threading;
@@ -25,7 +26,7 @@ internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership le
     private readonly QuorumRecords _records = context.OpenRecords();
     private readonly IBlockDevice _meta = context.Meta.Open();
     private readonly (ulong WriteNr, long? At)[] _writes = new (ulong, long?)[FormatConstants.QuorumSlots];
-    private QuorumSnapshot _snapshot = new([]);
+    private volatile QuorumSnapshot _snapshot = new([]);
     private SlotConfiguration? _slots;
 
     // Write numbers only grow, so their sum changes with every write. The leader has answered all up to this sum.
@@ -36,6 +37,13 @@ internal sealed class TermCheck(NodeContext context, bool hasSlot, Leadership le
 
     /// <summary>Whether the last check found a node that was elected after the leader, and has stopped.</summary>
     public bool HasSeenSuccessor { get; private set; }
+
+    /// <summary>The slots that had user-mode nodes at the last check; none if any had a kernel-module node, which
+    /// could have moved since. Thread-safe.</summary>
+    public IEnumerable<QuorumSlot> UserModeSlots => _snapshot.Slots is var slots
+        && !slots.Any(static one => QuorumSnapshot.HasLinux(one.Block))
+            ? slots.Where(static one => QuorumSnapshot.HasNode(one.Block)).Select(static one => one.Slot)
+            : [];
 
     /// <summary>Finds the term in which a lease may start at the time of this call.</summary>
     /// <returns>The term; or 0 and a clause that says why there is none.</returns>

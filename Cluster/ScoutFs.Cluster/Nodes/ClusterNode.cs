@@ -552,7 +552,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // The quorum blocks may be unreadable, and a kernel-module leader must not be called.
     private IEnumerable<QuorumSlot> FindPeers()
     {
-        IEnumerable<QuorumSlot> peers = _voter?.Contacts ?? [];
+        // A node without a slot or a session has no contacts, and needs its disks to find the leader.
+        var peers = _voter?.Contacts ?? (FollowedSlot is null ? _renewer.UserModeSlots : []);
         return FollowedSlot is { } leader && !IsLedByLinux ? peers.Append(leader).Distinct() : peers;
     }
 

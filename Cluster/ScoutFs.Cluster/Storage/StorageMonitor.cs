@@ -55,8 +55,9 @@ internal sealed class StorageMonitor(NodeContext context)
         }
     }
 
-    /// <summary>A clock that stops while this node's I/O hangs or fails. Timeouts for other nodes use it: during an
-    /// outage of the array, they cannot reconnect or step down either.</summary>
+    /// <summary>A clock that stops while this node's I/O hangs or fails, or another node reports that of its own.
+    /// Timeouts for other nodes use it: without its storage, a node cannot reconnect or step down. One that reports to
+    /// a healthy leader recovers or isolates itself within <see cref="NodeTiming.Storage"/>.</summary>
     public TimeSpan HealthyTime
     {
         get
@@ -163,7 +164,7 @@ internal sealed class StorageMonitor(NodeContext context)
         {
             if (_fault.Length == 0)
                 _faultSince = now;
-            if (fault.Length > 0 && _sampledAt is { } last)
+            if ((fault.Length > 0 || _asked is not null) && _sampledAt is { } last)
                 _faultTime += context.Time.GetElapsedTime(last, now);
             bool isSettled = fault.Length > 0 && Age(_faultSince) >= Settled;
             if (isSettled)

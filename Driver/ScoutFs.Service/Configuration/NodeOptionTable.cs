@@ -107,7 +107,8 @@ internal static class NodeOptionTable
             "storage_timeout_ms", 0, 3_600_000,
             (options, value) => options with { StorageTimeoutMs = (int)value },
             options => options.IsCluster ? (ulong)options.StorageTimeoutMs : null,
-            "time that only this host's I/O may hang or fail before a cluster node isolates itself; 0: no limit"),
+            "time that only this host's I/O may hang or fail before a cluster node isolates itself; 0: no limit")
+            with { Default = "40000; on Windows, 10 s more than a path failover can take" },
         NodeOption.Number(
             "exit_when_isolated", 0, 1,
             (options, value) => options with { ExitsWhenIsolated = value == 1 },

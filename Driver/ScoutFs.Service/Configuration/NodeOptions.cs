@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Immutable;
+using ScoutFs.Devices;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Platform.Linux;
@@ -91,7 +92,7 @@ internal sealed record NodeOptions
     public int ExitTimeoutMs { get; init; } = 2000;
 
     /// <summary>How long this host's I/O may hang or fail while that of other hosts works; 0: indefinitely.</summary>
-    public int StorageTimeoutMs { get; init; } = 40_000;
+    public int StorageTimeoutMs { get; init; } = PathTimeouts.OfHost?.StorageTimeoutMs ?? 40_000;
 
     /// <summary>An isolated node unmounts and exits, so that its service mounts the volume again.</summary>
     public bool ExitsWhenIsolated { get; init; }

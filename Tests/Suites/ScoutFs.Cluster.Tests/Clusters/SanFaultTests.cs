@@ -64,6 +64,51 @@ internal sealed class SanFaultTests
             Assert.That((leader.Node!.IsolationReason, leader.Node.IsLeading), Is.EqualTo(("", true)));
         });
 
+    // With the default timeouts of Windows. A switch that carries both networks also breaks the host's connections.
+    [Test, Pairwise]
+    public void Host_WaitsForAPathFailover_NoNodeIsLost(
+        [Values(StorageFault.Hang, StorageFault.Errors)] StorageFault fault,
+        [Values(2, 3)] int slots,
+        [Values("leader", "follower", "no slot")] string role,
+        [Values] bool isDataOnly,
+        [Values] bool isDisconnected) => Run(
+        slots,
+        async (world, faults) =>
+        {
+            var host = role == "leader" ? LeaderOf(world)
+                : role == "follower" ? FollowerOf(world)
+                : await world.MountAsync(null);
+            var members = world.Living.ToArray();
+            Assert.That(await faults.WriteAsync(host, isSynced: false), Is.Null);
+            var failing = faults.FailAsync(host, fault, TimeSpan.FromSeconds(140), isDataOnly);
+            var writing = members.Select(member => faults.WriteAsync(member, isSynced: true)).ToArray();
+            await Task.Delay(TimeSpan.FromSeconds(10), world.Time);
+            if (isDisconnected)
+                world.Network.Break(host.Network);
+            await failing;
+            await Task.Delay(TimeSpan.FromSeconds(40), world.Time);
+            Assert.That(members.Select(static one => one.Node?.IsolationReason), Is.All.Empty);
+            Assert.That(world.CountFences, Is.Zero);
+            Assert.That(await Task.WhenAll(writing), Is.All.Null);
+        },
+        new NodeTiming { Storage = TimeSpan.FromSeconds(150) });
+
+    [Test]
+    public void Host_WaitsForAPathFailoverWhileTheLeaderChanges_IsNotFenced([Values] bool hasSlot) => Run(
+        hasSlot ? 5 : 3,
+        async (world, faults) =>
+        {
+            var host = hasSlot ? FollowerOf(world) : await world.MountAsync(null);
+            var failing = faults.FailAsync(host, StorageFault.Hang, TimeSpan.FromSeconds(140));
+            await Task.Delay(TimeSpan.FromSeconds(10), world.Time);
+            var leaving = LeaderOf(world).UnmountAsync();
+            await failing;
+            await leaving;
+            Assert.That(await faults.WriteAsync(host, isSynced: true), Is.Null);
+            Assert.That(world.CountFences, Is.Zero);
+        },
+        new NodeTiming { Storage = TimeSpan.FromSeconds(150) });
+
     [Test]
     public void Array_IsAwayForAMinute_AllNodesWait(
         [Values(StorageFault.Hang, StorageFault.Errors)] StorageFault fault, [Values(2, 3)] int slots) =>
@@ -150,9 +195,10 @@ internal sealed class SanFaultTests
     private static ClusterMember FollowerOf(ClusterWorld world) =>
         world.Living.First(static one => one.Slot is not null && !one.Node!.IsLeading);
 
-    private void Run(int slots, Func<ClusterWorld, SanFaults, Task> test)
+    private void Run(int slots, Func<ClusterWorld, SanFaults, Task> test, NodeTiming? timing = null)
     {
-        var world = new ClusterWorld(1, slots, SimLatency.Usual, new ClusterNodeOptions { Report = _events.Add })
+        var options = new ClusterNodeOptions { Report = _events.Add, Timing = timing ?? new() };
+        var world = new ClusterWorld(1, slots, SimLatency.Usual, options)
         {
             Network = { HasProbes = true },
         };
