@@ -3,6 +3,8 @@
 # "Configure fencing" in the manual. It needs the Hyper-V module for PowerShell.
 # scoutfs-fence-check: 1
 $ErrorActionPreference = 'Stop'
+$pending = [Collections.Generic.List[object]]::new()
+$failures = [Collections.Generic.List[string]]::new()
 
 function Read-Settings {
     $folder = $env:SCOUTFS_CONFIG_DIR
@@ -24,6 +26,37 @@ function Read-Settings {
 # A saved or paused VM does not count: it can resume, and complete its writes.
 function Test-Off($vm) { "$($vm.State)" -in 'Off', 'OffCritical' }
 
+# Queries all hosts concurrently, because a request to one that hangs can take longer than the fence may. Once a fence
+# has found the VM running, the other hosts get 3 more seconds.
+function Find-Vm($computers) {
+    $end = [DateTime]::MaxValue
+    foreach ($computer in $computers) {
+        $shell = [powershell]::Create().AddCommand('Get-VM').AddParameter('ComputerName', $computer)
+        $pending.Add(@{ Computer = $computer; Shell = $shell; Call = $shell.BeginInvoke() })
+    }
+    while ($pending.Count -and [DateTime]::UtcNow -lt $end) {
+        Start-Sleep -Milliseconds 20
+        foreach ($query in @($pending | Where-Object { $_.Call.IsCompleted })) {
+            $null = $pending.Remove($query)
+            try {
+                $vms = @($query.Shell.EndInvoke($query.Call) | Where-Object { $name -in $_.Name, "$($_.Id)" })
+                if ($query.Shell.Streams.Error.Count) { throw $query.Shell.Streams.Error[0] }
+                $isRunning = $vms | Where-Object { "$($_.State)" -eq 'Running' }
+                if ($isRunning -and -not $isCheck) { $end = [DateTime]::UtcNow.AddSeconds(3) }
+                $vms
+            }
+            catch { $failures.Add("$($query.Computer) cannot be queried: $($_.Exception.Message)") }
+        }
+    }
+    foreach ($query in $pending) { $failures.Add("$($query.Computer) does not respond.") }
+}
+
+# PowerShell would wait for a query that hangs.
+function Exit-Script($status) {
+    if ($pending.Count) { [Environment]::Exit($status) }
+    exit $status
+}
+
 function Read-Vm($vm) { Get-VM -ComputerName $vm.ComputerName -Id $vm.Id }
 
 try {
@@ -37,12 +70,7 @@ try {
     }
 
     # Get-VM -Name would expand wildcards, and fails alike for a missing VM and an unreachable host.
-    $found = @()
-    $failures = @()
-    foreach ($computer in $settings.hosts) {
-        try { $found += @(Get-VM -ComputerName $computer | Where-Object { $name -in $_.Name, "$($_.Id)" }) }
-        catch { $failures += "$computer cannot be queried: $($_.Exception.Message)" }
-    }
+    $found = @(Find-Vm $settings.hosts)
 
     # A replica has the name of its primary, and is off while that runs.
     $found = @($found | Where-Object { "$($_.ReplicationMode)" -notlike '*Replica' -or -not (Test-Off $_) })
@@ -52,7 +80,7 @@ try {
 
     # A copy that is off proves nothing about the VM on a host that does not respond.
     $vm = $found[0]
-    if ($failures -and ($isCheck -or "$($vm.State)" -ne 'Running')) { throw "$failures" }
+    if ($failures.Count -and ($isCheck -or "$($vm.State)" -ne 'Running')) { throw "$failures" }
 
     # The integration services report the guest's addresses. That of a failed link may be missing.
     $addresses = @($vm.NetworkAdapters | ForEach-Object { $_.IPAddresses })
@@ -64,13 +92,16 @@ try {
     $where = "the VM $name on $($vm.ComputerName)"
     if ($isCheck) {
         if ($address -in $addresses) { "can fence ${address}: $where has that address and is $($vm.State)." }
+        elseif (Test-Off $vm) { "Hyper-V reports that $where is off." }
         else { "Hyper-V does not report that $where has the address $address." }
         exit 0
     }
 
     $wasOff = Test-Off $vm
     if ("$($vm.State)" -like '*Saved*') { Remove-VMSavedState -VM $vm -Confirm:$false }
-    elseif (-not $wasOff) { Stop-VM -VM $vm -TurnOff -Force -Confirm:$false }
+
+    # The state may be out of date. For a VM that is off, this only warns.
+    Stop-VM -VM $vm -TurnOff -Force -Confirm:$false -WarningAction SilentlyContinue
     $vm = Read-Vm $vm
     if (-not (Test-Off $vm)) { throw "Hyper-V reports that $where is $($vm.State), not off." }
     "Hyper-V reports that $where is off."
@@ -78,9 +109,9 @@ try {
         try { Start-VM -VM $vm }
         catch { "It could not be started again: $($_.Exception.Message)" }
     }
-    exit 0
+    Exit-Script 0
 }
 catch {
     [Console]::Error.WriteLine(($_.Exception.Message -replace '\s+', ' '))
-    exit 1
+    Exit-Script 1
 }

@@ -76,9 +76,10 @@ public sealed class FenceProgram(string path, TimeSpan timeout, TimeProvider tim
         string evidence = $"can fence {address}:";
         if (failure is not null)
             return new(FenceVerdict.Inaccessible, failure);
-        return lastLine.StartsWith(evidence, StringComparison.Ordinal)
+        FenceCheck check = lastLine.StartsWith(evidence, StringComparison.Ordinal)
             ? new(FenceVerdict.Verified, $"{path} {lastLine}")
             : new(FenceVerdict.NotVerified, $"Not verified: {path} did not print \"{evidence} ...\" as its last line.");
+        return check with { IsReportedOff = lastLine.EndsWith(" is off.", StringComparison.OrdinalIgnoreCase) };
     }
 
     // Also kills the process's descendants.
@@ -101,8 +102,9 @@ public sealed class FenceProgram(string path, TimeSpan timeout, TimeProvider tim
             ? PowerShellHost.StartOf(path, isOnlyLoaded)
             : new ProcessStartInfo(path);
 
-        // cmd.exe looks for commands in the current directory first, and users can write to the root of a drive.
-        start.WorkingDirectory = OperatingSystem.IsWindows() ? Path.GetDirectoryName(path) : null;
+        // The caller's directory may be on the waiting volume. cmd.exe looks for commands in the current directory
+        // first, and users can write to the root of a drive.
+        start.WorkingDirectory = OperatingSystem.IsWindows() ? Path.GetDirectoryName(path) : "/";
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
 
         // An inherited variable would turn a check into a fence, or a fence into a check.

@@ -31,7 +31,18 @@ internal static partial class PowerShellHost
         : $"The fence program {script} needs PowerShell (pwsh), which was not found. Install it for all users.";
 
     /// <summary>Returns how to run a script, or only to load it.</summary>
-    public static ProcessStartInfo StartOf(string script, bool isOnlyLoaded) => new(Find(script) ?? "pwsh")
+    public static ProcessStartInfo StartOf(string script, bool isOnlyLoaded)
+    {
+        // With the module path of PowerShell 7, Windows PowerShell would fail to load its own modules.
+        var start = StartOf(Find(script) ?? "pwsh", script, isOnlyLoaded);
+        _ = start.Environment.Remove("PSModulePath");
+        return start;
+    }
+
+    /// <summary>Whether a script's #Requires statement excludes Windows PowerShell.</summary>
+    public static bool NeedsPwsh(string text) => RequiresCore().IsMatch(text);
+
+    private static ProcessStartInfo StartOf(string host, string script, bool isOnlyLoaded) => new(host)
     {
         ArgumentList =
         {
@@ -41,9 +52,6 @@ internal static partial class PowerShellHost
         },
         Environment = { [ScriptVariable] = script, ["POWERSHELL_TELEMETRY_OPTOUT"] = "1" },
     };
-
-    /// <summary>Whether a script's #Requires statement excludes Windows PowerShell.</summary>
-    public static bool NeedsPwsh(string text) => RequiresCore().IsMatch(text);
 
     // Windows PowerShell is preferred: it is always installed, and loads all modules of Windows.
     private static string? Find(string script)

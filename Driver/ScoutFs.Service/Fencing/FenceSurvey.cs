@@ -47,8 +47,12 @@ internal sealed class FenceSurvey
         {
             var checks = await Task.WhenAll(batch.Select(
                 target => agent.CheckAsync(target.Rid, QuorumSlot.TextOf(target.Address), cancellationToken)));
-            reply.Results.AddRange(
-                checks.Select(static check => new FenceCheckResult { Verdict = check.Verdict, Text = check.Text }));
+            reply.Results.AddRange(checks.Select(static check => new FenceCheckResult
+            {
+                Verdict = check.Verdict,
+                Text = check.Text,
+                IsReportedOff = check.IsReportedOff,
+            }));
         }
 
         return reply;
@@ -61,28 +65,44 @@ internal sealed class FenceSurvey
         var use = (await StandaloneOwnership.InspectAsync(_meta, cancellationToken)).Use ?? throw new NodeException(
             $"The mounts of the volume on {_meta.Name} cannot be read at the moment. Try again.");
         var hosts = FenceTargets.Of(use.Quorum.Slots.Select(static slot => slot.Slot), use.Holders);
-        var results = await Task.WhenAll(use.Quorum.Slots.Select(async voter =>
+        var answers = await Task.WhenAll(use.Quorum.Slots.Select(async voter =>
         {
             var request = new FenceCheckRequest();
             request.Targets.AddRange(hosts.Where(host => host.Address != voter.Slot.Address));
-            var checks = await AskAsync(voter.Slot, voter.Block, request, cancellationToken);
-            return request.Targets.Zip(checks, (target, check) => new FencingCheck
-            {
-                Source = voter.Slot.AddressText,
-                Target = QuorumSlot.TextOf(target.Address),
-                Verdict = check.Verdict switch
-                {
-                    FenceVerdict.Verified => FencingVerdict.Verified,
-                    FenceVerdict.Failed or FenceVerdict.Inaccessible => FencingVerdict.Failed,
-                    _ => FencingVerdict.NotVerified,
-                },
-                Text = check.Text,
-            });
+            var (hasReplied, checks) = await AskAsync(voter.Slot, voter.Block, request, cancellationToken);
+            return (voter.Slot, HasReplied: hasReplied, Checks: request.Targets.Zip(checks));
         }));
-        return new FencingReply { Checks = { results.SelectMany(static checks => checks) } };
+        HashSet<string> running =
+        [
+            .. HostAddresses.Others(),
+            .. answers.Where(static answer => answer.HasReplied).Select(static answer => answer.Slot.AddressText),
+        ];
+        var reply = new FencingReply();
+        foreach (var (source, _, checks) in answers)
+        {
+            foreach (var (target, reported) in checks)
+            {
+                string address = QuorumSlot.TextOf(target.Address);
+                var check = running.Contains(address) ? reported.OfRunningHost() : reported;
+                reply.Checks.Add(new FencingCheck
+                {
+                    Source = source.AddressText,
+                    Target = address,
+                    Verdict = check.Verdict switch
+                    {
+                        FenceVerdict.Verified => FencingVerdict.Verified,
+                        FenceVerdict.Failed or FenceVerdict.Inaccessible => FencingVerdict.Failed,
+                        _ => FencingVerdict.NotVerified,
+                    },
+                    Text = check.Text,
+                });
+            }
+        }
+
+        return reply;
     }
 
-    private async Task<IEnumerable<FenceCheck>> AskAsync(
+    private async Task<(bool HasReplied, IEnumerable<FenceCheck> Checks)> AskAsync(
         QuorumSlot slot, QuorumBlock block, FenceCheckRequest request, CancellationToken cancellationToken)
     {
         int count = request.Targets.Count;
@@ -97,7 +117,8 @@ internal sealed class FenceSurvey
         else if (count > 0)
             reply = await _network.CheckFencesAsync(slot, request, _timeout * (2 + (count / MaxConcurrentChecks)));
         return reply?.Results.Count == count
-            ? reply.Results.Select(static result => new FenceCheck(result.Verdict, result.Text))
-            : Enumerable.Repeat(new FenceCheck(FenceVerdict.NotVerified, $"Not verified: {reason}."), count);
+            ? (true, reply.Results.Select(static result =>
+                new FenceCheck(result.Verdict, result.Text) { IsReportedOff = result.IsReportedOff }))
+            : (false, Enumerable.Repeat(new FenceCheck(FenceVerdict.NotVerified, $"Not verified: {reason}."), count));
     }
 }

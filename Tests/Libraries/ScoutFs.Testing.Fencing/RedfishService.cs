@@ -207,8 +207,9 @@ internal sealed class RedfishService : IAsyncDisposable
             return Forbidden();
         if (!system.ResetTypes.Contains(type))
             return Error(400, "ActionParameterNotSupported", "The reset type is not supported.");
-        if (system.PowerState == (type == "On" ? "On" : "Off"))
+        if (system.PowerState == (type == "On" ? "On" : "Off") && !system.IsReportedOff)
             return Error(409, "ResourceInStandby", "The system is already in that state.");
+        system.IsReportedOff &= type != "On";
         system.Begin(type == "On" ? "On" : "Off");
         return (system.ResetStatus, null);
     }
@@ -220,6 +221,10 @@ internal sealed class RedfishService : IAsyncDisposable
         private int _readsLeft;
 
         public string PowerState { get; set; } = "On";
+
+        /// <summary>The controller reports Off whatever the power, and accepts any reset, until one requests On.
+        /// OpenBMC does that after it has restarted beside a host that does not answer it.</summary>
+        public bool IsReportedOff { get; set; }
 
         public Guid? Uuid { get; set; } = Guid.NewGuid();
 
@@ -242,7 +247,7 @@ internal sealed class RedfishService : IAsyncDisposable
                 ["@odata.id"] = $"{Root}/Systems/{id}",
                 ["Id"] = id,
                 ["UUID"] = Uuid?.ToString(),
-                [nameof(PowerState)] = PowerState,
+                [nameof(PowerState)] = IsReportedOff ? "Off" : PowerState,
                 ["Actions"] = new JsonObject
                 {
                     ["#ComputerSystem.Reset"] = new JsonObject

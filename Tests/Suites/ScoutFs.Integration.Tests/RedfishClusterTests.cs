@@ -103,6 +103,11 @@ internal sealed class RedfishClusterTests
             string report = (await CliRun.RunAsync(["cluster", "test", .. devices])).Expect(0).Output;
             Assert.That(report, Does.Match("127.0.0.2 from 127.0.0.1: .*/Systems/2 is On, and the account may"));
             Assert.That(report, Does.Match("127.0.0.1 from 127.0.0.2: .*/Systems/1 is On, and the account may"));
+            _bmc.Systems["2"].IsReportedOff = true;
+            Assert.That(
+                (await CliRun.RunAsync(["cluster", "test", .. devices])).Expect(1).Output,
+                Does.Match("(?m)^fault +fencing +127.0.0.2 from 127.0.0.1: .*is running, but is reported as off"));
+            _bmc.Systems["2"].IsReportedOff = false;
             _bmc.Role = "ReadOnly";
             var refused = await CliRun.RunAsync(["cluster", "test", .. devices]);
             Assert.That((refused.ExitCode, _bmc.Resets.Count), Is.EqualTo((1, 0)));

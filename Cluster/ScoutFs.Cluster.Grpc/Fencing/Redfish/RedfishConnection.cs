@@ -180,6 +180,9 @@ internal sealed class RedfishConnection : IDisposable
         {
             HttpStatusCode.Unauthorized => " Check \"user\" and \"password\", and that the account is not locked.",
             HttpStatusCode.Forbidden => " Give the account the role Operator.",
+            HttpStatusCode.BadRequest when url.HostNameType == UriHostNameType.Dns =>
+                " An iDRAC refuses host names that it does not know: add the name to its ManualDNSEntry, or give its "
+                + "IP address as \"url\".",
             _ => "",
         };
         return new RedfishException(

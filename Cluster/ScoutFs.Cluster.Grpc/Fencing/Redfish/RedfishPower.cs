@@ -30,6 +30,10 @@ public sealed class RedfishPower(TimeSpan timeout, TimeProvider time)
     /// <summary>Interval between two reads of the power state.</summary>
     internal TimeSpan PollInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Time for a ForceOff to take effect if the power state cannot show it, because it was Off before.
+    /// </summary>
+    internal TimeSpan BlindWait { get; init; } = TimeSpan.FromSeconds(Math.Min(10, timeout.TotalSeconds / 2));
+
     /// <summary>Why the file's entry for this host names another one, found without I/O; otherwise null.</summary>
     public string? FindOwnFault(RedfishFile file) => file.Controllers.FirstOrDefault(controller => IsOwn(controller)
         && controller is { MatchesFirmware: true, Uuid: { } uuid } && OwnUuid is not null
@@ -53,14 +57,20 @@ public sealed class RedfishPower(TimeSpan timeout, TimeProvider time)
             var (check, found) = await RunAsync(
                 controller,
                 uuid,
-                static async (system, token) => (await system.CheckAsync(token), system.Uuid),
+                static async (system, token) =>
+                    (await system.CheckAsync(token) with { IsReportedOff = system.IsOff }, system.Uuid),
                 cancellationToken);
+            if (IsOwn(controller))
+                check = check.OfRunningHost();
             bool isCompared = controller.MatchesFirmware && found.HasValue && FirmwareUuid(controller, uuid).HasValue;
             return check.Verdict != FenceVerdict.Verified ? check
                 : isCompared ? check with { Text = $"{check.Text} Its UUID is that of the host at {address}." }
-                : new(
-                    FenceVerdict.NotVerified,
-                    $"{check.Text} Not verified: that it is the host at {address}, whose UUID could not be compared.");
+                : check with
+                {
+                    Verdict = FenceVerdict.NotVerified,
+                    Text = $"{check.Text} Not verified: that it is the host at {address}, whose UUID could not be "
+                        + "compared.",
+                };
         }
         catch (RedfishException exception)
         {
@@ -93,8 +103,9 @@ public sealed class RedfishPower(TimeSpan timeout, TimeProvider time)
         return file.WithUuids(uuids);
     }
 
-    /// <summary>Returns the evidence when the controller reports that a host is off, after powering it off if
-    /// necessary.</summary>
+    /// <summary>Powers a host off, and returns the evidence when the controller reports that it is off.</summary>
+    /// <remarks>The request is sent whatever the state: some controllers report Off for a host that has power but does
+    /// not answer them.</remarks>
     /// <exception cref="RedfishException">The host may still be running.</exception>
     internal Task<string> PowerOffAsync(
         RedfishFile file, string address, Guid? uuid, CancellationToken cancellationToken)
@@ -106,8 +117,12 @@ public sealed class RedfishPower(TimeSpan timeout, TimeProvider time)
 
         async Task<string> PowerOffAsync(RedfishSystem system, CancellationToken token)
         {
-            if (!system.IsOff)
-                await RequestOffAsync(system, controller, address, token);
+            if (await RequestOffAsync(system, controller, address, token) && system.IsOff)
+            {
+                await Task.Delay(BlindWait, time, token);
+                await system.RefreshAsync(token);
+            }
+
             while (!system.IsOff)
             {
                 await Task.Delay(PollInterval, time, token);
@@ -153,23 +168,28 @@ public sealed class RedfishPower(TimeSpan timeout, TimeProvider time)
     private Guid? FirmwareUuid(RedfishController controller, Guid? reported) =>
         IsOwn(controller) ? OwnUuid : reported == OwnUuid ? null : reported;
 
-    private async Task RequestOffAsync(
+    // False: the controller has answered that the host has no power to remove.
+    private async Task<bool> RequestOffAsync(
         RedfishSystem system, RedfishController controller, string address, CancellationToken cancellationToken)
     {
-        bool isNew = controller.PowersOn && _poweredOff.TryAdd(address, true);
+        bool isNew = controller.PowersOn && !system.IsOff && _poweredOff.TryAdd(address, true);
         try
         {
             await system.ResetAsync("ForceOff", cancellationToken);
+            return true;
         }
         catch (RedfishException exception) when (exception.Status is not null)
         {
             if (isNew)
                 _ = TakePowerOn(address);
 
-            // Controllers refuse to power off a host that another node has just powered off.
+            // Controllers refuse with these to power off a host that is off. Any other refusal proves nothing.
+            if (exception.Status is not (HttpStatusCode.BadRequest or HttpStatusCode.Conflict))
+                throw;
             await system.RefreshAsync(cancellationToken);
             if (!system.IsOff)
                 throw;
+            return false;
         }
     }
 

@@ -9,13 +9,20 @@ function New-FakeVm($Name = 'node2', $State = 'Running', $On = 'hv1', $Address =
     }
 }
 
-# Errors are non-terminating, and objects are snapshots.
+# Errors are non-terminating, and objects are snapshots. It is in a module, which any runspace can load.
+$module = New-Item -ItemType Directory "$PSScriptRoot/modules/FakeHyperV"
+$env:PSModulePath += [IO.Path]::PathSeparator + $module.Parent.FullName
+Set-Content -LiteralPath "$($module.FullName)/FakeHyperV.psm1" @'
 function Get-VM {
     [CmdletBinding()] param([string[]] $Name = '*', [guid] $Id, [string[]] $ComputerName)
-    if ($ComputerName[0] -eq $global:case.Down) { Write-Error 'The RPC server is unavailable.'; return }
-    $global:case.Vms | Where-Object { $_.ComputerName -eq $ComputerName[0] -and $_.Name -like $Name[0] } |
-        Where-Object { -not $Id -or $_.Id -eq $Id } | Select-Object *
+    $case = [AppDomain]::CurrentDomain.GetData('case')
+    if ($ComputerName[0] -eq $case.Down) { Write-Error 'The RPC server is unavailable.'; return }
+    if ($ComputerName[0] -eq $case.Hung) { [Threading.Thread]::Sleep(-1) }
+    $case.Vms | Where-Object { $_.ComputerName -eq $ComputerName[0] -and $_.Name -like $Name[0] } |
+        Where-Object { -not $Id -or $_.Id -eq $Id } | Select-Object * |
+        ForEach-Object { if ($case.Reported) { $_.State = $case.Reported }; $_ }
 }
+'@
 
 function Set-FakeState($vm, $change, $from, $to) {
     $global:changes += "$change $($vm.Name)@$($vm.ComputerName)"
@@ -37,6 +44,7 @@ function Start-VM { [CmdletBinding()] param($VM) Set-FakeState $VM start ('Off',
 $cases = [ordered]@{
     running = @{ Vms = (New-FakeVm node22 -Address 10.0.1.22), (New-FakeVm -On hv2) }
     off = @{ Vms = New-FakeVm -State Off; PowerOn = $true }
+    reportedOff = @{ Vms = New-FakeVm; Reported = 'Off' }
     paused = @{ Vms = New-FakeVm -State Paused }
     saved = @{ Vms = New-FakeVm -State Saved }
     restarted = @{ Vms = New-FakeVm; PowerOn = $true }
@@ -52,10 +60,13 @@ $cases = [ordered]@{
     noEntry = @{ Vms = New-FakeVm; Address = '10.0.1.9' }
     check = @{ Vms = New-FakeVm; IsCheck = $true }
     checkWithoutAddress = @{ Vms = New-FakeVm -Address $null; IsCheck = $true }
+    checkOff = @{ Vms = New-FakeVm -State Off -Address $null; IsCheck = $true }
     checkHostDown = @{ Vms = New-FakeVm; Down = 'hv2'; IsCheck = $true }
+    otherHostHung = @{ Vms = New-FakeVm -On hv2; Hung = 'hv1' }
 }
 foreach ($title in $cases.Keys) {
     $global:case = $cases[$title]
+    [AppDomain]::CurrentDomain.SetData('case', $case)
     $global:changes = @()
     $nodes = @{ '10.0.1.1' = 'node1'; '10.0.1.2' = 'node2' }
     @{ hosts = 'hv1', 'hv2'; nodes = $nodes; powerOn = [bool] $case.PowerOn } | ConvertTo-Json |
@@ -64,7 +75,10 @@ foreach ($title in $cases.Keys) {
     $env:SCOUTFS_FENCE_IP, $env:SCOUTFS_FENCE_CHECK_IP = if ($case.IsCheck) { $null, $target } else { $target, $null }
     $errors = [IO.StringWriter]::new()
     [Console]::SetError($errors)
+
+    # The script then ends the process.
+    if ($case.Hung) { & "$PSScriptRoot/fence-hyperv.ps1" }
     $output = @(& "$PSScriptRoot/fence-hyperv.ps1")
     "$title $LASTEXITCODE [$changes] $($output | Select-Object -Last 1)$errors".Trim()
 }
-exit 0
+exit 1

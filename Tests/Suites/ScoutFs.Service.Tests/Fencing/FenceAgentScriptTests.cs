@@ -76,7 +76,7 @@ internal sealed class FenceAgentScriptTests
     }
 
     [Test]
-    public async Task Fence_AfterACheck_PowersOffOnce()
+    public async Task Fence_AfterACheck_PowersOff()
     {
         // As Notepad saves it, and with an action that a check must not inherit.
         Configure($"\ufeffagent={TrustingAgent}\naction=off\n# BMC\n{Login}".ReplaceLineEndings("\r\n"), "utf-16");
@@ -85,8 +85,19 @@ internal sealed class FenceAgentScriptTests
         Assert.That(_bmc.Resets, Is.Empty);
         Assert.That(await FenceAsync(), Is.Null);
         Assert.That(_bmc.Host.PowerState, Is.EqualTo("Off"));
-        Assert.That(await FenceAsync(), Is.Null);
         Assert.That(_bmc.Resets, Is.EqualTo(["ForceOff"]));
+    }
+
+    [Test]
+    public async Task Fence_HostIsReportedOff_SwitchesItsPowerAndLeavesItOff([Values] bool isRunning)
+    {
+        Configure($"agent={TrustingAgent}\npower_on=1\n{Login}");
+        (_bmc.Host.PowerState, _bmc.Host.IsReportedOff) = isRunning ? ("On", true) : ("Off", false);
+        _bmc.Host.TransitionReads = 0;
+        Assert.That((await _program.CheckAsync(Peer, CancellationToken.None)).IsReportedOff);
+        Assert.That(await FenceAsync(), Is.Null);
+        Assert.That(_bmc.Host.PowerState, Is.EqualTo("Off"));
+        Assert.That(_bmc.Resets, Is.EqualTo(["On", "ForceOff"]));
     }
 
     [Test]

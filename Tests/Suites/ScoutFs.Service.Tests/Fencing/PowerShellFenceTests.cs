@@ -56,6 +56,16 @@ internal sealed class PowerShellFenceTests
     public async Task FindFault_ScriptThatCannotRun_NamesTheCause(string script, string expected) =>
         Assert.That(await Create(script).FindFaultAsync(CancellationToken.None), Does.Contain(expected));
 
+    [Test]
+    public void StartOf_CallerHasAModulePath_DoesNotPassItOn()
+    {
+        string? before = Environment.GetEnvironmentVariable("PSModulePath");
+        Environment.SetEnvironmentVariable("PSModulePath", before ?? _folder.FullName);
+        var start = PowerShellHost.StartOf("fence.ps1", isOnlyLoaded: false);
+        Environment.SetEnvironmentVariable("PSModulePath", before);
+        Assert.That(start.Environment.Keys, Has.None.EqualTo("PSModulePath"));
+    }
+
     [TestCase("#Requires -Version 5.1", false)]
     [TestCase("# A script\r\n#requires -version 7.2", true)]
     [TestCase("#Requires -PSEdition Core", true)]
@@ -80,9 +90,10 @@ internal sealed class PowerShellFenceTests
         string[] expected =
         [
             "running 0 [stop node2@hv2] Hyper-V reports that the VM node2 on hv2 is off.",
-            $"off 0 [] {Off}",
+            $"off 0 [stop node2@hv1] {Off}",
+            $"reportedOff 0 [stop node2@hv1] {Off}",
             $"paused 0 [stop node2@hv1] {Off}",
-            $"saved 0 [discard node2@hv1] {Off}",
+            $"saved 0 [discard node2@hv1 stop node2@hv1] {Off}",
             $"restarted 0 [stop node2@hv1 start node2@hv1] {Off}",
             "startFails 0 [stop node2@hv1 start node2@hv1] It could not be started again: You do not have the required "
                 + "permission.",
@@ -97,7 +108,9 @@ internal sealed class PowerShellFenceTests
             $"noEntry 1 [] {_folder.FullName}/fence-hyperv.json names no VM for 10.0.1.9. Add it to nodes.",
             "check 0 [] can fence 10.0.1.2: the VM node2 on hv1 has that address and is Running.",
             "checkWithoutAddress 0 [] Hyper-V does not report that the VM node2 on hv1 has the address 10.0.1.2.",
+            $"checkOff 0 [] {Off}",
             $"checkHostDown 1 [] {Down}",
+            "Hyper-V reports that the VM node2 on hv2 is off.",
         ];
         Assert.That(() => _output, Is.EqualTo(expected).After(30_000, 20));
     }

@@ -99,8 +99,47 @@ internal sealed class RedfishFenceTests
         await FencesAsync();
         await _fence.DisposeAsync();
         _fence = Create(TimeProvider.System);
-        Assert.That(_bmc.Resets, Is.Empty);
+        Assert.That(_bmc.Resets, Is.EqualTo(["ForceOff"]));
         Assert.That(_log.Lines, Has.None.Contains("power it on"));
+    }
+
+    [Test]
+    public async Task Try_RunningHostIsReportedOff_PowersItOffAndWaitsForThat()
+    {
+        var time = new FakeTimeProvider();
+        (_bmc.Host.IsReportedOff, _bmc.Host.TransitionReads) = (true, 0);
+        await using var fence = Create(time);
+        var fencing = fence.TryAsync(Request, CancellationToken.None);
+        Assert.That(() => _bmc.Host.PowerState, Is.EqualTo("PoweringOff").After(60_000, 5));
+        var start = time.GetUtcNow();
+        while (_bmc.Host.PowerState != "Off" && !fencing.IsCompleted)
+        {
+            time.Advance(TimeSpan.FromMilliseconds(100));
+            await Task.Delay(20);
+        }
+
+        Assert.That(((await fencing).IsFenced, _bmc.Host.PowerState), Is.EqualTo((true, "Off")));
+        Assert.That(time.GetUtcNow() - start, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(10)));
+    }
+
+    [Test]
+    public async Task Try_ReportedOffButTheRequestFails_HasNotFenced()
+    {
+        (_bmc.Host.IsReportedOff, _bmc.Role) = (true, "ReadOnly");
+        await RefusesAsync("role Operator");
+    }
+
+    [Test]
+    public async Task Check_RunningHostIsReportedOff_Fails()
+    {
+        _bmc.Host.IsReportedOff = true;
+        var other = await CheckAsync();
+        Assert.That(other.Verdict, Is.EqualTo(FenceVerdict.NotVerified));
+        Assert.That(other.OfRunningHost().Verdict, Is.EqualTo(FenceVerdict.Failed));
+        _bmc.Host.Uuid = _ownUuid;
+        Write(_bmc.Entry(), "10.0.1.1");
+        _ = await _fence.CheckAsync(0, "10.0.1.1", CancellationToken.None);
+        Assert.That(_fence.Warnings, Has.One.Contains("is running, but is reported as off"));
     }
 
     [Test]
@@ -141,7 +180,7 @@ internal sealed class RedfishFenceTests
         };
         _ = await _fence.TryAsync(Request, CancellationToken.None);
         await FencesAsync();
-        Assert.That(() => _bmc.Resets, Is.EqualTo(["On"]).After(60_000, 20));
+        Assert.That(() => _bmc.Resets, Is.EqualTo(["ForceOff", "On"]).After(60_000, 20));
     }
 
     [Test]
