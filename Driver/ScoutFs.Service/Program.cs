@@ -122,7 +122,7 @@ internal static class Program
         catch (Exception exception) when (exception is NodeException or UntrustedPathException)
         {
             logger.NotMounted(exception.Message);
-            reporter.Fail(exception.Message);
+            reporter.Fail(exception.Message, exception);
             return (exception as NodeException)?.ExitCode ?? ExitCodes.Usage;
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
@@ -152,13 +152,20 @@ internal static class Program
         }
 
         // Windows has no SIGTERM, so this is the only way to stop a node that still waits for its cluster.
+        using var hostShutdown = new CancellationTokenSource();
         if (arguments.IsUntilEof && OperatingSystem.IsWindows())
-            StopAtEof(stop, force);
+            StopAtEof(stop, hostShutdown);
 
         // Otherwise the daemon would keep the caller's working directory busy while the volume is mounted.
         Environment.CurrentDirectory = Path.GetPathRoot(AppContext.BaseDirectory)!;
         using var deadline = new ExitDeadline(
-            plan.UnmountTimeout, StartReporter.NotifySystemd, ExitNow, TimeProvider.System, stop.Token, force.Token);
+            plan.UnmountTimeout,
+            StartReporter.NotifySystemd,
+            ExitNow,
+            TimeProvider.System,
+            stop.Token,
+            force.Token,
+            hostShutdown.Token);
         plan = await StoredOptions.ApplyAsync(plan, stop.Token);
         await using var devices = await OpenAsync(plan, logger, stop.Token);
         var (meta, data) = devices;
@@ -176,10 +183,10 @@ internal static class Program
         logger.Listening(plan.SocketPath, plan.MetricsAddress?.ToString() ?? "no port");
         reporter.Succeed(plan, keepsInput: arguments.IsUntilEof);
         if (arguments.IsUntilEof && !OperatingSystem.IsWindows())
-            StopAtEof(stop, force);
+            StopAtEof(stop, hostShutdown);
         using var memory = new MemoryTrimmer(
             node.MemoryLimitBytes, () => node.Counts.Operations, TimeProvider.System);
-        int exitCode = await ServeAsync(node, plan, logger, stop.Token, force.Token);
+        int exitCode = await ServeAsync(node, plan, logger, stop.Token, force.Token, hostShutdown.Token);
         StartReporter.NotifySystemd("STOPPING=1");
         deadline.Shorten();
         if (exitCode == ExitCodes.Success)
@@ -204,7 +211,12 @@ internal static class Program
 
     // The archiver runs until the volume is unmounted, because the last applications may still wait for recalls.
     private static async Task<int> ServeAsync(
-        VolumeNode node, MountConfiguration plan, ILogger logger, CancellationToken stop, CancellationToken force)
+        VolumeNode node,
+        MountConfiguration plan,
+        ILogger logger,
+        CancellationToken stop,
+        CancellationToken force,
+        CancellationToken hostShutdown)
     {
         using var unmounted = new CancellationTokenSource();
         var archiver = plan.Archiver.Length == 0
@@ -216,7 +228,7 @@ internal static class Program
             : Task.CompletedTask;
         try
         {
-            return await node.ServeAsync(stop, force);
+            return await node.ServeAsync(stop, force, hostShutdown);
         }
         finally
         {
@@ -273,14 +285,13 @@ internal static class Program
         stop.Cancel();
     }
 
-    private static void StopAtEof(CancellationTokenSource stop, CancellationTokenSource force) => new Thread(() =>
+    private static void StopAtEof(CancellationTokenSource stop, CancellationTokenSource shutdown) => new Thread(() =>
     {
         try
         {
             if (ReadUntilEnd())
-                Force(stop, force);
-            else
-                stop.Cancel();
+                shutdown.Cancel();
+            stop.Cancel();
         }
         catch (ObjectDisposedException)
         {
@@ -289,7 +300,7 @@ internal static class Program
     })
     { IsBackground = true, Name = "until-eof" }.Start();
 
-    // True: the parent requests a forced unmount. All other input is ignored.
+    // True: the parent reports that the host shuts down. All other input is ignored.
     private static bool ReadUntilEnd()
     {
         try

@@ -42,12 +42,13 @@ internal static class ClusterMount
         var super = await OfflineVolume.ReadSuperAsync(
             meta, isMeta: true, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
         var slots = QuorumSlot.Of(super.QuorumConfig);
-        int? slot = plan.Options.QuorumSlot ?? SlotOfMachine(slots);
-        QuorumSlot? own = slots.Where(configured => configured.Nr == slot).Cast<QuorumSlot?>().FirstOrDefault();
         var credentials = CertificateUpkeep.FilesOf(plan, super.Header.Fsid).Load(super.Header.Fsid);
         credentials?.Revoked = await RevokedHosts.ReadAsync(meta, cancellationToken);
         if (credentials?.FaultOf(credentials.Certificate, address: null) is { } fault)
             throw new VolumeException(FsError.AccessDenied, fault);
+        int? slot = plan.Options.QuorumSlot
+            ?? SlotOfMachine(slots, plan.Options.CertificatePath is null ? credentials : null);
+        QuorumSlot? own = slots.Where(configured => configured.Nr == slot).Cast<QuorumSlot?>().FirstOrDefault();
         var network = new GrpcNodeNetwork(own, super.Header.Fsid, credentials, log) { Fence = fence };
         try
         {
@@ -171,11 +172,14 @@ internal static class ClusterMount
         }
     }
 
-    // If several slots match this host, as in a test setup, each node must specify its slot.
-    private static int? SlotOfMachine(IReadOnlyList<QuorumSlot> slots)
+    // If several slots match this host, as in a test setup, each node must specify its slot. A booting host may not
+    // have its address yet, and must not mount without its vote: "cluster join" has put the address in its certificate.
+    private static int? SlotOfMachine(IReadOnlyList<QuorumSlot> slots, ClusterCredentials? installed)
     {
         var own = HostAddresses.All();
         var matching = slots.Where(slot => own.Contains(slot.AddressText)).ToArray();
+        if (matching.Length == 0 && installed is not null)
+            matching = [.. slots.Where(slot => installed.FaultOf(installed.Certificate, slot.AddressText) is null)];
         return matching.Length == 1 ? matching[0].Nr : null;
     }
 }

@@ -22,7 +22,8 @@ internal static class StoredOptions
         if (!plan.Options.IsCluster)
             return plan;
         var opened = BlockDevices.Open(plan.Meta, DeviceOpenOptions.ForReading);
-        await using var meta = opened.Device ?? throw new NodeException(opened.Message);
+        await using var meta = opened.Device
+            ?? throw new NodeException(opened.Message, inner: new VolumeException(opened.Error, opened.Message));
         try
         {
             var stored = await ClusterSettings.ReadAsync(meta, cancellationToken);

@@ -27,21 +27,24 @@ internal sealed class ExitDeadline : IDisposable
     /// <param name="time">Clock.</param>
     /// <param name="stop">Requests an unmount.</param>
     /// <param name="force">Requests a forced unmount.</param>
+    /// <param name="hostShutdown">Canceled before <paramref name="stop"/> if the host shuts down.</param>
     public ExitDeadline(
         TimeSpan unmountTimeout,
         Action<string> notifySystemd,
         Action exit,
         TimeProvider time,
         CancellationToken stop,
-        CancellationToken force)
+        CancellationToken force,
+        CancellationToken hostShutdown = default)
     {
         _afterStop = time.CreateTimer(Expire, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _afterForce = time.CreateTimer(Expire, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _stop = stop.Register(() =>
         {
             // The unit's TimeoutStopSec cannot know the configured timeout.
-            notifySystemd($"EXTEND_TIMEOUT_USEC={(long)(unmountTimeout + Grace + Spare).TotalMicroseconds}");
-            _ = _afterStop.Change(unmountTimeout + Grace, Timeout.InfiniteTimeSpan);
+            var timeout = ShutdownSequence.TimeoutOf(unmountTimeout, hostShutdown);
+            notifySystemd($"EXTEND_TIMEOUT_USEC={(long)(timeout + Grace + Spare).TotalMicroseconds}");
+            _ = _afterStop.Change(timeout + Grace, Timeout.InfiniteTimeSpan);
         });
         _force = force.Register(Shorten);
 

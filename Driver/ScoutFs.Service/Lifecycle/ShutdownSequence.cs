@@ -15,6 +15,10 @@ namespace ScoutFs.Service.Lifecycle;
 internal sealed class ShutdownSequence(
     MountConfiguration plan, MountClaim claim, MountState state, TimeProvider time, ILogger log)
 {
+    /// <summary>The unmount timeout while Windows shuts down. With the steps of the forced unmount that follows, it
+    /// stays within the service's preshutdown timeout of 120 seconds.</summary>
+    public static readonly TimeSpan HostShutdownTimeout = TimeSpan.FromSeconds(80);
+
     // Retry interval for unmounting a busy mount.
     private static readonly TimeSpan UnmountRetryInterval = TimeSpan.FromSeconds(1);
 
@@ -38,6 +42,12 @@ internal sealed class ShutdownSequence(
 
     /// <summary>True if a task of the node is hung, so that only process exit can stop it.</summary>
     public bool IsStuck { get; private set; }
+
+    /// <summary>Returns the time from a request to stop until the unmount is forced.</summary>
+    /// <param name="configured">The unmount timeout of the configuration.</param>
+    /// <param name="hostShutdown">Canceled if the host shuts down.</param>
+    public static TimeSpan TimeoutOf(TimeSpan configured, CancellationToken hostShutdown) =>
+        hostShutdown.IsCancellationRequested ? HostShutdownTimeout : configured;
 
     /// <summary>Detaches the mount point for an administrator, with one attempt.</summary>
     /// <exception cref="NodeException">The mount is busy.</exception>
@@ -74,7 +84,10 @@ internal sealed class ShutdownSequence(
 
     /// <summary>Detaches the mount point when it is no longer busy, or by force once that is requested.</summary>
     /// <remarks>A busy mount stays attached: a lazily detached one could no longer be unmounted by force.</remarks>
-    public async Task DetachAsync(IFrontEnd frontEnd, CancellationToken force)
+    /// <param name="frontEnd">The mount point.</param>
+    /// <param name="force">Stops waiting for applications.</param>
+    /// <param name="abandon">Stops waiting for the OS to write back its caches.</param>
+    public async Task DetachAsync(IFrontEnd frontEnd, CancellationToken force, CancellationToken abandon)
     {
         string busy = "";
         while (!frontEnd.Completion.IsCompleted)
@@ -84,9 +97,12 @@ internal sealed class ShutdownSequence(
             {
                 if (isForced)
                     log.Forcing(plan.MountPoint);
-                _ = await CallUnmountAsync(frontEnd, isForced, isForced ? CancellationToken.None : force);
+                bool hasReturned =
+                    await CallUnmountAsync(frontEnd, isForced, isForced ? CancellationToken.None : force);
                 if (!isForced)
                     await WaitForRemainingUsersAsync(frontEnd, force);
+                else if (!hasReturned)
+                    _ = await HasEndedAsync(frontEnd.Completion, Timeout.InfiniteTimeSpan, abandon);
                 return;
             }
             catch (OperationCanceledException) when (force.IsCancellationRequested)

@@ -4,6 +4,7 @@ using System.Text;
 using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Processes;
 using ScoutFs.Service.Configuration;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Lifecycle;
 
@@ -49,11 +50,15 @@ internal sealed class StartReporter
     }
 
     /// <summary>Reports a failed mount. Only the first report is sent.</summary>
-    public void Fail(string message)
+    /// <param name="message">The error.</param>
+    /// <param name="cause">The exception, if there is one.</param>
+    public void Fail(string message, Exception? cause = null)
     {
         if (_descriptor is null)
             return;
-        Write(new NodeStartReport { Error = message });
+        bool isMissing = cause?.GetBaseException() is VolumeException { Error: FsError.DeviceNotFound }
+            or SocketException { SocketErrorCode: SocketError.AddressNotAvailable };
+        Write(new NodeStartReport { Error = message, IsMissing = isMissing });
         _descriptor = null;
     }
 

@@ -271,12 +271,17 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Serves requests until the mount is detached and unused, then releases the volume.</summary>
     /// <param name="stop">Requests an unmount, which is forced after the unmount timeout.</param>
     /// <param name="force">Requests a forced unmount, even if the mount is busy.</param>
+    /// <param name="hostShutdown">Canceled before <paramref name="stop"/> if the host shuts down. Applications are then
+    /// disconnected immediately, and the rest has <see cref="ShutdownSequence.HostShutdownTimeout"/>.</param>
     /// <returns>The exit code.</returns>
-    public async Task<int> ServeAsync(CancellationToken stop, CancellationToken force)
+    public async Task<int> ServeAsync(
+        CancellationToken stop, CancellationToken force, CancellationToken hostShutdown = default)
     {
         var frontEnd = _frontEnd!;
         using var overdue = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _time);
-        await using var onStop = stop.Register(() => overdue.CancelAfter(_plan.UnmountTimeout));
+        await using var onStop = stop.Register(
+            () => overdue.CancelAfter(ShutdownSequence.TimeoutOf(_plan.UnmountTimeout, hostShutdown)));
+        await using var onShutdown = hostShutdown.Register(() => _ = Task.Run(Mount!.Deletion.Abandon));
         using var leaveNow = CancellationTokenSource.CreateLinkedTokenSource(force, _forceLeaving.Token, overdue.Token);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leaveNow.Token);
         if (!await _shutdown.HasEndedAsync(frontEnd.Completion, Timeout.InfiniteTimeSpan, end.Token))
@@ -284,7 +289,8 @@ internal sealed class VolumeNode : IAsyncDisposable
             if (_watch!.Removal is null && !(_plan.Options.ExitsWhenIsolated && Mount!.Transaction.IsIsolated))
                 _log.ToldToEnd(_plan.MountPoint);
             BeginUnmount();
-            await _shutdown.DetachAsync(frontEnd, leaveNow.Token);
+            using var disconnect = CancellationTokenSource.CreateLinkedTokenSource(leaveNow.Token, hostShutdown);
+            await _shutdown.DetachAsync(frontEnd, disconnect.Token, leaveNow.Token);
         }
 
         _state.Set(NodeState.Stopping, "Committing and unmounting.");

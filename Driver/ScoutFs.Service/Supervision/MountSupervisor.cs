@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.AdminApi;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Lifecycle;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Supervision;
@@ -56,22 +57,24 @@ internal sealed class MountSupervisor
     public async Task RunAsync(CancellationToken stop, CancellationToken force = default)
     {
         var backoff = new RestartBackoff(_time);
+        var logged = ("", TimeSpan.Zero);
         while (!stop.IsCancellationRequested)
         {
-            var (reason, wasMounted) = await ServeAsync(stop, force);
+            var (reason, kind) = await ServeAsync(stop, force);
             if (reason is null || stop.IsCancellationRequested || FirstMount?.TrySetResult(new(reason)) == true)
                 return;
 
-            // A cluster node must be back within exit_timeout_ms, or it is fenced.
-            var delay = backoff.Next(isUrgent: wasMounted);
-            _log.VolumeFailed(_volume, reason, delay);
+            var delay = backoff.Next(kind);
+            if (kind != FailureKind.Missing || (reason, delay) != logged)
+                _log.VolumeFailed(_volume, reason, delay);
+            logged = (reason, delay);
             if (!await _time.DelayAsync(delay, stop))
                 return;
         }
     }
 
     // Reason: why to restart, or null if there is to be no restart.
-    private async Task<(string? Reason, bool WasMounted)> ServeAsync(CancellationToken stop, CancellationToken force)
+    private async Task<(string? Reason, FailureKind Kind)> ServeAsync(CancellationToken stop, CancellationToken force)
     {
         INodeChild child;
         try
@@ -80,7 +83,7 @@ internal sealed class MountSupervisor
         }
         catch (Win32Exception exception)
         {
-            return ($"scoutfsd cannot be started: {exception.Message}", false);
+            return ($"scoutfsd cannot be started: {exception.Message}", FailureKind.Other);
         }
 
         using (child)
@@ -93,7 +96,7 @@ internal sealed class MountSupervisor
             });
 
             // The timeout of a stop also applies to a node that hangs before it reports.
-            var exit = WaitAsync(child, stop);
+            var exit = WaitAsync(child, stop, force);
             _ = await Task.WhenAny(child.Report, exit);
             var report = child.Report.IsCompleted || !stop.IsCancellationRequested ? await child.Report : null;
             if (report is { Error: null })
@@ -110,11 +113,11 @@ internal sealed class MountSupervisor
             }
 
             if (report is null)
-                return ($"scoutfsd exited with code {code}. {await child.GetLastWordsAsync()}", false);
+                return ($"scoutfsd exited with code {code}. {await child.GetLastWordsAsync()}", FailureKind.Other);
             if (report.Error is not { } error)
-                return (ExplainEnd(code), true);
+                return (ExplainEnd(code), FailureKind.WasMounted);
             if (code != ExitCodes.Usage)
-                return (error, false);
+                return (error, report.IsMissing ? FailureKind.Missing : FailureKind.Other);
             if (FirstMount?.TrySetResult(new(error, IsUsageError: true)) != true)
                 _log.VolumeImpossible(_volume, error);
             return default;
@@ -135,7 +138,7 @@ internal sealed class MountSupervisor
         return null;
     }
 
-    private async Task<int> WaitAsync(INodeChild child, CancellationToken stop)
+    private async Task<int> WaitAsync(INodeChild child, CancellationToken stop, CancellationToken force)
     {
         try
         {
@@ -148,7 +151,8 @@ internal sealed class MountSupervisor
 
         try
         {
-            return await child.Exit.WaitAsync(MaxShutdownTime(_timeout), _time, CancellationToken.None);
+            var limit = MaxShutdownTime(ShutdownSequence.TimeoutOf(_timeout, force));
+            return await child.Exit.WaitAsync(limit, _time, CancellationToken.None);
         }
         catch (TimeoutException)
         {

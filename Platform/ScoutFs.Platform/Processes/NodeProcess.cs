@@ -21,7 +21,8 @@ namespace ScoutFs.Platform.Processes;
 /// </remarks>
 public sealed class NodeProcess : IDisposable
 {
-    /// <summary>On the standard input of a bound node, this byte (ASCII CAN) requests a forced unmount.</summary>
+    /// <summary>On the standard input of a bound node, this byte (ASCII CAN) requests an unmount that does not wait
+    /// for applications, because the host shuts down.</summary>
     public const byte ForceUnmount = 0x18;
 
     // A process that a signal killed has this exit code plus the signal number.

@@ -12,6 +12,10 @@ public sealed record NodeStartReport
     [JsonPropertyName("error")]
     public string? Error { get; init; }
 
+    /// <summary>The error is that a disk or an address of the host is missing, which may yet appear.</summary>
+    [JsonPropertyName("missing")]
+    public bool IsMissing { get; init; }
+
     /// <summary>Where the node listens, for <c>NodeAdminClient.Connect</c>.</summary>
     [JsonPropertyName("socket")]
     public string? SocketPath { get; init; }

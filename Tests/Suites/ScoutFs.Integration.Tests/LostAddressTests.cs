@@ -5,6 +5,8 @@ using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Platform.Processes;
+using ScoutFs.Testing;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -39,6 +41,29 @@ internal sealed class LostAddressTests
         }
 
         _ = (await CliRun.RunAsync("check", images.Meta, images.Data)).Expect(0);
+    }
+
+    // Like a host that is booting.
+    [Test]
+    public async Task Mount_AddressOfItsCertificateIsMissing_FailsInsteadOfNotVoting()
+    {
+        if (FuseSupport.FindFault() is { } fault)
+            Assert.Ignore(fault);
+        using var images = CliImages.Empty(24L << 30, 24L << 30);
+        await using var host = new ClusterSetupHost(images);
+        _ = (await host.InitAsync($"--node=127.0.0.1:{LoopbackPorts.Reserve(1)[0]}", "-A", "--no-service")).Expect(0);
+        string[] arguments =
+        [
+            "--net", "sh", "-c", "ip link set lo up && ip address flush lo && exec timeout 120 \"$@\"", "sh",
+            DaemonPath.Find(), "--config", host.ConfigurationFile,
+            "--meta", images.Meta, "--data", images.Data, "--mount-point", host.Folder, "-o", "cluster",
+            "--ready-fd", "1",
+        ];
+        using var daemon = Process.Start(new ProcessStartInfo("unshare", arguments) { RedirectStandardOutput = true })!;
+        var report = NodeStartReport.Parse(await daemon.StandardOutput.ReadLineAsync());
+        await daemon.WaitForExitAsync();
+        Assert.That(report?.Error, Does.Contain("this host does not have that address"));
+        Assert.That(report!.IsMissing);
     }
 
     private static async Task RunAsync(string program, params string[] arguments)

@@ -3,8 +3,10 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Lifecycle;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Testing.Time;
 
@@ -66,6 +68,30 @@ public sealed class MountSupervisorTests
     }
 
     [Test]
+    public async Task Volume_WhoseDiskIsMissing_IsRetriedEveryTwoSeconds()
+    {
+        var time = new FakeTimeProvider();
+        for (int i = 0; i < 2; i++)
+            Prepare(TestChild.Failed("There is no disk yet.", ExitCodes.Failed, isMissing: true));
+        var running = new MountSupervisor("test", Start, TimeSpan.Zero, time, NullLogger.Instance)
+            .RunAsync(_stop.Token);
+        time.Advance(TimeSpan.FromSeconds(2));
+        await WaitForStartsAsync(2).WaitAsync(TimeSpan.FromSeconds(20));
+        await _stop.CancelAsync();
+        await running;
+
+        // Only for as long as a boot can take.
+        var backoff = new RestartBackoff(time);
+        for (int i = 0; i < 300; i++)
+        {
+            Assert.That(backoff.Next(FailureKind.Missing).TotalSeconds, Is.EqualTo(2));
+            time.Advance(TimeSpan.FromSeconds(2));
+        }
+
+        Assert.That(backoff.Next(FailureKind.Missing).TotalSeconds, Is.EqualTo(5));
+    }
+
+    [Test]
     public async Task Volume_ThatSomebodyUnmounted_StaysSo()
     {
         var child = TestChild.Mounted();
@@ -116,6 +142,20 @@ public sealed class MountSupervisorTests
         await _stop.CancelAsync();
         await running;
         Assert.That((child.WasForced, child.WasKilled), Is.EqualTo((true, false)));
+    }
+
+    [Test]
+    public async Task Stop_AtShutdown_WaitsForMostOfThePreshutdownTimeout()
+    {
+        var child = new TestChild { IsObedient = false, IsStuck = true };
+        Prepare(child);
+        var running = RunAsync(force: new CancellationToken(canceled: true));
+        long start = _time.GetTimestamp();
+        await _stop.CancelAsync();
+        await _time.RunAsync(running);
+        Assert.That(_time.GetElapsedTime(start).TotalSeconds, Is.GreaterThan(100));
+        var limit = MountSupervisor.MaxShutdownTime(ShutdownSequence.HostShutdownTimeout);
+        Assert.That(limit.TotalSeconds, Is.LessThan(115));
     }
 
     private void Prepare(params TestChild[] children)

@@ -166,6 +166,32 @@ public sealed class NodeAdminTests
     }
 
     [Test]
+    public async Task HostShutdown_BusyAndSlow_DisconnectsAtOnceButWaitsForTheFlushAndTheCommit(
+        CancellationToken cancellationToken)
+    {
+        using var flushed = new ManualResetEventSlim();
+        var time = new ScaledTime(static delay => delay.TotalSeconds switch
+        {
+            5 => TimeSpan.Zero,
+            >= 80 => TimeSpan.FromHours(1),
+            _ => delay,
+        });
+        await using var service = await TestService.ListenAsync(TimeSpan.Zero, time);
+        _ = await WriteToASilentDeviceAsync(service, cancellationToken);
+        service.FrontEnd.User = "an application";
+        service.FrontEnd.Unmounting = () => flushed.Wait(cancellationToken);
+        service.ShutDownHost();
+        await Task.Delay(200, cancellationToken);
+        Assert.That(service.FrontEnd.Completion.IsCompleted, Is.False);
+        flushed.Set();
+        await AwaitFinalCommitAsync(service, cancellationToken);
+        Assert.That((service.FrontEnd.WasForced, service.ExitCode.IsCompleted), Is.EqualTo((true, false)));
+
+        // The mount that is isolated ends its commit.
+        service.Node.Mount!.Isolate("The test ends.");
+    }
+
+    [Test]
     public async Task Unmount_CallOfTheOsHangs_ForcedEnds([Values] bool isSignal, CancellationToken cancellationToken)
     {
         using var returns = new ManualResetEventSlim();

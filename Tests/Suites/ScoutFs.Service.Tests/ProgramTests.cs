@@ -118,6 +118,15 @@ public sealed class ProgramTests
     }
 
     [Test]
+    public async Task Start_DiskIsMissing_ReportsThat([Values("noatime", "cluster")] string option)
+    {
+        File.Delete(Path.Combine(_directory, "meta"));
+        using var program = Start("-o", option);
+        Assert.That(NodeStartReport.Parse(await program.StandardOutput.ReadLineAsync())!.IsMissing);
+        await program.WaitForExitAsync();
+    }
+
+    [Test]
     public async Task Start_UnknownOption_ReportsAndMountsNothing(CancellationToken cancellationToken)
     {
         using var program = Start("-o", "nonsense");

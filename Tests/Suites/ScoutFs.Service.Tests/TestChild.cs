@@ -40,10 +40,10 @@ internal sealed class TestChild : INodeChild
     }
 
     /// <summary>A node that could not mount.</summary>
-    public static TestChild Failed(string error, int code)
+    public static TestChild Failed(string error, int code, bool isMissing = false)
     {
         var child = new TestChild();
-        child._report.SetResult(new NodeStartReport { Error = error });
+        child._report.SetResult(new NodeStartReport { Error = error, IsMissing = isMissing });
         child.End(code);
         return child;
     }
@@ -69,7 +69,8 @@ internal sealed class TestChild : INodeChild
     public void Force()
     {
         WasForced = true;
-        End(ExitCodes.Success);
+        if (!IsStuck)
+            End(ExitCodes.Success);
     }
 
     /// <inheritdoc/>

@@ -19,6 +19,7 @@ internal sealed class TestService : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _force = new();
+    private readonly CancellationTokenSource _hostShutdown = new();
     private readonly DirectoryInfo _directory;
     private readonly LocalMountRegistry _records;
 
@@ -110,7 +111,7 @@ internal sealed class TestService : IAsyncDisposable
     public async Task MountAsync(IBlockDevice data, Func<FileSystem, Task<IFrontEnd>> startFrontEnd)
     {
         await Node.StartAsync(Meta, data, startFrontEnd, CancellationToken.None);
-        ExitCode = Node.ServeAsync(_stop.Token, _force.Token);
+        ExitCode = Node.ServeAsync(_stop.Token, _force.Token, _hostShutdown.Token);
     }
 
     /// <summary>Sends the program a signal.</summary>
@@ -118,6 +119,13 @@ internal sealed class TestService : IAsyncDisposable
     {
         var source = _stop.IsCancellationRequested ? _force : _stop;
         source.Cancel();
+    }
+
+    /// <summary>Does what the service does when Windows shuts down.</summary>
+    public void ShutDownHost()
+    {
+        _hostShutdown.Cancel();
+        _stop.Cancel();
     }
 
     public async ValueTask DisposeAsync()
@@ -134,6 +142,7 @@ internal sealed class TestService : IAsyncDisposable
         await Data.DisposeAsync();
         _stop.Dispose();
         _force.Dispose();
+        _hostShutdown.Dispose();
         _directory.Delete(recursive: true);
     }
 }
