@@ -13,9 +13,6 @@ case $self in */*) folder=${self%/*} ;; *) folder=. ;; esac
 
 # "dotnet tool install" copies this file out of the package.
 [ -e "$folder/scoutfs.bin" ] || for tool in "$folder"/.store/scoutfs.cli/*/scoutfs.cli/*/tools/*/any/scoutfs.bin; do
-  if [ -x "$tool" ]; then exec "$tool" "$@"; fi
-
-  # A package preserves no modes, so its files may not be executable.
-  if [ -e "$tool" ]; then exec /usr/bin/env "${DOTNET_ROOT:+$DOTNET_ROOT/}dotnet" "${tool%.bin}.dll" "$@"; fi
+  if [ -e "$tool" ]; then folder=${tool%/*}; fi
 done
 exec "$folder/scoutfs.bin" "$@"
