@@ -321,6 +321,7 @@ internal static class Program
         long operations = 0;
         long rollbacks = 0;
         long refusals = 0;
+        long cancellations = 0;
         long runs = 0;
         var simulated = TimeSpan.Zero;
         var failures = new List<CrashResult>();
@@ -368,6 +369,7 @@ internal static class Program
                     operations += result.CountOperations;
                     rollbacks += result.CountRollbacks;
                     refusals += result.CountNoSpace;
+                    cancellations += result.CountCancellations;
                     simulated += result.SimulatedTime;
                     if (result.Failure is not null)
                         failures.Add(result);
@@ -385,7 +387,8 @@ internal static class Program
             {
                 "damage" => FormattableString.Invariant($"{refusals} volumes refused, {rollbacks} mounts cut off"),
                 "cluster" or "mixed" => FormattableString.Invariant(
-                    $"{simulated.TotalHours:f1} simulated hours, {crashes} nodes lost and {rollbacks} operations"),
+                    $"{cancellations} canceled, {simulated.TotalHours:f1} simulated hours, ")
+                + FormattableString.Invariant($"{crashes} nodes lost and {rollbacks} operations"),
                 _ => FormattableString.Invariant(
                     $"{crashes} crashes ({crashes / minutes:f0} a minute), {rollbacks} lost unsynced work, ")
                 + FormattableString.Invariant($"{refusals} operations without space"),
@@ -534,6 +537,7 @@ internal static class Program
                         HasFaults = seed % 2 != 0,
                         HasSanFaults = seed % 2 != 0,
                         HasAdministrator = seed % 4 == 3,
+                        HasCancellations = true,
                         Bystander = new StaleReadBystander(seed).RunAsync,
                     }).Run(seed);
                 case "threads":

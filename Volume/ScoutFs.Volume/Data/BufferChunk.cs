@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -43,6 +44,9 @@ internal sealed class BufferChunk(PooledBlock memory)
     /// <summary>Whether the chunk is in the list of candidates for writeback.</summary>
     public bool IsListed;
 
+    // For each held block, the inode whose cluster lock covers it.
+    private InlineArray16<ulong> _inos;
+
     // Dirty blocks whose data a writer is copying without the mount-wide lock.
     private int _filling;
 
@@ -55,6 +59,19 @@ internal sealed class BufferChunk(PooledBlock memory)
     /// <summary>The buffer of consecutive blocks.</summary>
     public Span<byte> Blocks(ulong blkno, int count) => Memory.GetSpan().Slice(
         (int)(blkno - First) * FormatConstants.SmallBlockBytes, count * FormatConstants.SmallBlockBytes);
+
+    /// <summary>Records the inode that consecutive blocks belong to.</summary>
+    public void SetInode(ulong blkno, int count, ulong ino) =>
+        ((Span<ulong>)_inos).Slice((int)(blkno - First), count).Fill(ino);
+
+    /// <summary>The held blocks that belong to an inclusive range of inodes.</summary>
+    public int HeldFor(ulong firstIno, ulong lastIno)
+    {
+        int blocks = 0;
+        for (int i = 0; i < DataBuffers.ChunkBlocks; i++)
+            blocks |= _inos[i] >= firstIno && _inos[i] <= lastIno ? 1 << i : 0;
+        return blocks & Held;
+    }
 
     /// <summary>Marks blocks whose data is about to be copied.</summary>
     public void BeginFill(int blocks) => _ = Interlocked.Or(ref _filling, blocks);

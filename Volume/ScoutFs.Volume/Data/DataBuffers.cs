@@ -13,9 +13,11 @@ namespace ScoutFs.Volume.Data;
 
 /// <summary>Write-back buffers for file data, indexed by block number on the data device.</summary>
 /// <remarks>
-/// <para>A chunk covers 64 KiB (16 blocks) of the device. It exists while one of its blocks is dirty or being written,
-/// so nothing here outlives a commit or can become stale. Background writeback starts once enough is dirty and then
-/// keeps up with the writers. A commit writes the rest and flushes.</para>
+/// <para>A chunk covers 64 KiB (16 blocks) of the device. It holds dirty blocks, and clean ones that were loaded for a
+/// partial write. Background writeback starts once enough is dirty and then keeps up with the writers. A commit writes
+/// the rest and flushes.</para>
+/// <para>Every block and every load belongs to an inode, and exists only while the mount has that inode's write lock
+/// (<see cref="DropInodes"/>).</para>
 /// <para>A block may change while it is being written: it stays dirty and is written again.</para>
 /// <para>A device that fails a flush may have lost every write since the last successful flush, and reports that only
 /// once. Data written from the start of a sync is therefore retained until it is flushed, so that it can be rewritten.
@@ -147,17 +149,18 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <summary>Marks a block dirty and returns its buffer for the caller to fill or modify.</summary>
     /// <remarks>The caller must have checked <see cref="FreeChunks"/>. The data is undefined unless the block was
     /// already buffered.</remarks>
-    public Span<byte> Dirty(ulong blkno) => Dirty(blkno, 1, fill: null);
+    public Span<byte> Dirty(ulong ino, ulong blkno) => Dirty(ino, blkno, 1, fill: null);
 
-    /// <summary>Like <see cref="Dirty(ulong)"/>, for as many consecutive blocks as are in the same chunk.</summary>
+    /// <summary>Like the other overload, for as many consecutive blocks as are in the same chunk.</summary>
+    /// <param name="ino">The inode that maps the blocks.</param>
     /// <param name="blkno">First block.</param>
     /// <param name="maxBlocks">Maximum number of blocks.</param>
     /// <param name="fill">The copies that the caller has deferred, or null.</param>
     /// <returns>The buffer of at least one block.</returns>
-    internal Span<byte> Dirty(ulong blkno, ulong maxBlocks, BufferFill? fill)
+    internal Span<byte> Dirty(ulong ino, ulong blkno, ulong maxBlocks, BufferFill? fill)
     {
         WriteStamp++;
-        var blocks = Hold(blkno, maxBlocks, fill, out var chunk, out ushort bits);
+        var blocks = Hold(ino, blkno, maxBlocks, fill, out var chunk, out ushort bits);
         MarkDirty(chunk, bits);
         return blocks;
     }
@@ -175,7 +178,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return BeginFill();
     }
 
-    /// <summary>Adds a copy into blocks that <see cref="Dirty(ulong, ulong, BufferFill)"/> has just returned.</summary>
+    /// <summary>Adds a copy into blocks that <c>Dirty</c> has just returned.</summary>
     /// <param name="fill">From <see cref="BeginFill"/>.</param>
     /// <param name="blkno">First block.</param>
     /// <param name="skipBytes">Offset in that block.</param>
@@ -183,10 +186,11 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     internal void AddToFill(BufferFill fill, ulong blkno, int skipBytes, ReadOnlyMemory<byte> source) => fill.Add(
         _chunks[blkno / ChunkBlocks], (IndexOf(blkno) * FormatConstants.SmallBlockBytes) + skipBytes, source);
 
-    /// <summary>Registers a device read of a block. Pass the result to <see cref="EndLoad"/>.</summary>
-    internal PendingLoad BeginLoad(ulong blkno)
+    /// <summary>Registers a device read of a block, in the attempt that has found it mapped by the inode. Pass the
+    /// result to <see cref="EndLoad"/>.</summary>
+    internal PendingLoad BeginLoad(ulong ino, ulong blkno)
     {
-        var load = new PendingLoad(blkno);
+        var load = new PendingLoad(ino, blkno);
         _loads.Add(load);
         return load;
     }
@@ -197,9 +201,35 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     internal void EndLoad(PendingLoad load, ReadOnlySpan<byte> contents)
     {
         _ = _loads.Remove(load);
-        if (!load.IsOutdated && !contents.IsEmpty)
-            PutClean(load.Blkno, contents);
+        if (!load.IsOutdated && !contents.IsEmpty && !TryGet(load.Blkno, out _) && FreeChunks > 0)
+            contents.CopyTo(Hold(load.Ino, load.Blkno, 1, fill: null, out _, out _));
     }
+
+    /// <summary>Prevents the loads of an inclusive range of inodes from buffering their blocks.</summary>
+    internal void OutdateLoads(ulong firstIno, ulong lastIno)
+    {
+        foreach (var load in _loads)
+            load.IsOutdated |= load.Ino >= firstIno && load.Ino <= lastIno;
+    }
+
+    /// <summary>Drops the blocks and loads of an inclusive range of inodes, whose changes must be committed.</summary>
+    internal void DropInodes(ulong firstIno, ulong lastIno)
+    {
+        OutdateLoads(firstIno, lastIno);
+        foreach (var chunk in _chunks.Values)
+        {
+            int blocks = chunk.HeldFor(firstIno, lastIno);
+            Invariant.Require((blocks & (chunk.Dirty | chunk.Writing | chunk.Unflushed)) == 0);
+            chunk.Held &= (ushort)~blocks;
+            if (chunk.Held == 0)
+                RemoveIfIdle(chunk);
+        }
+    }
+
+    /// <summary>Whether an inclusive range of inodes has a block or a load, for tests of lock releases.</summary>
+    internal bool HasInodes(ulong firstIno, ulong lastIno) =>
+        _chunks.Values.Any(chunk => chunk.HeldFor(firstIno, lastIno) != 0)
+        || _loads.Exists(load => !load.IsOutdated && load.Ino >= firstIno && load.Ino <= lastIno);
 
     /// <summary>Drops buffered blocks that were freed and are not visible in the last commit.</summary>
     public void Discard(ulong blkno, ulong count)
@@ -263,7 +293,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         bool hasLate;
         lock (_gate)
         {
-            // Every commit also evicts clean blocks.
+            // Evict clean blocks too: once this commit is durable, other mounts can allocate those that were freed.
             RemoveIdle();
             _isCommitting = true;
             (hasLate, _hasLate) = (_hasLate, false);
@@ -350,7 +380,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         _pool.Dispose();
     }
 
-    private Span<byte> Hold(ulong blkno, ulong maxBlocks, BufferFill? fill, out BufferChunk chunk, out ushort bits)
+    private Span<byte> Hold(
+        ulong ino, ulong blkno, ulong maxBlocks, BufferFill? fill, out BufferChunk chunk, out ushort bits)
     {
         ulong number = blkno / ChunkBlocks;
         if (!_chunks.TryGetValue(number, out chunk!))
@@ -369,6 +400,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             fill?.CopyAll();
         chunk.WaitForFill(bits);
         chunk.Held |= bits;
+        chunk.SetInode(blkno, count, ino);
         return chunk.Blocks(blkno, count);
     }
 
@@ -395,14 +427,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             chunk.Unflushed &= mask;
             chunk.Flushing &= mask;
         }
-    }
-
-    // A clean block is evicted by the next writeback. It cannot go stale: every change goes through the buffers.
-    private void PutClean(ulong blkno, ReadOnlySpan<byte> contents)
-    {
-        if (TryGet(blkno, out _) || FreeChunks == 0)
-            return;
-        contents.CopyTo(Hold(blkno, 1, fill: null, out _, out _));
     }
 
     private void RemoveIfIdle(BufferChunk chunk)
@@ -726,16 +750,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         while (i + length < ChunkBlocks && ((bits >> (i + length)) & 1) != 0)
             length++;
         return length;
-    }
-
-    /// <summary>An in-flight read of a block. It becomes stale if newer data leaves the buffers first.</summary>
-    internal sealed class PendingLoad(ulong blkno)
-    {
-        /// <summary>The block.</summary>
-        public readonly ulong Blkno = blkno;
-
-        /// <summary>True if the block may have changed on the device since the read began.</summary>
-        public bool IsOutdated;
     }
 
     /// <summary>Blocks that are contiguous on the device and form one I/O request.</summary>

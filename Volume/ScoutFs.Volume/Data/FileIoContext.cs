@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
@@ -81,7 +82,7 @@ public sealed class FileIoContext : IDisposable
         ulong blkno = extent.Blkno + (block - extent.Start);
         if (Buffers.TryGet(blkno, out _))
             return true;
-        context.Need(new BlockLoad(this, blkno), releasesLocks: false);
+        context.Need(new BlockLoad(this, Buffers.BeginLoad(inode.Ino, blkno)), releasesLocks: false);
         return false;
     }
 
@@ -113,7 +114,7 @@ public sealed class FileIoContext : IDisposable
 
         // An unrelated sync must not write this block before the new size is committed. After a crash the file would
         // have its old size, with zeros in place of the truncated data.
-        Buffers.Dirty(blkno)[(int)(size % BlockBytes)..].Clear();
+        Buffers.Dirty(inode.Ino, blkno)[(int)(size % BlockBytes)..].Clear();
         Buffers.WriteWithCommit(blkno);
         Buffers.Kick();
     }
@@ -143,7 +144,7 @@ public sealed class FileIoContext : IDisposable
     {
         if (from >= end || !IsOnline(context, inode, from / BlockBytes, out ulong blkno))
             return;
-        Buffers.Dirty(blkno).Slice((int)(from % BlockBytes), (int)(end - from)).Clear();
+        Buffers.Dirty(inode.Ino, blkno).Slice((int)(from % BlockBytes), (int)(end - from)).Clear();
         Buffers.Kick();
     }
 
@@ -369,13 +370,22 @@ public sealed class FileIoContext : IDisposable
         }
     }
 
-    /// <summary>Checks that no in-flight read prevents freeing the file's blocks. Returns false to retry.</summary>
+    /// <summary>Whether an inclusive range of inodes has in-flight device reads, for tests of lock releases.</summary>
+    internal bool HasReads(ulong firstIno, ulong lastIno) => _reads.Keys.Any(ino => ino >= firstIno && ino <= lastIno);
+
+    /// <summary>Prepares to free the file's blocks or to move them to another file. Returns false to retry after the
+    /// in-flight reads.</summary>
     public bool MayFree(OperationContext context, ulong ino)
     {
-        if (!_reads.ContainsKey(ino))
-            return true;
-        context.Need(DrainOf(ino), releasesLocks: true);
-        return false;
+        if (_reads.ContainsKey(ino))
+        {
+            context.Need(DrainOf(ino), releasesLocks: true);
+            return false;
+        }
+
+        // By the time a load ends, its block could belong to a file under another lock.
+        Buffers.OutdateLoads(ino, ino);
+        return true;
     }
 
     /// <inheritdoc/>
@@ -436,23 +446,25 @@ public sealed class FileIoContext : IDisposable
         return start + count;
     }
 
-    private async ValueTask<FsError> LoadAsync(ulong blkno, CancellationToken cancellationToken)
+    private async ValueTask<FsError> LoadAsync(PendingLoad load, CancellationToken cancellationToken)
     {
         PooledBlock? memory;
-        DataBuffers.PendingLoad? load;
-        PendingEvent? ended;
+        PendingEvent? ended = null;
         lock (_runner.Gate)
         {
             memory = _loadPool.TryRent();
-            load = memory is null ? null : Buffers.BeginLoad(blkno);
-            ended = memory is null ? _loadEnded ??= new PendingEvent() : null;
+            if (memory is null)
+            {
+                Buffers.EndLoad(load, default);
+                ended = _loadEnded ??= new PendingEvent();
+            }
         }
 
         // All load buffers are in use. The operation retries when one is free.
-        if (memory is null || load is null)
+        if (memory is null)
             return await ended!.ResolveAsync(cancellationToken);
         var bytes = memory.Memory[..BlockBytes];
-        var error = await Buffers.Device.Blocking.ReadAsync((long)blkno * BlockBytes, bytes, cancellationToken);
+        var error = await Buffers.Device.Blocking.ReadAsync((long)load.Blkno * BlockBytes, bytes, cancellationToken);
         lock (_runner.Gate)
         {
             // Another caller's change may have passed through the buffers during the read. If so, it is read again.
@@ -465,10 +477,10 @@ public sealed class FileIoContext : IDisposable
         return error;
     }
 
-    private sealed class BlockLoad(FileIoContext io, ulong blkno) : IPrerequisite
+    private sealed class BlockLoad(FileIoContext io, PendingLoad load) : IPrerequisite
     {
         public ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
-            io.LoadAsync(blkno, cancellationToken);
+            io.LoadAsync(load, cancellationToken);
     }
 
     private struct ReadsOfInode

@@ -105,7 +105,7 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
             bool isOnline = FileIoContext.IsOnline(context, inode, to.Start, out ulong blkno);
             bool isHeld = data.Buffers.TryGet(blkno, out var contents);
             Invariant.Require(isOnline && isHeld);
-            contents.CopyTo(data.Buffers.Dirty(to.Blkno));
+            contents.CopyTo(data.Buffers.Dirty(ino, to.Blkno));
             FileExtents.Free(context, ref inode, new DataExtent(to.Start, 1, blkno, 0), data.Buffers);
             FileExtents.Set(context, ref inode, to);
         }

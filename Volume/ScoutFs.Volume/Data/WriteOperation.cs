@@ -359,7 +359,7 @@ public struct WriteOperation : IOperation
         ulong blkno, ulong maxBlocks, int done, bool isNew, BufferFill? fill, ref ulong block)
     {
         int start = done == 0 ? (int)(Offset % BlockBytes) : 0;
-        var target = _data.Buffers.Dirty(blkno, maxBlocks, fill);
+        var target = _data.Buffers.Dirty(_ino, blkno, maxBlocks, fill);
         int length = Math.Min(target.Length - start, _bytes.Length - done);
 
         // The rest of a previously unwritten block must read as zeros. A partly overwritten block is already buffered.

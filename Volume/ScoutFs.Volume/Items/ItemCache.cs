@@ -282,6 +282,10 @@ public sealed class ItemCache
             after.Slots[position].State &= ~ItemState.GapKnown;
     }
 
+    /// <summary>Whether an inclusive key range has an entry, for tests of lock releases.</summary>
+    internal bool HasAny(in ItemKey start, in ItemKey end) =>
+        TryLocate(start, out var page, out int index) && page.Slots[index].Key <= end;
+
     /// <summary>Begins a commit: copies the dirty entries in key order and marks them frozen, so that they can be
     /// changed again while it runs. Forced entries are dropped, because they are never read.</summary>
     /// <param name="copy">Receives the items.</param>

@@ -70,6 +70,10 @@ public sealed partial class LockClient : ILockMessages
     /// <summary>True after <see cref="Isolate"/>.</summary>
     public bool IsIsolated { get; private set; }
 
+    /// <summary>Called when the leader learns of a lock's lower mode, for tests of what the mount still holds. The
+    /// mount lock is held.</summary>
+    internal Action<ClusterLock>? Downgraded { get; set; }
+
     /// <summary>Acquires a lock if it is granted in a sufficient mode that is not being invalidated.</summary>
     /// <returns>True if the caller is now a user of <paramref name="mode"/> and must call
     /// <see cref="Release"/>.</returns>
@@ -155,7 +159,10 @@ public sealed partial class LockClient : ILockMessages
             clusterLock.GrantStamp = GrantStamp;
         }
 
+        bool isDowngrade = !Covers(mode, clusterLock.Mode) && clusterLock.Mode != LockMode.Null;
         clusterLock.Mode = mode;
+        if (isDowngrade)
+            Downgraded?.Invoke(clusterLock);
         clusterLock.WriteSeq = grant.WriteSeq;
         clusterLock.IsRequested = false;
         AllowKeeping(clusterLock);
@@ -394,6 +401,7 @@ public sealed partial class LockClient : ILockMessages
             clusterLock.InvalidatingMode = LockMode.Null;
             clusterLock.IsInvalidating = false;
             clusterLock.GivingUp = _time.GetElapsedTime(clusterLock.Since);
+            Downgraded?.Invoke(clusterLock);
             Answer(requestId, message, to);
             StartInvalidation(clusterLock);
             RequestAgain(clusterLock);

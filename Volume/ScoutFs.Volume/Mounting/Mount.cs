@@ -429,29 +429,40 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         }
 
         await invalidated;
+        await DropCoveredStateAsync(clusterLock.Range, from, to);
+    }
 
-        // The next lock holder may read data versions and report them, so they must be claimed.
-        var range = clusterLock.Range;
+    // The only place that ends what the engine holds under a cluster lock. It goes by the lock's range, so it does not
+    // depend on how an operation ended, or on whether the release needed a commit.
+    private ValueTask DropCoveredStateAsync(LockRange range, LockMode from, LockMode to)
+    {
+        bool coversInodes = range.Start.Zone == KeyZone.Fs;
+        var (firstIno, lastIno) = (range.Start.First, range.End.First);
         lock (_gate)
         {
             if (Transaction.IsIsolated)
-                return;
-            if (from != LockMode.Read && range.Start.Zone == KeyZone.Fs)
-                Data.Versions.ClaimInodes(range.Start.First, range.End.First);
+                return default;
+            if (coversInodes && from != LockMode.Read)
+            {
+                _buffers.DropInodes(firstIno, lastIno);
+
+                // The next lock holder may read data versions and report them, so they must be claimed.
+                Data.Versions.ClaimInodes(firstIno, lastIno);
+            }
+
             if (from == LockMode.Write && to == LockMode.Read)
-                return;
+                return default;
             _items.Invalidate(range.Start, range.End);
             if (range.Start.Zone == KeyZone.InodeIndex && range.Start.Type == KeyType.DataSeq)
                 Data.Versions.ClaimSeqs(range.Start.Second, range.End.Second);
 
             // The next lock holder may stage blocks that operations here are waiting for.
-            if (range.Start.Zone == KeyZone.Fs)
-                Data.Waiters.Wake(range.Start.First, range.End.First);
+            if (coversInodes)
+                Data.Waiters.Wake(firstIno, lastIno);
         }
 
         // The next lock holder may free blocks and reuse them for other files.
-        if (range.Start.Zone == KeyZone.Fs)
-            await Data.DrainReadsAsync(range.Start.First, range.End.First);
+        return coversInodes ? Data.DrainReadsAsync(firstIno, lastIno) : default;
     }
 
     private ulong[] ListCachedInodes() => OpenInodes.List() is var inos && inos is [FormatConstants.RootIno, ..]

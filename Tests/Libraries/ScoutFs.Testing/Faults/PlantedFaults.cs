@@ -611,6 +611,22 @@ internal static class PlantedFaults
                 "_response.Term == 0 || _response.Term != _checked.Term)",
                 "_response.Term == 0 || (!PLANTED && _response.Term != _checked.Term))")),
         new(
+            "L-4",
+            "A block that a canceled operation has loaded outlives its lock.",
+            "CanceledOperationTests",
+            new SourceChange(
+                "Volume/ScoutFs.Volume/Mounting/Mount.cs",
+                "_buffers.DropInodes(firstIno, lastIno);",
+                "if (!PLANTED) _buffers.DropInodes(firstIno, lastIno);")),
+        new(
+            "L-5",
+            "A load buffers a block that has left its file.",
+            "CanceledOperationTests",
+            new SourceChange(
+                "Volume/ScoutFs.Volume/Data/FileIoContext.cs",
+                "Buffers.OutdateLoads(ino, ino);",
+                "if (!PLANTED) Buffers.OutdateLoads(ino, ino);")),
+        new(
             "V-1",
             "A new leader ignores former leaders after a change of the voters.",
             "MembershipTests",

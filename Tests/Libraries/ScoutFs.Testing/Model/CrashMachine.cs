@@ -77,6 +77,9 @@ public sealed record CrashResult
     /// <summary>Crashes that lost something that nobody had synced.</summary>
     public long CountRollbacks { get; init; }
 
+    /// <summary>Operations that were canceled while they waited.</summary>
+    public long CountCancellations { get; init; }
+
     /// <summary>Operations before any crash that found no space.</summary>
     public long CountNoSpace { get; init; }
 

@@ -95,6 +95,20 @@ public sealed record WorkloadProfile
         Claim = 150,
     };
 
+    /// <summary>Two short files whose blocks are changed in part, as in logs that several nodes share.</summary>
+    public static WorkloadProfile SharedLogs { get; } = Versions with
+    {
+        MaxInodes = 3,
+        Make = 10,
+        Remove = 5,
+        MaxFileBytes = 10 << 10,
+        MaxWriteBytes = 1000,
+        Allocate = 60,
+        Query = 100,
+        SyncData = 40,
+        Claim = 0,
+    };
+
     /// <summary>Few files that are cut, removed and made again after they were synced, so that blocks are freed all the
     /// time that a crash may bring back.</summary>
     public static WorkloadProfile Replacing { get; } = Versions with

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Testing.Model;
 using ScoutFs.Volume.Primitives;
@@ -50,6 +51,12 @@ internal sealed class ClusterCaller
 
     /// <summary>Name of its directory in the root.</summary>
     public string HomeName => string.Create(CultureInfo.InvariantCulture, $"caller{_number}");
+
+    /// <summary>Cancels some of its operations; null: none.</summary>
+    public Cancellations? Cancellations { get; init; }
+
+    /// <summary>Operations that were canceled.</summary>
+    public long Canceled { get; private set; }
 
     /// <summary>Operations done.</summary>
     public long Done { get; private set; }
@@ -100,10 +107,12 @@ internal sealed class ClusterCaller
                 _member = living[_prng.NextInt32(living.Length)];
             }
 
-            if (await StepAsync(op, _member, clock) is { } failure)
+            long canceled = Canceled;
+            string? failure = await StepAsync(op, _member, clock, Cancellations?.Arm(_member) ?? default);
+            if (Canceled > canceled)
+                failure ??= await RetryElsewhereAsync(op, _member, clock);
+            if (failure is not null || IsUnanswered)
                 return failure;
-            if (_steps.Count > 0 && _steps[^1].Answer is null)
-                return null;
         }
 
         return null;
@@ -143,6 +152,28 @@ internal sealed class ClusterCaller
         return Describe(
             $"no lost end of what was done on {string.Join(", ", dead.Select(static member => member.Name))} explains "
             + $"what is left. {_nearest.Text}");
+    }
+
+    private bool IsUnanswered => _steps is [.., { Answer: null }];
+
+    // A canceled operation has changed nothing. Whatever it has left on its node must not hide a later change.
+    private async Task<string?> RetryElsewhereAsync(FsOp op, ClusterMember first, Func<long> clock)
+    {
+        var others = _world.Living.Where(member => member != first).ToArray();
+        if (others.Length == 0 || _prng.NextInt32(2) == 0)
+            return null;
+        string? failure = await StepAsync(op, others[_prng.NextInt32(others.Length)], clock, default);
+        ulong? id = op switch
+        {
+            WriteOp write => write.Id,
+            TruncateOp truncate => truncate.Id,
+            PunchOp punch => punch.Id,
+            _ => null,
+        };
+        if (failure is not null || IsUnanswered || !first.IsUsable || id is null)
+            return failure;
+        var read = new ReadOp(id.Value, 0, _profile.MaxFileBytes);
+        return _model.Knows(read) ? await StepAsync(read, first, clock, default) : null;
     }
 
     // From the end: usually little is lost.
@@ -236,9 +267,10 @@ internal sealed class ClusterCaller
         op is not (MakeOp or TmpfileOp or LinkOp or RemoveOp or RenameOp or ExchangeOp)
             && earlier.Exists(state => new ModelFs(state).Knows(op));
 
-    private async Task<string?> StepAsync(FsOp op, ClusterMember member, Func<long> clock)
+    private async Task<string?> StepAsync(
+        FsOp op, ClusterMember member, Func<long> clock, CancellationToken cancellationToken)
     {
-        _driver.Fs = member.Node!.Fs;
+        (_driver.Fs, _driver.Token) = (member.Node!.Fs, cancellationToken);
         long begin = clock();
         var step = new Step(op, member, _world.Time.GetUtcNow());
         _steps.Add(step);
@@ -246,6 +278,7 @@ internal sealed class ClusterCaller
         var call = _driver.ApplyAsync(op);
         step.Time = _driver.StartedAt;
         _ = await Task.WhenAny(call, member.Gone);
+        _driver.Token = default;
         Doing = "";
         if (member.IsGone)
             return null;
@@ -256,8 +289,10 @@ internal sealed class ClusterCaller
             return null;
         }
 
-        // One that failed with its disk has done nothing.
-        if (answer.IsUnsupported || (answer.Error == FsError.Io && _world.Faults.Failed > 0))
+        // One that was canceled, or failed with its disk, has done nothing.
+        bool isCanceled = answer.Error == FsError.Cancelled && cancellationToken.IsCancellationRequested;
+        Canceled += isCanceled ? 1 : 0;
+        if (isCanceled || answer.IsUnsupported || (answer.Error == FsError.Io && _world.Faults.Failed > 0))
         {
             _steps.RemoveAt(_steps.Count - 1);
             return null;

@@ -56,6 +56,10 @@ public sealed record ClusterOptions
     /// <summary>With faults: how many of 1000 flushes fail, all the time; null: a few, now and then.</summary>
     public int? FailFlushPerMille { get; init; }
 
+    /// <summary>A third of the operations have a token that is canceled at any await, also during commits and freezes.
+    /// Every second caller then works on <see cref="WorkloadProfile.SharedLogs"/>.</summary>
+    public bool HasCancellations { get; init; }
+
     /// <summary>Before they mount, some nodes try a clone of either disk or both. Not with Linux nodes.</summary>
     public bool HasClones { get; init; }
 
@@ -95,6 +99,7 @@ public sealed class ClusterMachine(ClusterOptions options)
             Seed = seed,
             CountOperations = run.Callers.Sum(static caller => caller.Done),
             CountCrashes = run.World.CountLost,
+            CountCancellations = run.Callers.Sum(static caller => caller.Canceled),
             CountRollbacks = run.Callers.Sum(static caller => caller.Lost),
             TraceHash = run.World.Scheduler.TraceHash,
             SimulatedTime = TimeSpan.FromTicks(run.World.Scheduler.NowTicks),
@@ -111,6 +116,7 @@ public sealed class ClusterMachine(ClusterOptions options)
         private readonly Prng _prng;
         private readonly Prng _sanPrng;
         private readonly SanFaults _san;
+        private readonly Cancellations? _cancellations;
         private readonly int?[] _places;
         private readonly List<Task> _mounts = [];
         private readonly List<Task> _ends = [];
@@ -164,10 +170,17 @@ public sealed class ClusterMachine(ClusterOptions options)
             };
             _sanPrng = _prng.Fork("san");
             _san = new SanFaults(World, _sanPrng);
+            _cancellations = options.HasCancellations ? new Cancellations(World, _prng.Fork("cancellations")) : null;
             Callers =
             [
-                .. Enumerable.Range(0, options.CountCallers)
-                    .Select(nr => new ClusterCaller(World, profile, _prng.Fork($"caller {nr}"), nr)),
+                .. Enumerable.Range(0, options.CountCallers).Select(nr => new ClusterCaller(
+                    World,
+                    options.HasCancellations && nr % 2 == 1 ? WorkloadProfile.SharedLogs : profile,
+                    _prng.Fork($"caller {nr}"),
+                    nr)
+                {
+                    Cancellations = _cancellations,
+                }),
             ];
         }
 
@@ -247,6 +260,9 @@ public sealed class ClusterMachine(ClusterOptions options)
                 caller.Start(state!);
             int pausePerMille = _options.HasFaults ? 200 : 20;
             _isFaulty = _options.HasFaults && !isSanRound;
+
+            // A SAN failure that runs alone has a time limit for the other nodes.
+            _cancellations?.MayFreeze = !isSanRound;
             var faults = FaultAsync();
             var san = isSanRound ? _san.RunOneAsync() : Task.FromResult<string?>(null);
             var calls = Callers.Select(caller =>

@@ -18,8 +18,9 @@ namespace ScoutFs.Testing.Nodes;
 
 /// <summary>Nodes that have one volume mounted, with the disks and the network between them.</summary>
 /// <remarks>
-/// Watches what must never happen: two leaders that write, and locks that exclude each other held at the same time. A
-/// fence takes a node's disks away, and with them its place among the <see cref="Living"/>.
+/// Watches what must never happen: two leaders that write, locks that exclude each other held at the same time, and
+/// state that outlives its lock. A fence takes a node's disks away, and with them its place among the
+/// <see cref="Living"/>.
 /// </remarks>
 public sealed partial class ClusterWorld
 {
@@ -201,6 +202,7 @@ public sealed partial class ClusterWorld
             member.EndGone("could not mount: " + message);
         member.Node = node ?? throw new VolumeException(error, $"{name} cannot mount: {message}");
         Invariant.Require(node.Rid == member.Rid);
+        node.Mount.Locks.Downgraded = clusterLock => CheckDowngrade(member, clusterLock);
         Note($"{name} is mounted, {(slot is null ? "no slot" : $"slot {slot}")}{(isLinux ? ", Linux" : "")}");
         return member;
     }
@@ -362,6 +364,23 @@ public sealed partial class ClusterWorld
     /// <summary>All nodes, a line each, and what happened last.</summary>
     public string Describe() =>
         $"{string.Join("\n", _members)}\nLast events:\n{string.Join("\n", _events.TakeLast(MostEvents))}";
+
+    private void CheckDowngrade(ClusterMember member, ClusterLock clusterLock)
+    {
+        var mount = member.Node!.Mount;
+        var (start, end) = (clusterLock.Range.Start, clusterLock.Range.End);
+        bool coversInodes = start.Zone == KeyZone.Fs;
+        bool isReadable = clusterLock.Mode == LockMode.Read;
+        string? held = null;
+        if (coversInodes && mount.Data.Buffers.HasInodes(start.First, end.First))
+            held = "a buffered block or a load";
+        else if (coversInodes && !isReadable && mount.Data.HasReads(start.First, end.First))
+            held = "a read in flight";
+        else if (!isReadable && mount.Runner.Items.HasAny(start, end))
+            held = "a cached item";
+        if (held is not null && !mount.Transaction.IsIsolated)
+            _violation ??= $"{member.Name} downgrades {start} to {clusterLock.Mode}, but still has {held}";
+    }
 
     private bool KillLeader(SimPeer leader, SimPeer mount)
     {

@@ -24,8 +24,6 @@ public sealed class FileSystemDriver
     private const int ReadBatch = 100;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
-    private static readonly CancellationToken None = CancellationToken.None;
-
     private readonly Dictionary<ulong, ulong> _inos = [];
     private readonly Dictionary<ulong, ulong> _ids = [];
     private readonly Dictionary<ulong, List<FileSystem>> _opens = [];
@@ -43,6 +41,9 @@ public sealed class FileSystemDriver
 
     /// <summary>The file system.</summary>
     public FileSystem Fs { get; set; }
+
+    /// <summary>Cancels the calls of the file system.</summary>
+    public CancellationToken Token { get; set; }
 
     /// <summary>The time that the last operation got.</summary>
     public ModelTime StartedAt { get; private set; }
@@ -113,33 +114,33 @@ public sealed class FileSystemDriver
     {
         MakeOp make => Made(make.NewId, await Fs.CreateAsync(
             InoOf(make.Parent), ModelText.ToBytes(make.Name), make.Mode, make.Rdev, ModelText.ToBytes(make.Target),
-            new Creator(make.Uid, make.Gid, Fs.Now), None)),
+            new Creator(make.Uid, make.Gid, Fs.Now), Token)),
         TmpfileOp make => await MakeUnnamedAsync(make),
         LinkOp link => Only((await Fs.LinkAsync(
-            InoOf(link.Id), InoOf(link.Parent), ModelText.ToBytes(link.Name), IsUnnamed(link.Id), None)).Error, () =>
+            InoOf(link.Id), InoOf(link.Parent), ModelText.ToBytes(link.Name), IsUnnamed(link.Id), Token)).Error, () =>
             _ = _unnamed.Remove(link.Id)),
         RemoveOp remove => Only(await Fs.UnlinkAsync(
-            InoOf(remove.Parent), ModelText.ToBytes(remove.Name), remove.IsRmdir, None)),
+            InoOf(remove.Parent), ModelText.ToBytes(remove.Name), remove.IsRmdir, Token)),
         RenameOp rename => Only(await Fs.RenameAsync(
             InoOf(rename.Parent), ModelText.ToBytes(rename.Name), InoOf(rename.NewParent),
-            ModelText.ToBytes(rename.NewName), rename.NoReplace, None)),
+            ModelText.ToBytes(rename.NewName), rename.NoReplace, Token)),
         ExchangeOp exchange => Only(await Fs.ExchangeAsync(
             InoOf(exchange.Parent), ModelText.ToBytes(exchange.Name), InoOf(exchange.OtherParent),
-            ModelText.ToBytes(exchange.OtherName), None)),
+            ModelText.ToBytes(exchange.OtherName), Token)),
         OpenOp open => Open(open.Id),
         CloseOp close => await CloseAsync(close.Id),
         WriteOp write => await WriteAsync(write),
-        TruncateOp truncate => Only((await Fs.TruncateAsync(InoOf(truncate.Id), truncate.Size, None)).Error),
+        TruncateOp truncate => Only((await Fs.TruncateAsync(InoOf(truncate.Id), truncate.Size, Token)).Error),
         AllocateOp allocate => await AllocateAsync(allocate),
-        PunchOp punch => Only(await Fs.PunchAsync(InoOf(punch.Id), punch.Offset, punch.Length, None)),
+        PunchOp punch => Only(await Fs.PunchAsync(InoOf(punch.Id), punch.Offset, punch.Length, Token)),
         SeekOp seek => await SeekAsync(seek),
         SetAttrOp set => await SetAttributesAsync(set),
         SetProjectOp set => Only((await Fs.SetAttributesAsync(
-            InoOf(set.Id), new AttributeChanges { Project = set.Project }, None)).Error),
+            InoOf(set.Id), new AttributeChanges { Project = set.Project }, Token)).Error),
         SetXattrOp set => Only(await Fs.SetXattrAsync(
-            InoOf(set.Id), ModelText.ToBytes(set.Name), ModelText.ValueOf(set), ModeOf(set), None)),
+            InoOf(set.Id), ModelText.ToBytes(set.Name), ModelText.ValueOf(set), ModeOf(set), Token)),
         RemoveXattrOp remove => Only(await Fs.SetXattrAsync(
-            InoOf(remove.Id), ModelText.ToBytes(remove.Name), null, XattrMode.Replace, None)),
+            InoOf(remove.Id), ModelText.ToBytes(remove.Name), null, XattrMode.Replace, Token)),
         ReadOp read => await ReadAsync(read),
         LookupOp lookup => await LookupAsync(lookup),
         ListOp list => await ListAsync(list.Id),
@@ -147,10 +148,10 @@ public sealed class FileSystemDriver
         GetXattrOp get => await GetXattrAsync(get),
         ListXattrsOp list => await ListXattrsAsync(list.Id),
         ReadLinkOp read => await ReadLinkAsync(read.Id),
-        SyncOp => Only(await Fs.SyncAsync(None)),
+        SyncOp => Only(await Fs.SyncAsync(Token)),
         SyncDataOp sync => new FsAnswer
         {
-            Error = await Fs.SyncDataAsync(InoOf(sync.Id), None),
+            Error = await Fs.SyncDataAsync(InoOf(sync.Id), Token),
             Seen = [new SeenVersion(sync.Id, InoOf(sync.Id), 0)],
         },
         ClaimOp { Id: 0 } => await ClaimChangedAsync(),
@@ -194,7 +195,7 @@ public sealed class FileSystemDriver
     private async Task<FsAnswer> MakeUnnamedAsync(TmpfileOp op)
     {
         var answer = Made(op.NewId, await Fs.CreateAsync(
-            InoOf(op.Parent), default, op.Mode, 0, default, new Creator(op.Uid, op.Gid, Fs.Now), None));
+            InoOf(op.Parent), default, op.Mode, 0, default, new Creator(op.Uid, op.Gid, Fs.Now), Token));
         if (answer.Error == FsError.None)
         {
             _ = _unnamed.Add(op.NewId);
@@ -216,7 +217,7 @@ public sealed class FileSystemDriver
     // A handle whose inode cannot be read stays open. It ends where it began, whatever node works by now.
     private async Task<FsAnswer> CloseAsync(ulong id)
     {
-        var (error, item) = await _opens[id][^1].GetAttributesAsync(InoOf(id), None);
+        var (error, item) = await _opens[id][^1].GetAttributesAsync(InoOf(id), Token);
         if (error == FsError.None)
             Close(id, item.Nlink == 0U);
         return new FsAnswer { Error = error };
@@ -235,14 +236,14 @@ public sealed class FileSystemDriver
     private async Task<FsAnswer> WriteAsync(WriteOp op)
     {
         var (error, written) = await Fs.WriteAsync(
-            InoOf(op.Id), op.Offset, ModelText.Contents(op.Seed, op.Length), op.IsAppend, clearsSetId: false, None);
+            InoOf(op.Id), op.Offset, ModelText.Contents(op.Seed, op.Length), op.IsAppend, clearsSetId: false, Token);
         return new FsAnswer { Error = error, Written = written };
     }
 
     // What was allocated before it failed stays.
     private async Task<FsAnswer> AllocateAsync(AllocateOp op)
     {
-        var error = await Fs.FallocateAsync(InoOf(op.Id), op.Offset, op.Length, op.KeepsSize, None);
+        var error = await Fs.FallocateAsync(InoOf(op.Id), op.Offset, op.Length, op.KeepsSize, Token);
         if (error is FsError.None)
             return new FsAnswer { Error = error };
         var left = await StatAsync(op.Id);
@@ -251,7 +252,7 @@ public sealed class FileSystemDriver
 
     private async Task<FsAnswer> SeekAsync(SeekOp op)
     {
-        var (error, offset) = await Fs.SeekAsync(InoOf(op.Id), op.Offset, isHole: !op.IsData, None);
+        var (error, offset) = await Fs.SeekAsync(InoOf(op.Id), op.Offset, isHole: !op.IsData, Token);
         return new FsAnswer { Error = error, Offset = offset };
     }
 
@@ -265,7 +266,7 @@ public sealed class FileSystemDriver
             Atime = TimeOf(set.Atime),
             Mtime = TimeOf(set.Mtime),
         };
-        return Only((await Fs.SetAttributesAsync(InoOf(set.Id), changes, None)).Error);
+        return Only((await Fs.SetAttributesAsync(InoOf(set.Id), changes, Token)).Error);
     }
 
     private async Task<FsAnswer> ReadAsync(ReadOp op)
@@ -277,17 +278,17 @@ public sealed class FileSystemDriver
         for (ulong i = 0; i < streamReads && op.Length % 2 == 1; i++)
         {
             ulong at = Math.Max(op.Offset, streamReads) - streamReads + i;
-            _ = await Fs.ReadAsync(InoOf(op.Id), at, bytes.AsMemory(0, 1), waitsForStaging: false, None);
+            _ = await Fs.ReadAsync(InoOf(op.Id), at, bytes.AsMemory(0, 1), waitsForStaging: false, Token);
         }
 
         bytes.AsSpan().Fill(0xa5);
-        var (error, read) = await Fs.ReadAsync(InoOf(op.Id), op.Offset, bytes, None);
+        var (error, read) = await Fs.ReadAsync(InoOf(op.Id), op.Offset, bytes, Token);
         return new FsAnswer { Error = error, Bytes = bytes[..read] };
     }
 
     private async Task<FsAnswer> LookupAsync(LookupOp op)
     {
-        var (error, ino, item) = await Fs.LookupAsync(InoOf(op.Parent), ModelText.ToBytes(op.Name), None);
+        var (error, ino, item) = await Fs.LookupAsync(InoOf(op.Parent), ModelText.ToBytes(op.Name), Token);
         return error != FsError.None
             ? new FsAnswer { Error = error }
             : new FsAnswer
@@ -305,7 +306,7 @@ public sealed class FileSystemDriver
         ulong pos = 0;
         while (true)
         {
-            var (error, isEnd) = await Fs.ListAsync(InoOf(id), pos, entries, ListBatch, None);
+            var (error, isEnd) = await Fs.ListAsync(InoOf(id), pos, entries, ListBatch, Token);
             if (error != FsError.None)
                 return new FsAnswer { Error = error };
             names.AddRange(entries.Select(static entry => ModelText.FromBytes(entry.Name)));
@@ -317,14 +318,14 @@ public sealed class FileSystemDriver
 
     private async Task<FsAnswer> StatAsync(ulong id)
     {
-        var (error, item) = await Fs.GetAttributesAsync(InoOf(id), None);
+        var (error, item) = await Fs.GetAttributesAsync(InoOf(id), Token);
         return new FsAnswer { Error = error, Inode = VolumeState.FromItem(id, item) };
     }
 
     // One round of an archive agent's loop.
     private async Task<FsAnswer> ClaimChangedAsync()
     {
-        var (error, seq) = await Fs.GetCommittedSeqAsync(None);
+        var (error, seq) = await Fs.GetCommittedSeqAsync(Token);
         var changed = new List<IndexedInode>();
         if (error == FsError.None)
         {
@@ -334,7 +335,7 @@ public sealed class FileSystemDriver
                 new IndexedInode(seq, ulong.MaxValue),
                 changed,
                 int.MaxValue,
-                None);
+                Token);
         }
 
         return error == FsError.None
@@ -347,13 +348,13 @@ public sealed class FileSystemDriver
         var seen = new List<SeenVersion>();
         foreach (ulong ino in inos)
         {
-            var (error, item, claim) = await Fs.PinVersionAsync(ino, None);
+            var (error, item, claim) = await Fs.PinVersionAsync(ino, Token);
 
             // Deleted since it was listed.
             if (error == FsError.NotFound && seq > 0)
                 continue;
             if (error == FsError.None)
-                error = await Fs.WaitUntilDurableAsync(claim, None);
+                error = await Fs.WaitUntilDurableAsync(claim, Token);
             if (error != FsError.None)
                 return new FsAnswer { Error = error };
             seen.Add(new SeenVersion(_ids.GetValueOrDefault(ino, ino), ino, item.DataVersion));
@@ -365,13 +366,13 @@ public sealed class FileSystemDriver
 
     private async Task<FsAnswer> GetXattrAsync(GetXattrOp op)
     {
-        var (error, value) = await Fs.GetXattrAsync(InoOf(op.Id), ModelText.ToBytes(op.Name), None);
+        var (error, value) = await Fs.GetXattrAsync(InoOf(op.Id), ModelText.ToBytes(op.Name), Token);
         return new FsAnswer { Error = error, Bytes = value };
     }
 
     private async Task<FsAnswer> ListXattrsAsync(ulong id)
     {
-        var (error, names) = await Fs.ListXattrsAsync(InoOf(id), None);
+        var (error, names) = await Fs.ListXattrsAsync(InoOf(id), Token);
         return new FsAnswer
         {
             Error = error,
@@ -382,7 +383,7 @@ public sealed class FileSystemDriver
 
     private async Task<FsAnswer> ReadLinkAsync(ulong id)
     {
-        var (error, target) = await Fs.ReadSymlinkAsync(InoOf(id), None);
+        var (error, target) = await Fs.ReadSymlinkAsync(InoOf(id), Token);
         return new FsAnswer { Error = error, Bytes = target };
     }
 
@@ -392,7 +393,7 @@ public sealed class FileSystemDriver
         var batch = new List<ListedEntry>();
         for (bool isEnd = false; !isEnd;)
         {
-            (var error, isEnd) = await Fs.ListAsync(ino, all.Count == 0 ? 0 : all[^1].Pos + 1, batch, ReadBatch, None);
+            (var error, isEnd) = await Fs.ListAsync(ino, all.Count == 0 ? 0 : all[^1].Pos + 1, batch, ReadBatch, Token);
             Require(error, ino);
             all.AddRange(batch);
         }
@@ -402,12 +403,12 @@ public sealed class FileSystemDriver
 
     private async Task<ModelInode> ReadInodeAsync(ulong ino)
     {
-        var (error, item) = await Fs.GetAttributesAsync(ino, None);
+        var (error, item) = await Fs.GetAttributesAsync(ino, Token);
         Require(error, ino);
         var inode = VolumeState.FromItem(ino, item) with { Xattrs = await ReadXattrsAsync(ino) };
         if (inode.IsSymlink)
         {
-            (error, byte[] target) = await Fs.ReadSymlinkAsync(ino, None);
+            (error, byte[] target) = await Fs.ReadSymlinkAsync(ino, Token);
             Require(error, ino);
             return inode with { Target = ModelText.FromBytes(target) };
         }
@@ -422,7 +423,7 @@ public sealed class FileSystemDriver
         for (ulong at = 0; at < size; at += (ulong)bytes.Length)
         {
             Array.Clear(bytes);
-            var (error, read) = await Fs.ReadAsync(ino, at, bytes, None);
+            var (error, read) = await Fs.ReadAsync(ino, at, bytes, Token);
             Require(error, ino);
             if ((ulong)read != Math.Min(size - at, (ulong)bytes.Length))
                 throw new InvalidOperationException($"inode {ino}: a short read of {read} bytes at {at} of {size}");
@@ -440,11 +441,11 @@ public sealed class FileSystemDriver
     private async Task<ImmutableSortedDictionary<string, byte[]>> ReadXattrsAsync(ulong ino)
     {
         var xattrs = ImmutableSortedDictionary.CreateBuilder<string, byte[]>(StringComparer.Ordinal);
-        var (error, names) = await Fs.ListXattrsAsync(ino, None);
+        var (error, names) = await Fs.ListXattrsAsync(ino, Token);
         Require(error, ino);
         foreach (var xattr in names)
         {
-            (error, byte[] value) = await Fs.GetXattrAsync(ino, xattr.Name, None);
+            (error, byte[] value) = await Fs.GetXattrAsync(ino, xattr.Name, Token);
             Require(error, ino);
             xattrs.Add(ModelText.FromBytes(xattr.Name), value);
         }

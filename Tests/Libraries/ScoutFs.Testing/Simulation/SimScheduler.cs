@@ -28,6 +28,7 @@ public sealed class SimScheduler : SynchronizationContext
     private readonly Queue<Work> _inOrder = new();
     private readonly List<Work> _toChooseFrom = [];
     private readonly PriorityQueue<SimAlarm, (long DueTicks, long Seq)> _alarms = new();
+    private readonly PriorityQueue<Action, (long DueSteps, long Seq)> _afterSteps = new();
     private readonly Queue<(long AtTicks, string What, long Detail)> _events = new();
     private long _seq;
     private int _threadId;
@@ -121,6 +122,11 @@ public sealed class SimScheduler : SynchronizationContext
         return alarm;
     }
 
+    /// <summary>Runs something between two continuations, where no clock could place it.</summary>
+    /// <param name="steps">The number of continuations and alarms that run first, at least 1.</param>
+    /// <param name="action">What to run.</param>
+    public void AfterSteps(long steps, Action action) => _afterSteps.Enqueue(action, (Steps + steps, _seq++));
+
     /// <inheritdoc/>
     public override void Post(SendOrPostCallback d, object? state)
     {
@@ -154,6 +160,8 @@ public sealed class SimScheduler : SynchronizationContext
         Mix((ulong)NowTicks);
         Mix((ulong)work.Seq);
         work.Callback(work.State);
+        while (_afterSteps.TryPeek(out _, out var due) && due.DueSteps <= Steps)
+            _afterSteps.Dequeue()();
     }
 
     // Moves everything that is due next to the ready work.

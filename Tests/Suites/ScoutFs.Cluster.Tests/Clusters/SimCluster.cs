@@ -154,6 +154,9 @@ internal sealed class SimCluster : IFencing
     public void Stall(SimMember member, TimeSpan length) =>
         member.Meta.StalledUntilTicks = member.Data.StalledUntilTicks = _scheduler.NowTicks + length.Ticks;
 
+    /// <inheritdoc cref="SimScheduler.AfterSteps"/>
+    public void AfterSteps(long steps, Action action) => _scheduler.AfterSteps(steps, action);
+
     /// <summary>The metadata disk as a machine sees it that has not joined.</summary>
     public IBlockDevice OpenMeta() => _meta.Open("other");
 

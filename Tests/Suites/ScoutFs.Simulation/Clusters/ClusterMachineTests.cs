@@ -32,6 +32,17 @@ public sealed class ClusterMachineTests
     }
 
     [Test]
+    public void Operations_CanceledAtAnyAwait_ChangeNothingAndLeaveNothing([Values] bool hasFaults)
+    {
+        var options = new ClusterOptions { HasCancellations = true, HasFaults = hasFaults, CountRounds = 1 };
+
+        var result = new ClusterMachine(options).Run(1);
+
+        Assert.That(result.Failure, Is.Null);
+        Assert.That(result.CountCancellations, Is.GreaterThan(5));
+    }
+
+    [Test]
     public void Operations_BesideNodesWithTheLinuxModule_AnswerAsTheModel(
         [SampledRange(1, 4)] int seed, [Values] bool hasFaults)
     {
