@@ -532,8 +532,7 @@ internal static class PlantedFaults
             "SAN-3",
             "The leader's fence timeouts run while the array is unavailable.",
             "SanFaultTests",
-            new SourceChange(
-                Monitor, "if (fault.Length > 0 && _sampledAt", "if (!PLANTED && fault.Length > 0 && _sampledAt")),
+            new SourceChange(Monitor, "&& _sampledAt is { } last", "&& !PLANTED && _sampledAt is { } last")),
         new(
             "SAN-4",
             "A partitioned follower of two elects itself beside a healthy leader.",
