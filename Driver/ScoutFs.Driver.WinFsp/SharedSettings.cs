@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -13,14 +14,14 @@ namespace ScoutFs.Driver.WinFsp;
 public static class SharedSettings
 {
     /// <summary>Xattr that selects the name mapping: "sfu" (the default) or "sfm".</summary>
-    public const string NameMapXattr = "user.scoutfs.name_map";
+    public const string NameMapXattr = SettingNames.NameMapping;
 
     /// <summary>Xattr with the explicit ID mappings, in the format of <see cref="IdList"/>.</summary>
-    public const string IdMapXattr = "user.scoutfs.id_map";
+    public const string IdMapXattr = SettingNames.IdMap;
 
     /// <summary>Xattr that selects the source of all other IDs: "directory" (the domain's directory service) or
     /// "computed" (the default).</summary>
-    public const string IdSourceXattr = "user.scoutfs.id_source";
+    public const string IdSourceXattr = SettingNames.IdSource;
 
     /// <summary>Merges the volume's settings into the mount options.</summary>
     /// <param name="fs">The volume.</param>

@@ -4,6 +4,7 @@ using System.Collections.Immutable;
 using System.IO.Enumeration;
 using System.Linq;
 using System.Text;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver;
@@ -14,7 +15,7 @@ namespace ScoutFs.Driver;
 public sealed class SingleWriterPatterns
 {
     /// <summary>The xattr. Without it, <see cref="Default"/> applies.</summary>
-    public const string XattrName = "trusted.scoutfs.single_writer";
+    public const string XattrName = SettingNames.SingleWriter;
 
     /// <summary>Maximum number of patterns. That many of the longest fit in an xattr.</summary>
     public const int MaxCount = 250;

@@ -5,12 +5,9 @@ using System.Text;
 
 namespace ScoutFs.Platform.Text;
 
-/// <summary>The xattr of a volume's root directory that lists the allowed kernel-module nodes.</summary>
+/// <summary>The value of <see cref="SettingNames.LinuxNodes"/>.</summary>
 public static class LinuxNodesText
 {
-    /// <summary>Name of the xattr.</summary>
-    public const string XattrName = "trusted.scoutfs.linux_nodes";
-
     /// <summary>Exceeds the number of nodes that a volume can have.</summary>
     public const int MaxAddresses = 1000;
 

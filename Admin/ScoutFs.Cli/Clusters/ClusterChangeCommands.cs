@@ -62,6 +62,24 @@ internal static class ClusterChangeCommands
             },
             _ => new() { Kind = ChangeKind.SetFence },
             new Argument<string>("METHOD") { Description = "The new method: confirm, program or redfish." }),
+        Complete(
+            new("set-options", "Changes mount options that the volume stores for all nodes.")
+            {
+                Examples = { new("cluster set-options /mnt/archive fence_timeout_s=120", "Keep the other options") },
+                Notes = { "Except for fence, a node uses them from its next mount. Its own options take precedence." },
+            },
+            _ => new() { Kind = ChangeKind.SetOptions },
+            new Argument<string>("LIST")
+            {
+                Description = "As for -o: fence, fence_boot_wait_s, fence_timeout_s or quorum_heartbeat_timeout_ms.",
+            }),
+        Complete(
+            new("restore-settings", "Restores security settings that a copy of files has removed or replaced.")
+            {
+                Examples = { new("cluster restore-settings /mnt/archive", "After \"status\" has reported a loss") },
+                Notes = { "Such a copy is possible on kernel-module nodes and on nodes of earlier releases." },
+            },
+            _ => new() { Kind = ChangeKind.RestoreSettings }),
     ];
 
     private static CliCommand CreateGrow()

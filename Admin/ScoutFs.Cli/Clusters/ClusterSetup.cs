@@ -36,6 +36,10 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         FormatRequest? format, bool isForced, CancellationToken cancellationToken)
     {
         var found = await FindVolumeAsync(isRequired: format is null, cancellationToken);
+
+        // To replace a token, the administrator removes the secret. An earlier release leaves its backup.
+        if (found is { IsSecretRemoved: true })
+            found = found with { Secret = null };
         string? program = request.Find("fence_program");
         string method = program is not null ? "program" : request.Find("fence_redfish") is null ? "confirm" : "redfish";
         var settings = ClusterSettings.Of([$"fence={method}", .. request.Options]);
@@ -98,7 +102,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
             throw new VolumeException(
                 FsError.Invalid,
                 $"{differing} applies to the whole cluster, and the volume has \"{volume.Settings}\". Leave it out, or "
-                + $"change the xattr {ClusterSettings.XattrName} of the root directory.");
+                + "change it with \"scoutfs cluster set-options\" on a mounted node.");
         }
 
         var certificates = host.CertificatesOf(volume.Fsid);
@@ -211,18 +215,13 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
             async mount =>
             {
                 host.CertificatesOf(fsid).SaveToken(token);
-                (string, byte[])[] xattrs =
+                SettingChange[] changes =
                 [
-                    (ClusterSettings.XattrName, Encoding.ASCII.GetBytes(settings.ToString())),
-                    (JoinSecret.XattrName, secret.Encrypt(fsid, token)),
+                    new(ClusterSettings.XattrName, Encoding.ASCII.GetBytes(settings.ToString())),
+                    new(JoinSecret.XattrName, secret.Encrypt(fsid, token)),
                 ];
-                foreach (var (name, value) in xattrs)
-                {
-                    var error = await mount.Fs.SetXattrAsync(
-                        FormatConstants.RootIno, EntryLocation.Encode(name), value, XattrMode.Any, cancellationToken);
-                    mount.Require(error, $"set {name} of the root directory");
-                }
-
+                var error = await mount.Fs.Settings.ChangeAsync(_ => changes, cancellationToken);
+                mount.Require(error, "store the cluster's settings");
                 return true;
             },
             cancellationToken);

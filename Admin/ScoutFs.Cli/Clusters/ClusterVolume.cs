@@ -22,6 +22,9 @@ internal sealed record ClusterVolume(
     ulong Fsid, IReadOnlyList<QuorumSlot> Slots, IReadOnlyList<QuorumSlot> Taken, ClusterSettings Settings,
     byte[]? Secret)
 {
+    /// <summary>Any <see cref="Secret"/> comes from the backup, because its xattr does not exist.</summary>
+    public bool IsSecretRemoved { get; private init; }
+
     /// <summary>Reads the volume.</summary>
     /// <exception cref="VolumeException">The devices do not hold one volume, or cannot be read.</exception>
     public static async Task<ClusterVolume> ReadAsync(ClusterRequest request, CancellationToken cancellationToken)
@@ -41,13 +44,16 @@ internal sealed record ClusterVolume(
                 taken.Add(slot);
         }
 
-        byte[]? secret = await RootXattr.ReadAsync(meta, JoinSecret.XattrName, cancellationToken);
+        var settings = await SecuritySettings.ReadAsync(meta, cancellationToken);
         return new ClusterVolume(
             super.Header.Fsid,
             QuorumSlot.Of(super.QuorumConfig),
             taken,
-            await ClusterSettings.ReadAsync(meta, cancellationToken),
-            JoinSecret.IsFor(secret, super.Header.Fsid) ? secret : null);
+            ClusterSettings.From(settings),
+            settings.ValueOf(JoinSecret.XattrName))
+        {
+            IsSecretRemoved = settings.Stored.Find(JoinSecret.XattrName) is null,
+        };
     }
 
     /// <summary>How many more quorum members must start before a leader can be elected.</summary>

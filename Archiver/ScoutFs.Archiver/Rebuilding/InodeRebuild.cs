@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -6,6 +7,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
@@ -98,6 +100,14 @@ internal sealed class InodeRebuild(
     public async Task DescribeDirectoryAsync(InodeRecord directory, CancellationToken cancellationToken)
     {
         ulong? made = await tree.MakeDirectoryAsync(directory.Ino, cancellationToken);
+        foreach (string name in directory.Ino == InodeState.RootIno ? SettingNames.All : [])
+        {
+            if (directory.Xattrs?.GetValueOrDefault(name) is not { } value)
+                continue;
+            string shown = name == SettingNames.ClusterJoin ? "" : $" (\"{NameText.Printable(value)}\")";
+            report($"The lost volume's setting {name}{shown} is not restored. See docs/reference/volume-settings.md.");
+        }
+
         try
         {
             _ = await _restorer.CompleteAsync(made!.Value, directory, hasSize: false, cancellationToken);

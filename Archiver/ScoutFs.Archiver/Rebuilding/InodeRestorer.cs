@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
@@ -55,7 +56,11 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         if (type.IsDirectory)
             await RemoveOtherAclsAsync(type, record, cancellationToken);
         foreach (var (name, value) in record.Xattrs ?? new Dictionary<string, byte[]>())
-            await volume.SetXattrAsync(ino, RecordText.Decode(name), value, cancellationToken);
+        {
+            // Earlier releases have recorded the volume's settings.
+            if (record.Ino != InodeState.RootIno || !SettingNames.Includes(name))
+                await volume.SetXattrAsync(ino, RecordText.Decode(name), value, cancellationToken);
+        }
 
         // After the xattrs, because an ACL changes the mode.
         await volume.SetAttributesAsync(ino, record, cancellationToken);

@@ -140,7 +140,7 @@ internal sealed class MountedVolume : IArchiveVolume
 
     /// <inheritdoc/>
     public async Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodesText.AllowsAny(
-        await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, LinuxNodesText.XattrName, cancellationToken)));
+        await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, SettingNames.LinuxNodes, cancellationToken)));
 
     /// <inheritdoc/>
     public async ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken)
@@ -738,7 +738,12 @@ internal sealed class MountedVolume : IArchiveVolume
     {
         var others = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
         foreach (var (name, value) in file.Xattrs.Where(xattr => !IsOwn(xattr.Key)))
-            others[RecordText.Encode(name)] = value;
+        {
+            // A node of an earlier release lists the volume's settings.
+            if (file.State.Ino != InodeState.RootIno || !SettingNames.Includes(name))
+                others[RecordText.Encode(name)] = value;
+        }
+
         ulong? released = file.Xattrs.Keys.Select(ReleasedCopy.VersionOf)
             .Where(version => version <= file.State.Version.DataVersion)
             .Max();

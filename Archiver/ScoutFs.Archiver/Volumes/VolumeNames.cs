@@ -15,7 +15,7 @@ internal sealed record VolumeNames(NameRules Shared, NameRules Local)
     public const string CaseXattr = "scoutfs.hide.archiver-case";
 
     /// <summary>Xattr of the root directory that selects the name mapping of Windows drives.</summary>
-    public const string MapXattr = "user.scoutfs.name_map";
+    public const string MapXattr = SettingNames.NameMapping;
 
     /// <summary>The value of <see cref="CaseXattr"/> for the rules of Windows.</summary>
     public static ReadOnlySpan<byte> Ignore => "ignore"u8;

@@ -4,6 +4,8 @@ using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;
@@ -20,7 +22,7 @@ namespace ScoutFs.Cluster.Grpc.Security;
 public sealed record JoinSecret(string Certificate, string Key, string FenceProgram, ReadOnlyMemory<byte> FenceScript)
 {
     /// <summary>The xattr of the root directory that stores it.</summary>
-    public const string XattrName = "trusted.scoutfs.cluster_join";
+    public const string XattrName = SettingNames.ClusterJoin;
 
     /// <summary>The longest script or Redfish file that fits into the xattr with everything else.</summary>
     public const int MaxScriptBytes = 48 * 1024;
@@ -51,10 +53,9 @@ public sealed record JoinSecret(string Certificate, string Key, string FenceProg
     /// <summary>Whether a text has the form of a join token.</summary>
     public static bool IsToken(string text) => text.Length == 2 * TokenBytes && text.All(char.IsAsciiHexDigit);
 
-    /// <summary>Whether a value of the xattr belongs to this volume. Restoring files can copy that of another one.
-    /// </summary>
+    /// <summary>Whether a value of the xattr belongs to this volume.</summary>
     public static bool IsFor(ReadOnlySpan<byte> encrypted, ulong fsid) =>
-        encrypted.Length >= TextOffset && BinaryPrimitives.ReadUInt64LittleEndian(encrypted[1..]) == fsid;
+        encrypted.Length >= TextOffset && SecuritySettings.IsSecretOf(encrypted, fsid);
 
     /// <summary>Decrypts a value of the xattr.</summary>
     /// <exception cref="VolumeException">The token is wrong, or the value is not this volume's or was changed.

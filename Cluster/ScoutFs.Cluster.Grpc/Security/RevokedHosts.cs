@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
@@ -15,14 +14,10 @@ namespace ScoutFs.Cluster.Grpc.Security;
 /// <param name="Names">Host names, with or without a domain.</param>
 public sealed record RevokedHosts(IReadOnlyList<string> Names)
 {
-    /// <summary>The xattr of the root directory that has one name on each line.</summary>
-    public const string XattrName = "trusted.scoutfs.revoked";
-
     /// <summary>Reads them as last committed, without a lock.</summary>
     /// <exception cref="VolumeException">The volume cannot be read.</exception>
     public static async Task<RevokedHosts> ReadAsync(IBlockDevice meta, CancellationToken cancellationToken) =>
-        new(Encoding.UTF8.GetString(await RootXattr.ReadAsync(meta, XattrName, cancellationToken) ?? [])
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+        new((await SecuritySettings.ReadAsync(meta, cancellationToken)).Revoked);
 
     /// <summary>The common name of a certificate's subject.</summary>
     public static string NameOf(X509Certificate2 certificate) =>

@@ -17,7 +17,11 @@ namespace ScoutFs.Cluster.Quorum;
 public sealed class ClusterSettings
 {
     /// <summary>The xattr. Its value has the syntax of <c>-o</c>.</summary>
-    public const string XattrName = "trusted.scoutfs.cluster";
+    public const string XattrName = SettingNames.Cluster;
+
+    /// <summary>What to do about an invalid value.</summary>
+    public const string Correction =
+        "Correct it with \"scoutfs cluster set-options\" on a mounted node, or with \"scoutfs volume setxattr\".";
 
     private readonly ImmutableSortedDictionary<string, string> _options;
 
@@ -61,18 +65,23 @@ public sealed class ClusterSettings
 
     /// <summary>Reads the settings as last committed, without a lock.</summary>
     /// <exception cref="VolumeException">The volume cannot be read, or the xattr has another option.</exception>
-    public static async ValueTask<ClusterSettings> ReadAsync(IBlockDevice meta, CancellationToken cancellationToken)
-    {
-        byte[] value = await RootXattr.ReadAsync(meta, XattrName, cancellationToken) ?? [];
-        string[] options = Split(Encoding.ASCII.GetString(value).Trim('\n', '\0', ' '));
-        return options.All(Includes)
-            ? Of(options)
-            : throw new VolumeException(
-                FsError.Invalid,
-                $"The xattr {XattrName} of the root directory on {meta.Name} is \"{NameText.Printable(value)}\", but "
-                + $"only {string.Join(", ", Names)} can be set there. Correct it with setfattr on a mounted node, or "
-                + "with \"scoutfs volume setxattr\".");
-    }
+    public static async ValueTask<ClusterSettings> ReadAsync(IBlockDevice meta, CancellationToken cancellationToken) =>
+        From(await SecuritySettings.ReadAsync(meta, cancellationToken));
+
+    /// <summary>The settings in force.</summary>
+    /// <exception cref="VolumeException">The xattr has another option.</exception>
+    public static ClusterSettings From(SecuritySettings settings) => OptionsOf(settings) is var options
+        && options.All(Includes)
+        ? Of(options)
+        : throw new VolumeException(
+            FsError.Invalid,
+            $"The xattr {XattrName} of the volume's root directory is "
+            + $"\"{NameText.Printable(settings.ValueOf(XattrName))}\", but only {string.Join(", ", Names)} can be set "
+            + $"there. {Correction}");
+
+    /// <summary>The single options in force, valid or not.</summary>
+    public static string[] OptionsOf(SecuritySettings settings) =>
+        Split(Encoding.ASCII.GetString(settings.ValueOf(XattrName) ?? []).Trim('\n', '\0', ' '));
 
     /// <summary>The settings that a node's own single options do not override.</summary>
     public ClusterSettings Without(IEnumerable<string> options) => new(_options.RemoveRange(options.Select(NameOf)));

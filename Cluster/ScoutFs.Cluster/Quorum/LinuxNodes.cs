@@ -18,7 +18,7 @@ namespace ScoutFs.Cluster.Quorum;
 public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
 {
     /// <summary>Name of the xattr. Only administrators can access the trusted namespace.</summary>
-    public const string XattrName = LinuxNodesText.XattrName;
+    public const string XattrName = SettingNames.LinuxNodes;
 
     /// <summary>Exceeds the number of nodes that a volume can have.</summary>
     public const int MaxAddresses = LinuxNodesText.MaxAddresses;
@@ -31,7 +31,7 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     /// <exception cref="VolumeException">The volume cannot be read.</exception>
     public static async ValueTask<LinuxNodes?> ReadAsync(IBlockDevice meta, CancellationToken cancellationToken)
     {
-        byte[] value = await RootXattr.ReadAsync(meta, XattrName, cancellationToken) ?? [];
+        byte[] value = (await SecuritySettings.ReadAsync(meta, cancellationToken)).ValueOf(XattrName) ?? [];
         return TryParse(value, out var nodes) ? nodes : null;
     }
 

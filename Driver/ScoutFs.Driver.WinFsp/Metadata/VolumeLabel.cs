@@ -1,6 +1,7 @@
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -13,7 +14,7 @@ internal readonly record struct VolumeSizeAndLabel(ulong TotalBytes, ulong FreeB
 /// <summary>Reads the size and label of the volume, and sets the label.</summary>
 internal sealed class VolumeLabel(FileSystem fs, WinFspOptions options, OpenFiles open)
 {
-    private static readonly byte[] LabelXattr = "user.scoutfs.label"u8.ToArray();
+    private static readonly byte[] LabelXattr = System.Text.Encoding.ASCII.GetBytes(SettingNames.Label);
 
     private readonly FileSystem _fs = fs;
     private readonly WinFspOptions _options = options;
@@ -44,7 +45,7 @@ internal sealed class VolumeLabel(FileSystem fs, WinFspOptions options, OpenFile
         if (_open.IsOpenOfUser(FormatConstants.RootIno, AccessRights.WriteData))
             return NtStatus.AccessDenied;
         byte[]? value = label.Length > 0 ? System.Text.Encoding.UTF8.GetBytes(label) : null;
-        var error = await _fs.StoreXattrAsync(FormatConstants.RootIno, LabelXattr, value, cancellationToken);
+        var error = await _fs.Settings.SetAsync(SettingNames.Label, value, cancellationToken);
         return error == FsError.None
             ? await GetVolumeAsync(cancellationToken)
             : StatusMap.Of(error);

@@ -148,6 +148,9 @@ internal sealed partial class ArchiveService
     private static async Task ChangeXattrAsync(
         MountedVolume volume, ulong ino, ByteString name, byte[]? value, bool mayMiss = false)
     {
+        // Archivers of earlier releases restore the lost volume's settings, and would leave the root unfinished.
+        if (value is not null && StoredSettings.Includes(ino, name.Span))
+            return;
         var error = await volume.Fs.SetXattrAsync(ino, name.Memory, value, XattrMode.Any, volume.Cancelled);
         if (error == FsError.FileTooLarge)
             throw ArchiveFailure.Of(error, "An xattr value is limited to 65535 bytes.", ErrnoMap.TooBig);

@@ -33,6 +33,11 @@ internal sealed class CertificateUpkeep(
     /// <summary>Receives a message about each new certificate.</summary>
     public required Action<string> Changed { get; init; }
 
+    /// <summary>Whether this host has the join token.</summary>
+    public bool HasToken => Token is not null;
+
+    private string? Token => CertificateFolder.OfVolume(plan.ConfigurationFile, _credentials.Fsid).FindToken();
+
     private NodeCertificateFiles Files => FilesOf(plan, _credentials.Fsid);
 
     private bool IsDue => _credentials.ExpiresAt - time.GetUtcNow() < RenewBefore;
@@ -91,9 +96,9 @@ internal sealed class CertificateUpkeep(
     /// <summary>Renews a certificate, in Base64; empty if this host does not have the join token.</summary>
     public async Task<string> SignAsync(string certificate, CancellationToken cancellationToken)
     {
-        if (CertificateFolder.OfVolume(plan.ConfigurationFile, _credentials.Fsid).FindToken() is not { } token)
+        if (Token is not { } token)
             return "";
-        byte[]? secret = await RootXattr.ReadAsync(meta, JoinSecret.XattrName, cancellationToken);
+        byte[]? secret = (await SecuritySettings.ReadAsync(meta, cancellationToken)).ValueOf(JoinSecret.XattrName);
         using var authority = JoinSecret.Decrypt(secret, _credentials.Fsid, token).LoadAuthority();
         using var old = X509CertificateLoader.LoadCertificate(Convert.FromBase64String(certificate));
         using var renewed = ClusterCertificates.Renew(authority, old, time.GetUtcNow());

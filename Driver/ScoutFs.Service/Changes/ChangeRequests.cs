@@ -12,6 +12,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Volume.Blocks;
@@ -39,6 +40,8 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
             return change.Kind switch
             {
                 ChangeKind.SetFence => await SetFenceAsync(cancellationToken),
+                ChangeKind.SetOptions => await SetOptionsAsync(cancellationToken),
+                ChangeKind.RestoreSettings => await RestoreSettingsAsync(cancellationToken),
                 ChangeKind.Revoke => await RevokeAsync(cancellationToken),
                 ChangeKind.Freeze => await FreezeAsync(cancellationToken).WaitAsync(cancellationToken),
                 ChangeKind.Renew =>
@@ -110,14 +113,51 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         string option = $"fence={change.Subject.ToLowerInvariant()}";
         if (!Enum.GetNames<FenceKind>().Contains(change.Subject, StringComparer.OrdinalIgnoreCase))
             throw new NodeException($"{option} is not valid. Use confirm, program or redfish.", ExitCodes.Usage);
-        _ = await AskAllAsync(new(AdminKind.CheckSettings, Text: await ReadChangedAsync()), cancellationToken);
-        if (change.IsDryRun)
-            return $"All mounted nodes can use {option}.";
-        await StoreAsync(ClusterSettings.XattrName, ReadChangedAsync, cancellationToken);
-        return $"All mounted nodes use {option}.";
+        _ = await StoreOptionsAsync([option], cancellationToken);
+        return $"All mounted nodes {(change.IsDryRun ? "can use" : "use")} {option}.";
+    }
 
-        async Task<string> ReadChangedAsync() => ClusterSettings.Of(
-            ClusterSettings.Split($"{await ClusterSettings.ReadAsync(meta, cancellationToken)}", option)).ToString();
+    private async Task<string> SetOptionsAsync(CancellationToken cancellationToken)
+    {
+        string[] options = ClusterSettings.Split(change.Subject);
+        if (options.Length == 0 || !options.All(ClusterSettings.Includes))
+        {
+            throw new NodeException(
+                $"\"{change.Subject}\" cannot be stored. Give any of {string.Join(", ", ClusterSettings.Names)}.",
+                ExitCodes.Usage);
+        }
+
+        var stored = await StoreOptionsAsync(options, cancellationToken);
+        return $"The stored options {(change.IsDryRun ? "would be" : "are")} {stored}. Except for fence, a node uses "
+            + "them from its next mount.";
+    }
+
+    private async Task<ClusterSettings> StoreOptionsAsync(string[] options, CancellationToken cancellationToken)
+    {
+        var now = Merge(await SecuritySettings.ReadAsync(meta, cancellationToken));
+        StoredOptions.Validate(now);
+        _ = await AskAllAsync(new(AdminKind.CheckSettings, Text: now.ToString()), cancellationToken);
+        await StoreAsync(
+            old =>
+            {
+                now = Merge(old);
+                return [new SettingChange(SettingNames.Cluster, Encoding.ASCII.GetBytes(now.ToString()))];
+            },
+            cancellationToken);
+        return now;
+
+        ClusterSettings Merge(SecuritySettings old) =>
+            ClusterSettings.Of([.. ClusterSettings.OptionsOf(old), .. options]);
+    }
+
+    private async Task<string> RestoreSettingsAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<SettingChange> restored = [];
+        await StoreAsync(old => restored = old.Restoration, cancellationToken);
+        return restored.Count == 0
+            ? "No setting needs to be restored."
+            : $"{(change.IsDryRun ? "Would restore" : "Restored")} "
+                + $"{string.Join(", ", restored.Select(static setting => setting.Name))}.";
     }
 
     private async Task<string> RevokeAsync(CancellationToken cancellationToken)
@@ -131,19 +171,20 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         }
 
         string others = await RequireUnmountedAsync();
+        string[] revoked = [];
+        await StoreAsync(
+            old =>
+            {
+                revoked = [.. old.Revoked.Except([name], StringComparer.OrdinalIgnoreCase)];
+                revoked = change.IsUndo ? revoked : [.. revoked, name];
+                return [new SettingChange(SettingNames.Revoked, Encoding.UTF8.GetBytes(string.Join('\n', revoked)))];
+            },
+            cancellationToken);
         if (!change.IsDryRun)
-        {
-            await StoreAsync(
-                RevokedHosts.XattrName, async () => string.Join('\n', await ReadChangedAsync()), cancellationToken);
             others = await RequireUnmountedAsync();
-        }
-
         return $"The revoked names {(change.IsDryRun ? "would be" : "are")}: "
-            + $"{string.Join(", ", (await ReadChangedAsync()).DefaultIfEmpty("none"))}. "
+            + $"{string.Join(", ", revoked.DefaultIfEmpty("none"))}. "
             + $"The certificates of the mounted nodes have the names {others}.";
-
-        async Task<IEnumerable<string>> ReadChangedAsync() => (await RevokedHosts.ReadAsync(meta, cancellationToken))
-            .Names.Except([name], StringComparer.OrdinalIgnoreCase).Concat(change.IsUndo ? [] : [name]);
 
         async Task<string> RequireUnmountedAsync()
         {
@@ -155,24 +196,20 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         }
     }
 
-    private async Task StoreAsync(string xattr, Func<Task<string>> readChanged, CancellationToken cancellationToken)
+    // A dry run only computes the changes.
+    private async Task StoreAsync(
+        Func<SecuritySettings, IReadOnlyList<SettingChange>> decide, CancellationToken cancellationToken)
     {
+        if (change.IsDryRun)
+        {
+            _ = decide(await SecuritySettings.ReadAsync(meta, cancellationToken));
+            return;
+        }
+
         if (node.Mount.IsFrozen)
             throw new NodeException("The volume is frozen. Try again after \"scoutfs cluster thaw\".");
-        FsError error;
-        do
-        {
-            // The version keeps a concurrent change from being lost. The value is read from the last commit.
-            (error, var root) = await node.Fs.GetAttributesAsync(FormatConstants.RootIno, cancellationToken);
-            if ((error = error.Or(await node.Fs.SyncAsync(cancellationToken))) != FsError.None)
-                break;
-            var value = new XattrChange(Encoding.ASCII.GetBytes(xattr), Encoding.UTF8.GetBytes(await readChanged()));
-            (error, _) = await node.Fs.SetAttributesAsync(
-                FormatConstants.RootIno, new() { Xattrs = [value], Version = root.Version }, cancellationToken);
-        }
-        while (error == FsError.Stale);
-        if ((error = error.Or(await node.Fs.SyncAsync(cancellationToken))) != FsError.None)
-            throw new NodeException($"Cannot set {xattr} of the root directory: {FsErrorTable.TextOf(error)}.");
-        _ = await AskAllAsync(new(AdminKind.ReloadSettings), cancellationToken);
+        await SettingChanges.ApplyAsync(node.Fs, stored => decide(new SecuritySettings(stored)), cancellationToken);
+        if (node is ClusterNode)
+            _ = await AskAllAsync(new(AdminKind.ReloadSettings), cancellationToken);
     }
 }

@@ -11,6 +11,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Blocks;
@@ -29,10 +30,12 @@ internal sealed class NodeUpkeep
     private readonly ClusterCredentials? _credentials;
     private readonly CertificateUpkeep? _certificates;
     private readonly IBlockDevice _meta;
+    private readonly string _mountPoint;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly AsyncMutex _mutex = new();
     private volatile string[] _faults = [];
+    private volatile string[] _losses = [];
 
     /// <summary>Creates the upkeep of a node that has mounted.</summary>
     public NodeUpkeep(
@@ -44,6 +47,7 @@ internal sealed class NodeUpkeep
         ILogger log)
     {
         (_node, _credentials, _meta, _time, _log) = (node, network.Credentials, meta, time, log);
+        _mountPoint = plan.MountPoint;
         if (_credentials is not null)
             _certificates = new CertificateUpkeep(plan, node, network, meta, time) { Changed = log.ClusterChanged };
     }
@@ -62,6 +66,7 @@ internal sealed class NodeUpkeep
     public void Describe(ClusterStatus status)
     {
         status.Slots.Add(_node.QuorumSlots.Select(static slot => slot.ToString()));
+        status.Limits.Add(_losses);
         status.Limits.Add(_faults);
         status.CertificateName = _credentials?.Name ?? "";
         status.CertificateExpiresAtMs = _credentials?.ExpiresAt.ToUnixTimeMilliseconds() ?? 0;
@@ -72,6 +77,9 @@ internal sealed class NodeUpkeep
     public async Task RunAsync(CancellationToken stop)
     {
         _node.Changes.Forwarded = request => Task.Run(() => ServeAsync(request, stop), stop);
+
+        // The first poll reports a failure.
+        _ = await TryAsync("", () => ReloadAsync(stop));
         while (await _time.DelayAsync(Interval, stop) && _node.IsolationReason.Length == 0)
         {
             List<string> faults = [await TryAsync("The stored settings cannot be applied.", () => ReloadAsync(stop))];
@@ -127,15 +135,50 @@ internal sealed class NodeUpkeep
 
     private async Task ReloadAsync(CancellationToken stop)
     {
+        SecuritySettings settings;
         _ = await _mutex.EnterAsync(CancellationToken.None);
         try
         {
-            _credentials?.Revoked = await RevokedHosts.ReadAsync(_meta, stop);
-            await Fence.ApplyAsync(await ClusterSettings.ReadAsync(_meta, stop), stop);
+            settings = await SecuritySettings.ReadAsync(_meta, stop);
+            _credentials?.Revoked = new RevokedHosts(settings.Revoked);
+            string[] losses = [.. DescribeLosses(settings)];
+            foreach (string loss in losses.Except(_losses))
+                _log.UpkeepFailed(loss);
+            _losses = losses;
+            await Fence.ApplyAsync(ClusterSettings.From(settings), stop);
         }
         finally
         {
             _mutex.Leave();
+        }
+
+        // Kernel-module nodes and earlier releases change settings without their backups.
+        if (settings.BackupUpdates.Count > 0 && !_node.Mount.IsFrozen)
+            await SettingChanges.ApplyAsync(_node.Fs, static now => new SecuritySettings(now).BackupUpdates, stop);
+    }
+
+    private IEnumerable<string> DescribeLosses(SecuritySettings settings)
+    {
+        foreach (string name in settings.Damaged)
+        {
+            string effect = name switch
+            {
+                SettingNames.Cluster => "This node keeps the fence method and options from the backup.",
+                SettingNames.ClusterJoin => "This release uses the CA key from the backup.",
+                SettingNames.Revoked => "This node still refuses all revoked hosts, but earlier releases do not.",
+                _ => "This node refuses kernel-module nodes that are missing from it or from the backup. If that is "
+                    + $"intended, run \"scoutfs linux-nodes {_mountPoint} refuse\".",
+            };
+            yield return $"The setting {name} was removed or replaced, as by a copy into the root directory on a "
+                + $"kernel-module node or an earlier release. {effect} To restore it, run \"scoutfs cluster "
+                + $"restore-settings {_mountPoint}\".";
+        }
+
+        if (settings.ValueOf(SettingNames.ClusterJoin) is null && _certificates is { HasToken: true })
+        {
+            yield return $"The setting {SettingNames.ClusterJoin} with the CA key is gone and has no backup, so no "
+                + "host can join or renew its certificate. Check the fence method and the revoked hosts, and replace "
+                + "the token as in docs/how-to/set-up-tls.md.";
         }
     }
 }

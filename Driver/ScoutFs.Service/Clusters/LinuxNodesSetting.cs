@@ -4,18 +4,15 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
-using ScoutFs.Volume.Format;
+using ScoutFs.Service.Changes;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Clusters;
 
 /// <summary>Changes which kernel-module nodes may join a mounted volume.</summary>
 internal static class LinuxNodesSetting
 {
-    private static readonly byte[] Name = Encoding.ASCII.GetBytes(LinuxNodes.XattrName);
-
     /// <summary>Applies a change and commits it.</summary>
     /// <param name="fs">The volume; null if it is not mounted yet.</param>
     /// <param name="change">The change; an empty one only reads the setting.</param>
@@ -41,30 +38,23 @@ internal static class LinuxNodesSetting
                 ExitCodes.Usage);
         }
 
-        var (error, value) = await fs.GetXattrAsync(FormatConstants.RootIno, Name, cancellationToken);
-        Require(error == FsError.NoXattr ? FsError.None : error, "read");
-
-        // A corrupt value allows no nodes, and is overwritten.
-        _ = LinuxNodes.TryParse(error == FsError.NoXattr ? [] : value, out var old);
-        var kept = change.IsRefusingAll ? old.Allowed.Clear() : old.Allowed.Except(refused.Allowed);
-        var now = new LinuxNodes(kept.Union(allowed.Allowed));
-        if (change.Allow.Count + change.Refuse.Count == 0 && !change.IsRefusingAll)
-            return old;
-        if (now.Allowed.Count > LinuxNodes.MaxAddresses)
-            throw new NodeException($"At most {LinuxNodes.MaxAddresses} addresses are allowed. Remove some first.");
-        error = await fs.SetXattrAsync(
-            FormatConstants.RootIno, Name, Encoding.ASCII.GetBytes(now.ToString()), XattrMode.Any, cancellationToken);
-        Require(error, "set");
-        Require(await fs.SyncAsync(cancellationToken), "commit");
+        var now = LinuxNodes.None;
+        await SettingChanges.ApplyAsync(
+            fs,
+            stored =>
+            {
+                // A corrupt value allows no nodes, and is overwritten.
+                _ = LinuxNodes.TryParse(new SecuritySettings(stored).ValueOf(LinuxNodes.XattrName), out now);
+                if (change.Allow.Count + change.Refuse.Count == 0 && !change.IsRefusingAll)
+                    return [];
+                var kept = change.IsRefusingAll ? now.Allowed.Clear() : now.Allowed.Except(refused.Allowed);
+                now = new LinuxNodes(kept.Union(allowed.Allowed));
+                return now.Allowed.Count <= LinuxNodes.MaxAddresses
+                    ? [new SettingChange(LinuxNodes.XattrName, Encoding.ASCII.GetBytes(now.ToString()))]
+                    : throw new NodeException(
+                        $"At most {LinuxNodes.MaxAddresses} addresses are allowed. Remove some first.");
+            },
+            cancellationToken);
         return now;
-    }
-
-    private static void Require(FsError error, string doing)
-    {
-        if (error != FsError.None)
-        {
-            throw new NodeException(
-                $"Cannot {doing} {LinuxNodes.XattrName} of the volume's root directory: {FsErrorTable.TextOf(error)}.");
-        }
     }
 }

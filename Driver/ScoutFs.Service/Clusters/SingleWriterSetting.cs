@@ -1,25 +1,19 @@
 using System;
 using System.Linq;
-using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Driver;
 using ScoutFs.Hosting;
-using ScoutFs.Volume.Format;
+using ScoutFs.Service.Changes;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Clusters;
 
 /// <summary>Changes the <see cref="SingleWriterPatterns"/> of a mounted volume.</summary>
 internal static class SingleWriterSetting
 {
-    private const ulong Root = FormatConstants.RootIno;
-
-    private static readonly byte[] Name = Encoding.ASCII.GetBytes(SingleWriterPatterns.XattrName);
-
     /// <summary>Applies a change and commits it.</summary>
     /// <param name="fs">The volume; null if it is not mounted yet.</param>
     /// <param name="change">The change; an empty one only reads the list.</param>
@@ -40,26 +34,21 @@ internal static class SingleWriterSetting
                 + "such as *.db.");
         }
 
-        FsError error;
-        SingleWriterPatterns now;
-        do
-        {
-            // The version keeps a concurrent change on another node from being lost.
-            (error, var root) = await fs.GetAttributesAsync(Root, cancellationToken);
-            Require(error, "read");
-            (error, var old) = await new SingleWriterCache(fs).GetAsync(cancellationToken);
-            Require(error, "read");
-            if (change is { Add.Count: 0, Remove.Count: 0, IsClearing: false, IsResetting: false })
-                return ReplyOf(old);
-            now = Apply(change, old);
-            var xattr = new XattrChange(Name, now == SingleWriterPatterns.Default ? null : now.ToValue());
-            (error, _) = await fs.SetAttributesAsync(
-                Root, new AttributeChanges { Xattrs = [xattr], Version = root.Version }, cancellationToken);
-        }
-        while (error == FsError.Stale);
-
-        Require(error, "set");
-        Require(await fs.SyncAsync(cancellationToken), "commit");
+        var now = SingleWriterPatterns.Default;
+        await SettingChanges.ApplyAsync(
+            fs,
+            stored =>
+            {
+                now = stored.Find(SingleWriterPatterns.XattrName) is { } set
+                    ? SingleWriterPatterns.Parse(set.Value)
+                    : SingleWriterPatterns.Default;
+                if (change is { Add.Count: 0, Remove.Count: 0, IsClearing: false, IsResetting: false })
+                    return [];
+                now = Apply(change, now);
+                byte[]? value = now == SingleWriterPatterns.Default ? null : now.ToValue();
+                return [new SettingChange(SingleWriterPatterns.XattrName, value)];
+            },
+            cancellationToken);
         return ReplyOf(now);
     }
 
@@ -81,14 +70,4 @@ internal static class SingleWriterSetting
         new() { Patterns = { list.Patterns }, IsDefault = list == SingleWriterPatterns.Default };
 
     private static NodeException Refusal(string reason) => new($"{reason} Nothing was changed.", ExitCodes.Usage);
-
-    private static void Require(FsError error, string doing)
-    {
-        if (error != FsError.None)
-        {
-            throw new NodeException(
-                $"Cannot {doing} {SingleWriterPatterns.XattrName} of the volume's root directory: "
-                + $"{FsErrorTable.TextOf(error)}.");
-        }
-    }
 }

@@ -43,24 +43,29 @@ internal static class StoredOptions
     public static NodeOptions Merge(ClusterSettings stored, IReadOnlyList<string> lists, string configurationFile)
     {
         var added = stored.Without(ClusterSettings.Split(lists));
-        string program = added.Fence == "program"
-            ? $"fence_program={StateDirectory.DefaultFenceProgram(configurationFile)}"
-            : "";
         try
         {
-            _ = NodeOptionTable.Parse(["cluster", added.ToString(), program]);
+            Validate(added);
         }
         catch (NodeException exception)
         {
             // Not a usage error, which would stop the service's retries: the fix is not on this host.
             throw new NodeException(
                 $"The xattr {ClusterSettings.XattrName} of the volume's root directory is invalid: "
-                + $"{exception.Message} Correct it with setfattr on a mounted node, or with \"scoutfs volume "
-                + "setxattr\".");
+                + $"{exception.Message} {ClusterSettings.Correction}");
         }
 
+        string program = ProgramOf(added, configurationFile);
         var options = NodeOptionTable.Parse(lists.Prepend(program).Prepend(added.ToString()));
         NodeOptionTable.RequireWholeFence(options);
         return options;
     }
+
+    /// <summary>Checks the values of options that a volume stores or is to store.</summary>
+    /// <exception cref="NodeException">One is invalid.</exception>
+    public static void Validate(ClusterSettings settings) =>
+        _ = NodeOptionTable.Parse(["cluster", settings.ToString(), ProgramOf(settings, SettingsFiles.HostFile)]);
+
+    private static string ProgramOf(ClusterSettings settings, string configurationFile) =>
+        settings.Fence == "program" ? $"fence_program={StateDirectory.DefaultFenceProgram(configurationFile)}" : "";
 }

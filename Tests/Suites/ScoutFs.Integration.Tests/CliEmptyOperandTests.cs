@@ -44,6 +44,8 @@ internal sealed class CliEmptyOperandTests
             ["cluster", "renew", "DIR"],
             ["cluster", "revoke", "DIR", "NAME"],
             ["cluster", "set-fence", "DIR", "METHOD"],
+            ["cluster", "set-options", "DIR", "LIST"],
+            ["cluster", "restore-settings", "DIR"],
             ["support-bundle", "FILE"],
             ["link", "FILE", "NAME"],
             ["accept", "PATH"],

@@ -87,6 +87,14 @@ internal sealed class ClusterSetupTests
             string status = (await CliRun.RunAsync("status", "--json", host.MountPoint)).Expect(0).Output;
             Assert.That(status, Does.Contain("\"fence\": \"program\"").And.Contain("\"fence_timeout_s\": \"7\""));
         }
+
+        string[] setOptions = ["cluster", "set-options", _second.MountPoint];
+        _ = (await CliRun.RunAsync([.. setOptions, "fence_timeout_s=x"])).Expect(1);
+        _ = (await CliRun.RunAsync([.. setOptions, "noatime"])).Expect(1);
+        var changed = (await CliRun.RunAsync([.. setOptions, "fence_timeout_s=9"])).Expect(0);
+        Assert.That(changed.Output, Does.Contain("fence=program,fence_timeout_s=9"));
+        var restored = (await CliRun.RunAsync("cluster", "restore-settings", _first.MountPoint)).Expect(0);
+        Assert.That(restored.Output, Does.StartWith("No setting"));
     }
 
     [Test]

@@ -27,6 +27,15 @@ internal sealed class VolumeWindowsTests
         Assert.That((await RunAsync()).Expect(0).Output, Does.Contain("sfm").And.Contain("S-1-5-32-545 is 100"));
     }
 
+    [Test]
+    public async Task Label_Set_IsShownByStat()
+    {
+        _ = (await RunAsync("--label", "Films")).Expect(0);
+        (await RunAsync("--label", new string('x', 33))).ExpectFailure("windows failed: Invalid argument (22)", "32");
+        var stat = await CliRun.RunAsync("volume", "stat", _images.Meta, _images.Data, "/");
+        Assert.That(stat.Expect(0).Output, Does.Contain("user.scoutfs.label").And.Contain("Films"));
+    }
+
     [TestCase("--user", "somebody=1000", "Invalid argument (22)", "is not \"user SID ID\"")]
     [TestCase("--user", User, "Invalid argument (22)", "is not \"user SID ID\"")]
     [TestCase("--user", "S-1-5-21-1-2-3-9=1000", "Invalid argument (22)", "the ID of another user")]

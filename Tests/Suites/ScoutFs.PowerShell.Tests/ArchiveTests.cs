@@ -7,6 +7,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.AdminApi;
 
 namespace ScoutFs.PowerShell.Tests;
 
@@ -124,13 +125,14 @@ internal sealed class ArchiveTests
     }
 
     [Test]
-    public void Release_OnAVolumeThatAllowsLinuxNodes_Warns()
+    public async Task Release_OnAVolumeThatAllowsLinuxNodes_Warns()
     {
         _shell.Set("path", Write("linux-readers", 10));
-        SetXattr(_volume.MountPoint, "trusted.scoutfs.linux_nodes", "allow 10.0.0.4");
+        using var node = await NodeAdminClient.FindAsync(_volume.MountPoint, default);
+        _ = await node!.SetLinuxNodesAsync(new() { Allow = { "10.0.0.4" } }, default);
         _ = _shell.Run("Get-ScoutFsFile $path | Invoke-ScoutFsRelease -Confirm:$false");
         var warnings = _shell.Warnings;
-        SetXattr(_volume.MountPoint, "trusted.scoutfs.linux_nodes", "refuse");
+        _ = await node.SetLinuxNodesAsync(new() { IsRefusingAll = true }, default);
         Assert.That(warnings, Has.One.Contain("Linux kernel-module nodes"));
     }
 

@@ -34,7 +34,7 @@ public struct ListHiddenXattrsOperation(
                 return false;
             if (!isFound)
                 return true;
-            if ((XattrName.TagsOf(name) & XattrTags.Hide) != 0)
+            if ((XattrName.TagsOf(name) & XattrTags.Hide) != 0 && !StoredSettings.Includes(ino, name))
             {
                 if (_bytes + name.Length + 1 > limitBytes)
                 {

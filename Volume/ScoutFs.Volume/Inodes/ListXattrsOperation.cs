@@ -21,7 +21,7 @@ public readonly record struct ListedXattr(byte[] Name, uint Hash, ulong Id, int 
     public byte[]? Value { get; init; }
 }
 
-/// <summary>Lists all xattrs of an inode in storage order.</summary>
+/// <summary>Lists all xattrs of an inode in storage order, except volume settings.</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="names">Receives the xattrs.</param>
 /// <param name="wantsValue">Selects by name the xattrs whose values are also read; null for none.</param>
@@ -46,6 +46,9 @@ public struct ListXattrsOperation(ulong ino, List<ListedXattr> names, Func<byte[
                 return false;
             if (!isFound)
                 return true;
+            (hash, id) = (xattr.Hash, xattr.Id + 1);
+            if (StoredSettings.Includes(ino, name))
+                continue;
             var listed = new ListedXattr(name.ToArray(), xattr.Hash, xattr.Id, xattr.ValueBytes);
             if (wantsValue?.Invoke(listed.Name) == true)
             {
@@ -56,8 +59,6 @@ public struct ListXattrsOperation(ulong ino, List<ListedXattr> names, Func<byte[
             }
 
             names.Add(listed);
-            hash = xattr.Hash;
-            id = xattr.Id + 1;
         }
 
         return true;

@@ -35,8 +35,8 @@ public struct SetXattrOperation(
         : value;
 
     /// <summary>
-    /// None; NotFound, NoXattr, Exists, Invalid, Unsupported, NotPermitted under retention, BufferTooSmall for a long
-    /// name, FileTooLarge for a long value, Corrupt.
+    /// None; NotFound, NoXattr, Exists, Invalid, Unsupported, NotPermitted under retention or for a change of a volume
+    /// setting, BufferTooSmall for a long name, FileTooLarge for a long value, Corrupt.
     /// </summary>
     public FsError Error { get; private set; }
 
@@ -65,6 +65,17 @@ public struct SetXattrOperation(
             Error = isFound ? FsError.Exists
                 : Xattrs.IsKnownNamespace(name.Span) ? FsError.NoXattr
                 : FsError.Unsupported;
+            return true;
+        }
+
+        if (StoredSettings.Includes(ino, name.Span))
+        {
+            // Restoring the value that a setting already has succeeds.
+            byte[] current = new byte[isFound ? xattr.ValueBytes : 0];
+            if (isFound && !Xattrs.ReadValue(context, inode, xattr, current, out error))
+                return false;
+            bool isSame = isFound && value is not null && current.AsSpan().SequenceEqual(value);
+            Error = error.Or(isSame ? FsError.None : FsError.NotPermitted);
             return true;
         }
 

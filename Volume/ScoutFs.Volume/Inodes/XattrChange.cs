@@ -34,7 +34,7 @@ internal static class XattrChanges
     /// <param name="inode">A loaded inode.</param>
     /// <param name="changes">The changes, or null.</param>
     /// <param name="present">The existing xattr for each change, or null if there is none.</param>
-    /// <param name="error">None or Corrupt.</param>
+    /// <param name="error">None, NotPermitted for a volume setting, or Corrupt.</param>
     public static bool Prepare(
         OperationContext context,
         in InodeHandle inode,
@@ -44,6 +44,12 @@ internal static class XattrChanges
     {
         error = FsError.None;
         present = changes is null ? [] : new XattrRef?[changes.Count];
+        for (int i = 0; i < present.Length; i++)
+        {
+            if (StoredSettings.Includes(inode.Ino, changes![i].Name))
+                error = FsError.NotPermitted;
+        }
+
         if (inode.Item.NextXattrId == 0UL)
             return true;
         for (int i = 0; i < present.Length && error == FsError.None; i++)

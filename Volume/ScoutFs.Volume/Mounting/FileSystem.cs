@@ -35,7 +35,11 @@ public sealed partial class FileSystem : IDisposable
         _reader = new FileReader(mount, dataDevice, shares);
         Shares = shares;
         _time = time;
+        Settings = new SettingStore(this, _runner);
     }
+
+    /// <summary>The volume's settings.</summary>
+    public SettingStore Settings { get; }
 
     /// <summary>Format version of the volume, 1 or 2.</summary>
     public ulong FormatVersion => _runner.Volume.FormatVersion;
@@ -360,7 +364,7 @@ public sealed partial class FileSystem : IDisposable
         return (error, error == FsError.None ? done.Value : []);
     }
 
-    /// <summary>Lists xattrs, hidden ones too.</summary>
+    /// <summary>Lists xattrs, hidden ones too, but no volume settings.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <param name="wantsValue">Selects by name the xattrs whose values are read atomically with the list; null for

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Text;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 
@@ -96,7 +97,9 @@ internal static class VolumeSetxattrCommand
         }
 
         byte[] bytes = EntryLocation.Encode(name);
-        var error = await mount.Fs.SetXattrAsync(found.Ino, bytes, value, XattrMode.Any, cancellationToken);
+        var error = found.Ino == FormatConstants.RootIno && SettingNames.All.Contains(name)
+            ? await ChangeSettingAsync(mount, name, value, cancellationToken)
+            : await mount.Fs.SetXattrAsync(found.Ino, bytes, value, XattrMode.Any, cancellationToken);
         string verb = $"{(value is null ? "remove" : "set")} {name} of {shown}";
         ThrowIfNamed(error);
         mount.Require(error, verb);
@@ -117,5 +120,19 @@ internal static class VolumeSetxattrCommand
             if (reason is not null)
                 throw new VolumeException(outcome, $"Cannot {verb}: {reason}.");
         }
+    }
+
+    private static async Task<FsError> ChangeSettingAsync(
+        VolumeMount mount, string name, byte[]? value, CancellationToken cancellationToken)
+    {
+        bool isMissing = false;
+        var error = await mount.Fs.Settings.ChangeAsync(
+            stored =>
+            {
+                isMissing = value is null && (stored.Find(name) ?? stored.FindBackup(name)) is null;
+                return isMissing ? [] : [new SettingChange(name, value)];
+            },
+            cancellationToken);
+        return isMissing ? FsError.NoXattr : error;
     }
 }

@@ -125,7 +125,7 @@ internal static class VolumeStatCommand
     private static async Task PrintXattrsAsync(
         VolumeSession session, CliConsole console, ulong ino, bool isAll, CancellationToken cancellationToken)
     {
-        var entries = await session.Reader.ListXattrsAsync(ino, cancellationToken);
+        var entries = await session.Reader.ListXattrsAsync(ino, cancellationToken, showsSettings: true);
         if (entries.Count == 0)
             return;
         console.Print("Extended attributes:");
@@ -265,7 +265,7 @@ internal static class VolumeStatCommand
     {
         line.Name("xattrs");
         line.BeginArray();
-        foreach (var entry in await session.Reader.ListXattrsAsync(ino, cancellationToken))
+        foreach (var entry in await session.Reader.ListXattrsAsync(ino, cancellationToken, showsSettings: true))
         {
             line.BeginObject();
             line.Member("name", entry.Name);

@@ -10,7 +10,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Security;
-using ScoutFs.Volume.Format;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 
@@ -19,6 +19,8 @@ namespace ScoutFs.Cli.Offline.Files;
 /// <summary><c>volume windows</c>: manages the settings shared by all Windows nodes of a volume.</summary>
 internal static class VolumeWindowsCommand
 {
+    private const int MaxLabelLength = 32;
+
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
@@ -59,8 +61,13 @@ internal static class VolumeWindowsCommand
             HelpName = "SOURCE",
         };
         _ = source.AcceptOnlyFromAmong("directory", "computed");
+        var label = new Option<string?>("--label")
+        {
+            Description = "Label of the drives, up to 32 characters. If it is empty, each node uses its own.",
+            HelpName = "TEXT",
+        };
         var json = CliJson.Option("Print the settings as a JSON object.");
-        foreach (var option in new Option[] { names, users, groups, forgotten, source, json })
+        foreach (var option in new Option[] { names, users, groups, forgotten, source, label, json })
             command.Add(option);
         command.OnRun((parse, console, cancellationToken) => VolumeMount.RunAsync(
             console,
@@ -70,6 +77,7 @@ internal static class VolumeWindowsCommand
                 mount,
                 parse.GetValue(names),
                 parse.GetValue(source),
+                parse.GetValue(label),
                 [
                     .. Lines("user", parse.GetValue(users)),
                     .. Lines("group", parse.GetValue(groups)),
@@ -96,11 +104,14 @@ internal static class VolumeWindowsCommand
         VolumeMount mount,
         string? names,
         string? source,
+        string? label,
         string[] added,
         string[] forgotten,
         bool isJson,
         CancellationToken cancellationToken)
     {
+        if (label?.Length > MaxLabelLength)
+            throw new VolumeException(FsError.Invalid, $"A label has at most {MaxLabelLength} characters. Shorten it.");
         var old = await ReadAsync(mount, cancellationToken);
         if (forgotten.FirstOrDefault(sid => !old.Ids.Any(entry => entry.Sid == sid)) is { } unknown)
         {
@@ -112,12 +123,19 @@ internal static class VolumeWindowsCommand
         text = string.Concat(text, string.Concat(added.Select(line => line + "\n")));
         if (!IdList.TryParse(text, out var ids, out string fault))
             throw new VolumeException(FsError.Invalid, $"{fault} Nothing was changed.");
-        if (added.Length + forgotten.Length > 0)
-            await SetAsync(mount, SharedSettings.IdMapXattr, IdList.ToText(ids), cancellationToken);
-        if (names is not null)
-            await SetAsync(mount, SharedSettings.NameMapXattr, names, cancellationToken);
-        if (source is not null)
-            await SetAsync(mount, SharedSettings.IdSourceXattr, source, cancellationToken);
+        (string Name, string? Text)[] wanted =
+        [
+            (SettingNames.IdMap, added.Length + forgotten.Length > 0 ? IdList.ToText(ids) : null),
+            (SettingNames.NameMapping, names),
+            (SettingNames.IdSource, source),
+            (SettingNames.Label, label),
+        ];
+        SettingChange[] changes =
+        [
+            .. wanted.Where(static one => one.Text is not null).Select(static one =>
+                new SettingChange(one.Name, one.Text!.Length == 0 ? null : Encoding.UTF8.GetBytes(one.Text))),
+        ];
+        mount.Require(await mount.Fs.Settings.ChangeAsync(_ => changes, cancellationToken), "store the settings");
         var now = await ReadAsync(mount, cancellationToken);
         if (isJson)
             CliJson.WriteDocument(console, writer => Write(writer, now));
@@ -167,15 +185,5 @@ internal static class VolumeWindowsCommand
         {
             throw new VolumeException(FsError.Invalid, exception.Message);
         }
-    }
-
-    // An empty value removes the attribute.
-    private static async Task SetAsync(
-        VolumeMount mount, string name, string value, CancellationToken cancellationToken)
-    {
-        byte[]? bytes = value.Length == 0 ? null : Encoding.UTF8.GetBytes(value);
-        var error = await mount.Fs.SetXattrAsync(
-            FormatConstants.RootIno, Encoding.ASCII.GetBytes(name), bytes, XattrMode.Any, cancellationToken);
-        mount.Require(error == FsError.NoXattr ? FsError.None : error, $"set {name} of /");
     }
 }

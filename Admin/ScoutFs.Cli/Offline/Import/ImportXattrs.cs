@@ -26,6 +26,8 @@ internal sealed class ImportXattrs(ImportTarget target, ImportSummary summary)
         bool hasChanged = false;
         foreach (var xattr in xattrs)
         {
+            if (StoredSettings.Includes(ino, xattr.Name))
+                continue;
             int at = old.FindIndex(other => other.Name.AsSpan().SequenceEqual(xattr.Name));
             bool isSame = at >= 0 && xattr.Value is not null && old[at].Value.AsSpan().SequenceEqual(xattr.Value);
             if (at >= 0)

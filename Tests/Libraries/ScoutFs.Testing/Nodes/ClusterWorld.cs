@@ -10,7 +10,6 @@ using ScoutFs.Testing.Linux;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
@@ -146,12 +145,8 @@ public sealed partial class ClusterWorld
         var addresses = _slots.Select(static slot => slot.AddressText).Append("10.0.0.255");
         int votes = QuorumMember.VotesNeeded((ushort)((1 << _slots.Length) - 1));
         var members = await Task.WhenAll(Enumerable.Range(0, votes).Select(slot => MountAsync(slot)));
-        var error = await members[0].Node!.Fs.SetXattrAsync(
-            FormatConstants.RootIno,
-            ModelText.ToBytes(LinuxNodes.XattrName),
-            ModelText.ToBytes("allow " + string.Join(' ', addresses)),
-            XattrMode.Any,
-            None);
+        var error = await members[0].Node!.Fs.Settings.SetAsync(
+            LinuxNodes.XattrName, ModelText.ToBytes("allow " + string.Join(' ', addresses)), None);
         Invariant.Require(error == FsError.None);
         await Task.WhenAll(members.Select(static member => member.UnmountAsync()));
     }

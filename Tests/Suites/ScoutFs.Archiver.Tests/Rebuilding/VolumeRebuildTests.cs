@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Tests.Rebuilding;
 
@@ -58,6 +59,16 @@ internal sealed class VolumeRebuildTests
         _ = await RebuildAsync();
         await AssertCompleteAsync();
         Assert.That(await RebuildMark.IsInProgressAsync(_lost.Store, Number, None), Is.False);
+    }
+
+    [Test]
+    public async Task Restore_OfARootWithSettings_SetsOnlyItsOtherXattrs()
+    {
+        var xattrs = SettingNames.All.Append(SettingNames.BackupOf(SettingNames.Revoked, 1)).Append("user.own")
+            .ToDictionary(static name => name, static _ => Data);
+        var root = new InodeRecord { Ino = SimulatedVolume.RootIno, Time = 0, Mode = 0x41ed, Xattrs = xattrs };
+        _ = await new InodeRestorer(Volume, contents: null!).CompleteAsync(root.Ino, root, hasSize: true, None);
+        Assert.That(Volume.Xattrs.Keys, Is.EqualTo([(root.Ino, "user.own")]));
     }
 
     [Test]

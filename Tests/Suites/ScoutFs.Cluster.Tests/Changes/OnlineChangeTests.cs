@@ -12,6 +12,8 @@ using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Changes;
@@ -68,7 +70,12 @@ internal sealed class OnlineChangeTests
             Assert.That(await follower.WriteAsync(ino, 1), Is.EqualTo(FsError.None));
             _ = await follower.Node.Fs.SetXattrAsync(1, "user.a"u8.ToArray(), new byte[] { 1 }, XattrMode.Any, None);
             Assert.That((await leader.ChangeAsync(AdminKind.Freeze, end == "timeout" ? 40U : 180U)).IsDone);
-            Assert.That(await RootXattr.ReadAsync(cluster.OpenMeta(), "user.a", None), Is.EqualTo([1]));
+            using (var snapshot = await OfflineVolume.OpenAsync(cluster.OpenMeta(), data: null, 4L << 20, None))
+            {
+                using var reader = new VolumeReader(snapshot);
+                Assert.That(await reader.FindXattrAsync(1, "user.a"u8.ToArray(), None), Is.EqualTo([1]));
+            }
+
             var writes = new List<long>();
             foreach (var disk in (SimDiskView[])[leader.Meta, leader.Data, follower.Meta, follower.Data])
                 disk.Writing = (offset, _) => writes.Add(offset / FormatConstants.SmallBlockBytes);

@@ -249,12 +249,8 @@ internal sealed class SimMember(SimDiskView meta, SimDiskView data, SimPeer netw
     /// <summary>Sets and commits the volume's list of allowed Linux nodes.</summary>
     public async Task AllowLinuxAsync(string addresses)
     {
-        var error = await Node.Fs.SetXattrAsync(
-            FormatConstants.RootIno,
-            ModelText.ToBytes(LinuxNodes.XattrName),
-            ModelText.ToBytes("allow " + addresses),
-            XattrMode.Any,
-            None);
+        var error = await Node.Fs.Settings.SetAsync(
+            LinuxNodes.XattrName, ModelText.ToBytes("allow " + addresses), None);
         Assert.That(error.Or(await Node.Fs.SyncAsync(None)), Is.EqualTo(FsError.None));
     }
 

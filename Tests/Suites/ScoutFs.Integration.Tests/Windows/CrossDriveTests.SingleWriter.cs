@@ -11,7 +11,6 @@ using ScoutFs.Driver;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Win32;
@@ -118,9 +117,8 @@ internal sealed partial class CrossDriveTests
 
         async Task ExpectAsync(WindowsDrive changer, string? list, params uint[] errors)
         {
-            var error = await changer.Node!.Fs.SetXattrAsync(
-                FormatConstants.RootIno, Encoding.ASCII.GetBytes(SingleWriterPatterns.XattrName),
-                list is null ? null : Encoding.UTF8.GetBytes(list), XattrMode.Any, cancellationToken);
+            var error = await changer.Node!.Fs.Settings.SetAsync(
+                SingleWriterPatterns.XattrName, list is null ? null : Encoding.UTF8.GetBytes(list), cancellationToken);
             Assert.That(error, Is.EqualTo(FsError.None));
 
             // The second round takes the synchronous path.

@@ -248,12 +248,8 @@ internal sealed record GrpcMember(INodeNetwork Network, ClusterNode Node, Adjust
     public async Task AllowLinuxAsync(params IEnumerable<QuorumSlot> slots)
     {
         string[] addresses = ["127.0.0.1", .. slots.Select(static slot => slot.AddressText)];
-        var error = await Node.Fs.SetXattrAsync(
-            FormatConstants.RootIno,
-            ModelText.ToBytes(LinuxNodes.XattrName),
-            ModelText.ToBytes("allow " + string.Join(' ', addresses)),
-            XattrMode.Any,
-            GrpcCluster.Token);
+        var error = await Node.Fs.Settings.SetAsync(
+            LinuxNodes.XattrName, ModelText.ToBytes("allow " + string.Join(' ', addresses)), GrpcCluster.Token);
         Assert.That(error, Is.EqualTo(FsError.None));
         Assert.That(await Node.Fs.SyncAsync(GrpcCluster.Token), Is.EqualTo(FsError.None));
     }

@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -20,47 +22,38 @@ public sealed partial class VolumeReader
     /// <summary>Lists all attributes of an inode, hidden ones included, in storage order (name hash, id).</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <param name="showsSettings">Includes the volume's settings, for a diagnosis.</param>
     /// <exception cref="VolumeException">The xattrs are corrupt or unreadable, or exceed one million.</exception>
-    public async ValueTask<List<XattrEntry>> ListXattrsAsync(ulong ino, CancellationToken cancellationToken)
+    public async ValueTask<List<XattrEntry>> ListXattrsAsync(
+        ulong ino, CancellationToken cancellationToken, bool showsSettings = false)
     {
-        var entries = new List<XattrEntry>();
-        for (int attempt = 0; ; attempt++)
+        var entries = await ListHashRangeAsync(ino, 0, uint.MaxValue, cancellationToken);
+        if (ino == FormatConstants.RootIno && !showsSettings)
+            _ = entries.RemoveAll(static entry => SettingNames.Includes(entry.Name));
+        return entries;
+    }
+
+    /// <summary>Reads <see cref="SettingNames.Security"/> and their backups.</summary>
+    /// <exception cref="VolumeException">An xattr is corrupt or unreadable.</exception>
+    public async ValueTask<StoredSettings> ReadSecuritySettingsAsync(ulong fsid, CancellationToken cancellationToken)
+    {
+        const ulong root = FormatConstants.RootIno;
+        var found = new Dictionary<string, StoredSetting>();
+        foreach (string setting in SettingNames.Security)
         {
-            entries.Clear();
-            var parts = default(XattrParts);
-            var status = await _cursor.SeekAsync(
-                Keys.Xattr(ino, 0, 0, 0),
-                Keys.Xattr(ino, uint.MaxValue, ulong.MaxValue, byte.MaxValue),
-                cancellationToken);
-            while (status == BtreeStatus.Found)
+            foreach (string name in new[] { setting, SettingNames.BackupOf(setting, fsid) })
             {
-                bool isFirst = parts.IsComplete;
-                if (!parts.Take(_cursor.Key, _cursor.Value))
-                    throw XattrFailure(ino, parts, _cursor.LeafBlkno, (ulong)_cursor.Value.Length);
-                if (isFirst)
+                uint hash = XattrName.Hash(Encoding.ASCII.GetBytes(name));
+                foreach (var entry in await ListHashRangeAsync(root, hash, hash, cancellationToken))
                 {
-                    if (entries.Count == MaxXattrs)
-                    {
-                        throw new VolumeException(
-                            FsError.Unsupported,
-                            $"Inode {ino} has more than {MaxXattrs} extended attributes; they are not listed.");
-                    }
-
-                    entries.Add(ReadXattrEntry(parts));
+                    if (Ascii.Equals(entry.Name, name)
+                        && await ReadXattrAsync(root, entry, cancellationToken) is { } value)
+                        found[name] = new StoredSetting(entry.Id, value);
                 }
-
-                status = await _cursor.MoveNextAsync(cancellationToken);
             }
-
-            if (status == BtreeStatus.End)
-            {
-                if (!parts.IsComplete)
-                    throw XattrFailure(ino, parts, 0, 0);
-                return entries;
-            }
-
-            await RecoverAsync(attempt, "list the extended attributes of", "inode", ino, cancellationToken);
         }
+
+        return new StoredSettings(fsid, found);
     }
 
     /// <summary>Finds an attribute by its full name.</summary>
@@ -92,6 +85,49 @@ public sealed partial class VolumeReader
             Keys.Xattr(ino, entry.NameHash, entry.Id, byte.MaxValue),
             entry.Name,
             cancellationToken);
+
+    private async ValueTask<List<XattrEntry>> ListHashRangeAsync(
+        ulong ino, uint firstHash, uint lastHash, CancellationToken cancellationToken)
+    {
+        var entries = new List<XattrEntry>();
+        for (int attempt = 0; ; attempt++)
+        {
+            entries.Clear();
+            var parts = default(XattrParts);
+            var status = await _cursor.SeekAsync(
+                Keys.Xattr(ino, firstHash, 0, 0),
+                Keys.Xattr(ino, lastHash, ulong.MaxValue, byte.MaxValue),
+                cancellationToken);
+            while (status == BtreeStatus.Found)
+            {
+                bool isFirst = parts.IsComplete;
+                if (!parts.Take(_cursor.Key, _cursor.Value))
+                    throw XattrFailure(ino, parts, _cursor.LeafBlkno, (ulong)_cursor.Value.Length);
+                if (isFirst)
+                {
+                    if (entries.Count == MaxXattrs)
+                    {
+                        throw new VolumeException(
+                            FsError.Unsupported,
+                            $"Inode {ino} has more than {MaxXattrs} extended attributes; they are not listed.");
+                    }
+
+                    entries.Add(ReadXattrEntry(parts));
+                }
+
+                status = await _cursor.MoveNextAsync(cancellationToken);
+            }
+
+            if (status == BtreeStatus.End)
+            {
+                if (!parts.IsComplete)
+                    throw XattrFailure(ino, parts, 0, 0);
+                return entries;
+            }
+
+            await RecoverAsync(attempt, "list the extended attributes of", "inode", ino, cancellationToken);
+        }
+    }
 
     // Assembles the attribute of that name in a range of keys, which may hold others with the same hash.
     private async ValueTask<byte[]?> ReadXattrAsync(
