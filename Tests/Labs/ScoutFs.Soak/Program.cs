@@ -141,6 +141,7 @@ internal static class Program
           SCENARIO     run only this script of Tests/Labs/ScoutFs.Soak/Guides/Scenarios; default: all
 
         soak live [--minutes N] [--faults NAME,...] [--load 0|1] [--before PROGRAM] [--seeds SEED] [--dir DIR]
+                  [--combined 0|1] [--without PART,...] [--programs DIR]
 
           Three nodes in separate network namespaces unpack, rename, read and remove trees in one directory while
           faults are injected. Reports the failover times. Linux with FUSE, as root.
@@ -152,11 +153,16 @@ internal static class Program
           --before     scoutfsd of an earlier release: nodes start with it and are upgraded one by one
           --seeds      determines the workload and the duration of faults
           --dir        directory for the volume and the logs; default: the temporary directory
+          --combined   1 overlaps the faults with killed applications, online operations, the archiver and copies as
+                       root, and verifies every acknowledged byte, every setting, and the reason for each long wait
+          --without    omits parts of a combined run: signals, trees, copies, exports, foreign, archiver, freeze,
+                       inside, stall, leader, grow, voters, revoke, fence, renew, scrub, check
+          --programs   the directory with the programs to test, or the artifacts/bin of another build
 
-        soak upgrade RELEASE [--seeds SEED] [--dir DIR]
+        soak upgrade RELEASE [--combined 0|1] [--programs DIR] [--seeds SEED] [--dir DIR]
 
-          The nodes of "soak live" start with the scoutfsd and scoutfs in the directory RELEASE, and are upgraded one by
-          one under load. In between, the leader moves from each release to the other.
+          The nodes of "soak live" start with the programs in the directory RELEASE, and are upgraded one by one under
+          load. In between, the leader moves from each release to the other.
 
         soak reboot [--dir DIR]
 

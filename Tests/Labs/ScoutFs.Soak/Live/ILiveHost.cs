@@ -16,6 +16,7 @@ internal interface ILiveHost
     /// <summary>Identifies its current mount; null: it has none that may be used.</summary>
     object? Life { get; }
 
-    /// <summary>A fault was injected, so its applications may get errors.</summary>
-    bool IsDisturbed { get; }
+    /// <summary>Whether applications may get errors from a mount, because it has ended or a fault was injected.
+    /// </summary>
+    bool MayFail(object life);
 }

@@ -15,46 +15,37 @@ internal sealed class LiveMachine : ILiveHost, IDisposable
     /// </summary>
     public static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(10);
 
-    // A node keeps the record of its mount locked for as long as it can write.
-    private const string FenceScript = """
-        #!/bin/sh
-        for record in "${0%/*}"/node*/state/mounts/$SCOUTFS_FENCE_RID.mount; do
-          while [ -e "$record" ] && ! flock -n "$record" true; do
-            kill -9 "$(cat "${record%.mount}.pid")"
-            sleep 0.01
-          done
-        done
-        """;
-
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
-    private readonly string _scoutfs = Programs.Find("ScoutFs.Cli", "scoutfs");
     private readonly Namespaces _inside = new();
     private readonly Namespaces _switch;
     private readonly SoakVolume _volume;
     private readonly string _place;
     private Process? _node;
-    private string? _ownScoutfs;
+    private LiveRelease? _release;
     private volatile object? _life;
     private volatile bool _isDisturbed;
 
     /// <summary>Sets it up, and plugs it into the switch.</summary>
     public LiveMachine(int slot, string place, SoakVolume volume, Namespaces @switch)
     {
-        (Name, _place, _volume, _switch) = ($"node{slot}", place, volume, @switch);
+        (Name, Address, _place, _volume, _switch) = ($"node{slot}", AddressOf(slot), place, volume, @switch);
         _ = _switch.Run("ip", "link", "add", Name, "up", "type", "veth", "peer", "name", "eth0", "netns", _inside.Id);
-        _ = _inside.Run("sh", "-ec", $"ip link set lo up; ip link set eth0 up; ip a add {AddressOf(slot)}/24 dev eth0");
+        _ = _inside.Run("sh", "-ec", $"ip link set lo up; ip link set eth0 up; ip a add {Address}/24 dev eth0");
         Plug(isIn: true);
         foreach (var (own, usual) in new[] { ("state", "/var/lib"), ("log", "/var/log"), ("run", "/run") })
         {
             string folder = Directory.CreateDirectory(Path.Combine(place, Name, own)).FullName;
             _ = _inside.Run("sh", "-ec", "chmod 755 \"$0\"; mount -m --bind \"$0\" \"$1\"", folder, usual + "/scoutfs");
         }
-
-        _ = _inside.Run(_scoutfs, "cert", "node", place, Name, AddressOf(slot));
     }
 
     public string Name { get; }
+
+    public string Address { get; }
+
+    /// <summary>Arguments of nsenter that lead onto it.</summary>
+    public string[] Entry => _inside.Entry;
 
     /// <summary>The volume's root directory on it.</summary>
     public string Root => _inside.Reach(_volume.MountPoint);
@@ -70,39 +61,64 @@ internal sealed class LiveMachine : ILiveHost, IDisposable
 
     public bool IsLeading => Command("status", "--json").Contains("\"is_leading\": true", StringComparison.Ordinal);
 
-    private bool IsMounted => File.ReadLines($"/proc/{_inside.Id}/mounts")
+    public bool IsMounted => File.ReadLines($"/proc/{_inside.Id}/mounts")
         .Any(line => line.Contains(_volume.MountPoint, StringComparison.Ordinal));
 
     /// <summary>Of a range that no real network has.</summary>
     public static string AddressOf(int slot) => $"192.0.2.{slot + 1}";
 
-    /// <summary>Makes what all machines share.</summary>
-    public static void Prepare(string place, SoakVolume volume, Namespaces @switch)
+    /// <summary>Makes the switch and the fence program, which all machines share.</summary>
+    public static void Prepare(string place, Namespaces @switch)
     {
+        // A node keeps the record of its mount locked for as long as it can write.
+        string script = $$"""
+            #!/bin/sh
+            for record in '{{place}}'/node*/state/mounts/$SCOUTFS_FENCE_RID.mount; do
+              while [ -e "$record" ] && ! flock -n "$record" true; do
+                kill -9 "$(cat "${record%.mount}.pid")"
+                sleep 0.01
+              done
+            done
+            """;
         _ = @switch.Run("ip", "link", "add", "switch", "up", "type", "bridge");
-        _ = @switch.Run(Programs.Find("ScoutFs.Cli", "scoutfs"), "cert", "authority", place, volume.Meta);
-        File.WriteAllText(Path.Combine(place, "fence"), FenceScript + "\n");
+        File.WriteAllText(Path.Combine(place, "fence"), script + "\n");
         _ = @switch.Run("chmod", "+x", Path.Combine(place, "fence"));
     }
 
     /// <summary>Starts a node, in place of whatever is left of the last. It ends with the calling thread.</summary>
-    public void Start(string program)
+    public void Start(LiveRelease release)
     {
         End();
-        _ownScoutfs = Path.Combine(Path.GetDirectoryName(program)!, "scoutfs");
-        if (IsMounted)
-            _ = _inside.Run("umount", "--internal-only", "--lazy", _volume.MountPoint);
+        _release = release;
+        Detach();
         string options = $"cluster,allow_other,keep_awake=0,fence=program,fence_program={_place}/fence,"
             + $"cluster_authority={_place}/authority.crt,cluster_certificate={_place}/{Name}.crt,"
             + $"cluster_key={_place}/{Name}.key,quorum_heartbeat_timeout_ms={HeartbeatTimeout.TotalMilliseconds}";
-        _node = Process.Start(
-            "nsenter",
-            [
-                .. _inside.Entry, "setpriv", "--pdeathsig", "KILL", "sh", "-c", "exec \"$@\" >>\"$0\" 2>&1",
-                $"{_place}/{Name}.log", program, "--meta", _volume.Meta, "--data", _volume.Data,
-                "--mount-point", _volume.MountPoint, "-o", options,
-            ]);
+        _node = Launch(
+            Name, release.Daemon, "--meta", _volume.Meta, "--data", _volume.Data, "--mount-point", _volume.MountPoint,
+            "-o", options);
     }
+
+    /// <summary>Starts a program that ends with the calling thread, and appends its output to a log.</summary>
+    public Process Launch(string log, params string[] command) => Process.Start(
+        "nsenter",
+        [
+            .. Entry, "setpriv", "--pdeathsig", "KILL", "sh", "-c", "exec \"$@\" >>\"$0\" 2>&1", $"{_place}/{log}.log",
+            .. command,
+        ]);
+
+    /// <summary>Runs a program on it, as <see cref="Programs.Run"/> does.</summary>
+    public string Run(params string[] command) => _inside.Run(command);
+
+    /// <summary>Removes the mount that a dead node has left.</summary>
+    public void Detach()
+    {
+        if (IsMounted)
+            _ = Run("umount", "--internal-only", "--lazy", _volume.MountPoint);
+    }
+
+    /// <inheritdoc/>
+    public bool MayFail(object life) => IsDisturbed || Life != life;
 
     /// <summary>Waits until the volume can be used.</summary>
     public void AwaitMount()
@@ -127,9 +143,8 @@ internal sealed class LiveMachine : ILiveHost, IDisposable
         _ = Command("umount");
     }
 
-    /// <summary>Runs a command for its mount, with the scoutfs of its node's release if that is there.</summary>
-    public string Command(params string[] words) =>
-        _inside.Run([File.Exists(_ownScoutfs) ? _ownScoutfs : _scoutfs, .. words, _volume.MountPoint]);
+    /// <summary>Runs a command for its mount, with the scoutfs of its node's release.</summary>
+    public string Command(params string[] words) => Run([_release!.Scoutfs, .. words, _volume.MountPoint]);
 
     /// <summary>Without its cable it is silent, and nobody is told.</summary>
     public void Plug(bool isIn) => _ = isIn

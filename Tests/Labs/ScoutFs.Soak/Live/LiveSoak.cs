@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Threading;
+using ScoutFs.Soak.Live.Combined;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Volume.Primitives;
 using static System.FormattableString;
@@ -22,7 +23,6 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
 
-    private readonly string _program = Programs.Find("ScoutFs.Service", "scoutfsd");
     private readonly List<LiveMachine> _machines = [];
     private readonly List<(LiveFault Fault, double Seconds)> _waits = [];
     private readonly Prng _prng = new(options.Seed);
@@ -30,8 +30,22 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
 
     /// <summary>Runs it.</summary>
     /// <returns>The exit code.</returns>
-    public static int Run(LiveSoakOptions options) =>
-        RunIn(options.Directory, place => new LiveSoak(options, place).Run());
+    public static int Run(LiveSoakOptions options)
+    {
+        int code = RunIn(options.Directory, place =>
+        {
+            string?[] daemons = [options.Before?.Daemon, options.Release.Daemon];
+            if (daemons.OfType<string>().FirstOrDefault(static path => !File.Exists(path)) is { } missing)
+                throw new SoakFailure($"{missing} does not exist. Each release needs its scoutfsd.");
+            if (options.IsCombined)
+                CombinedSoak.Run(options, place);
+            else
+                new LiveSoak(options, place).Run();
+        });
+        if (code != 0)
+            Console.Error.WriteLine($"The seed was {options.Seed}.");
+        return code;
+    }
 
     /// <summary>Runs a test in a new subdirectory, which is kept if the test fails.</summary>
     /// <returns>The exit code.</returns>
@@ -104,17 +118,18 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
 
     private void Run()
     {
-        if (options.Before is { } before && !File.Exists(before))
-            throw new SoakFailure($"{before} does not exist. The earlier release needs its scoutfsd.");
-        var volume = new SoakVolume(place);
+        string scoutfs = options.Release.Scoutfs;
+        var volume = new SoakVolume(place, program: scoutfs);
         volume.Create([.. Enumerable.Range(0, Nodes).Select(slot => $"{slot},{LiveMachine.AddressOf(slot)},5000")]);
         using var @switch = new Namespaces();
-        LiveMachine.Prepare(place, volume, @switch);
+        LiveMachine.Prepare(place, @switch);
+        _ = @switch.Run(scoutfs, "cert", "authority", place, volume.Meta);
         try
         {
             for (int slot = 0; slot < Nodes; slot++)
                 _machines.Add(new LiveMachine(slot, place, volume, @switch));
-            _machines.ForEach(machine => machine.Start(options.Before ?? _program));
+            _machines.ForEach(machine => machine.Run(scoutfs, "cert", "node", place, machine.Name, machine.Address));
+            _machines.ForEach(machine => machine.Start(options.Before ?? options.Release));
             _machines.ForEach(static machine => machine.AwaitMount());
             Work();
             Finish("Unmounting", [.. _machines.Select(static machine => new Step(machine.Unmount))]);
@@ -237,7 +252,7 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
 
     private void Restart(LiveMachine machine)
     {
-        machine.Start(_program);
+        machine.Start(options.Release);
         machine.AwaitMount();
     }
 }

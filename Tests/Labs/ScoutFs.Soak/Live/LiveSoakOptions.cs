@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using ScoutFs.Soak.Live.Combined;
 using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Live;
@@ -34,14 +35,25 @@ internal sealed record LiveSoakOptions
     /// <summary>Programs work meanwhile.</summary>
     public bool HasLoad { get; private init; } = true;
 
-    /// <summary>Node program that all begin with; null: today's.</summary>
-    public string? Before { get; private init; }
+    /// <summary>Faults overlap with online operations, the archiver, copies and killed applications.</summary>
+    public bool IsCombined { get; private init; }
+
+    /// <summary>The parts of a combined run that are left out.</summary>
+    public ImmutableArray<LivePart> Omitted { get; private init; } = [];
+
+    /// <summary>The programs to test.</summary>
+    public LiveRelease Release => Other ?? LiveRelease.Own;
+
+    /// <summary>The programs that all nodes begin with; null: those to test.</summary>
+    public LiveRelease? Before { get; private init; }
 
     /// <summary>What the programs do, and how long faults last.</summary>
     public ulong Seed { get; private init; } = 1;
 
     /// <summary>Where volume and logs lie.</summary>
     public string Directory { get; private init; } = Path.GetTempPath();
+
+    private LiveRelease? Other { get; init; }
 
     /// <summary>Reads a command line; null when it is wrong.</summary>
     public static LiveSoakOptions? Parse(string[] arguments) =>
@@ -50,10 +62,15 @@ internal sealed record LiveSoakOptions
     /// <summary>The same with a rolling upgrade and no faults.</summary>
     /// <param name="release">The directory with the programs of the earlier release.</param>
     public LiveSoakOptions ForUpgrade(string release) =>
-        this with { Before = Path.GetFullPath(Path.Combine(release, "scoutfsd")), Faults = [], Limit = TimeSpan.Zero };
+        this with { Before = LiveRelease.In(release), Faults = [], Limit = TimeSpan.Zero };
 
-    private static LiveFault? FaultOf(string name) =>
-        Enum.TryParse(name, ignoreCase: true, out LiveFault fault) && Enum.IsDefined(fault) ? fault : null;
+    private static ImmutableArray<T>? ListOf<T>(string names)
+        where T : struct, Enum
+    {
+        T?[] values = [.. names.Split(',').Select(static name =>
+            Enum.TryParse(name, ignoreCase: true, out T value) && Enum.IsDefined(value) ? value : (T?)null)];
+        return values.Contains(null) ? null : [.. values.Cast<T>()];
+    }
 
     private LiveSoakOptions? With(string option, string value)
     {
@@ -61,9 +78,11 @@ internal sealed record LiveSoakOptions
         return option switch
         {
             "--dir" => this with { Directory = Path.GetFullPath(value) },
-            "--before" => this with { Before = Path.GetFullPath(value) },
-            "--faults" when value.Split(',').Select(FaultOf).ToList() is var faults && !faults.Contains(null) =>
-                this with { Faults = [.. faults.Cast<LiveFault>()] },
+            "--before" => this with { Before = new(Path.GetFullPath(value)) },
+            "--programs" => this with { Other = LiveRelease.In(value) },
+            "--faults" when ListOf<LiveFault>(value) is { } faults => this with { Faults = faults },
+            "--without" when ListOf<LivePart>(value) is { } parts => this with { Omitted = parts },
+            "--combined" when isNumber => this with { IsCombined = number != 0 },
             "--minutes" when isNumber => this with { Limit = TimeSpan.FromMinutes(number) },
             "--load" when isNumber => this with { HasLoad = number != 0 },
             "--seeds" when isNumber => this with { Seed = (ulong)number },

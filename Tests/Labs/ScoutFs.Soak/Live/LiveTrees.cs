@@ -24,6 +24,7 @@ internal sealed class LiveTrees
 
     private readonly ConcurrentQueue<Tree> _trees = new();
     private readonly Programs _programs = new();
+    private readonly string[][] _digests = new string[Kinds][];
     private readonly string _samples;
     private int _countNames;
     private int _countSteps;
@@ -42,6 +43,7 @@ internal sealed class LiveTrees
             }
 
             _ = _programs.Run("tar", "-C", $"{_samples}/{kind}", "-cf", $"{_samples}/{kind}.tar", ".");
+            _digests[kind] = DigestsOf($"{_samples}/{kind}");
         }
     }
 
@@ -81,7 +83,7 @@ internal sealed class LiveTrees
         }
         catch (Exception exception) when (exception is IOException or ProgramFailure)
         {
-            if (!machine.IsDisturbed && machine.Life == life)
+            if (!machine.MayFail(life))
                 throw new SoakFailure($"On {machine.Name}, to which nothing was done: {exception.Message}");
             return false;
         }
@@ -113,16 +115,23 @@ internal sealed class LiveTrees
         return bytes;
     }
 
+    // Another program opens the files. A child of this one would close them when it starts, and wait for their node.
+    private string[] DigestsOf(string tree) =>
+    [
+        .. _programs.Run("cksum", [.. Enumerable.Range(0, Files).Select(file => PathOf(tree, file))])
+            .Split('\n').Select(static line => line.Split('/')[0]),
+    ];
+
     // Returns the name that it has.
-    private static string Compare(string top, Tree tree)
+    private string Compare(string top, Tree tree)
     {
         if (NamesIn(top).Intersect(tree.Names).ToArray() is not [var name])
             throw new SoakFailure($"Not exactly one of {string.Join(", ", tree.Names)} is there.");
+        string[] digests = DigestsOf($"{top}/{name}");
         for (int file = 0; file < Files; file++)
         {
-            string path = PathOf($"{top}/{name}", file);
-            if (!File.ReadAllBytes(path).AsSpan().SequenceEqual(ContentsOf(tree.Kind!.Value, file)))
-                throw new SoakFailure($"{path} has other contents than it was given.");
+            if (digests[file] != _digests[tree.Kind!.Value][file])
+                throw new SoakFailure($"{PathOf($"{top}/{name}", file)} has other contents than it was given.");
         }
 
         return name;

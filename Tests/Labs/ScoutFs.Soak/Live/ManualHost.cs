@@ -95,9 +95,6 @@ internal sealed class ManualHost : ILiveHost, IDisposable
     /// <inheritdoc/>
     public object? Life => _life;
 
-    /// <inheritdoc/>
-    public bool IsDisturbed => !_isOn;
-
     /// <summary>Whether the volume is mounted on it.</summary>
     public bool IsMounted => File.ReadLines($"/proc/{_inside!.Id}/mounts")
         .Any(line => line.Split(' ')[1] == _manual.Operands[2]);
@@ -128,6 +125,9 @@ internal sealed class ManualHost : ILiveHost, IDisposable
 
     /// <summary>Runs a command line as root.</summary>
     public string Type(string line) => _inside!.Run("env", _searchPath, "sh", "-ec", line);
+
+    /// <inheritdoc/>
+    public bool MayFail(object life) => !_isOn || _life != life;
 
     /// <summary>Lets the load use the mount.</summary>
     public void BeginUse() => _life = new object();

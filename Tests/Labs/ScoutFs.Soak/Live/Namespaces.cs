@@ -4,8 +4,8 @@ using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Live;
 
-/// <summary>A network and a table of mounts that the rest of this machine does not see. They end with this program.
-/// </summary>
+/// <summary>A network, a table of mounts and a host name that the rest of this machine does not see. They end with this
+/// program.</summary>
 internal sealed class Namespaces : IDisposable
 {
     private readonly Programs _programs = new();
@@ -13,7 +13,8 @@ internal sealed class Namespaces : IDisposable
 
     public Namespaces()
     {
-        _holder = Process.Start(new ProcessStartInfo("unshare", ["--net", "--mount", "sh", "-c", "echo; exec cat"])
+        string[] arguments = ["--net", "--mount", "--uts", "sh", "-c", "echo; exec cat"];
+        _holder = Process.Start(new ProcessStartInfo("unshare", arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -26,7 +27,7 @@ internal sealed class Namespaces : IDisposable
     public string Id => $"{_holder.Id}";
 
     /// <summary>Arguments of nsenter that lead into them.</summary>
-    public string[] Entry => ["--target", Id, "--net", "--mount"];
+    public string[] Entry => ["--target", Id, "--net", "--mount", "--uts"];
 
     /// <summary>Runs a program in them, as <see cref="Programs.Run"/> does.</summary>
     public string Run(params string[] command) => _programs.Run("nsenter", [.. Entry, .. command]);

@@ -71,7 +71,12 @@ internal sealed partial class Programs
         if (hangs)
             throw new SoakFailure($"{command} did not end within {WaitTimeout.TotalMinutes} minutes.");
         if (process.ExitCode != 0)
-            throw new ProgramFailure($"{command} ended with {process.ExitCode}:\n{string.Join('\n', tail)}");
+        {
+            throw new ProgramFailure($"{command} ended with {process.ExitCode}:\n{string.Join('\n', tail)}")
+            {
+                ExitCode = process.ExitCode,
+            };
+        }
     }
 
     /// <summary>Kills all programs that run, at once; later ones do not start until <see cref="Revive"/>.</summary>
