@@ -207,7 +207,10 @@ internal sealed class RedfishService : IAsyncDisposable
             return Forbidden();
         if (!system.ResetTypes.Contains(type))
             return Error(400, "ActionParameterNotSupported", "The reset type is not supported.");
-        if (system.PowerState == (type == "On" ? "On" : "Off") && !system.IsReportedOff)
+        bool isRedundant = system.IsReportedOff
+            ? system.ChecksReportedState && type != "On"
+            : system.PowerState == (type == "On" ? "On" : "Off");
+        if (isRedundant)
             return Error(409, "ResourceInStandby", "The system is already in that state.");
         system.IsReportedOff &= type != "On";
         system.Begin(type == "On" ? "On" : "Off");
@@ -225,6 +228,9 @@ internal sealed class RedfishService : IAsyncDisposable
         /// <summary>The controller reports Off whatever the power, and accepts any reset, until one requests On.
         /// OpenBMC does that after it has restarted beside a host that does not answer it.</summary>
         public bool IsReportedOff { get; set; }
+
+        /// <summary>While it reports Off wrongly, the controller refuses to remove power.</summary>
+        public bool ChecksReportedState { get; set; }
 
         public Guid? Uuid { get; set; } = Guid.NewGuid();
 

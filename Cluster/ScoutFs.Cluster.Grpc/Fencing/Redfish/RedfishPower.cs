@@ -104,8 +104,8 @@ public sealed class RedfishPower(TimeSpan timeout, TimeProvider time)
     }
 
     /// <summary>Powers a host off, and returns the evidence when the controller reports that it is off.</summary>
-    /// <remarks>The request is sent whatever the state: some controllers report Off for a host that has power but does
-    /// not answer them.</remarks>
+    /// <remarks>Off alone is no evidence: some controllers report it for a host that has power but does not answer
+    /// them. The controller must accept a ForceOff, or the state must change to Off during the call.</remarks>
     /// <exception cref="RedfishException">The host may still be running.</exception>
     internal Task<string> PowerOffAsync(
         RedfishFile file, string address, Guid? uuid, CancellationToken cancellationToken)
@@ -117,26 +117,22 @@ public sealed class RedfishPower(TimeSpan timeout, TimeProvider time)
 
         async Task<string> PowerOffAsync(RedfishSystem system, CancellationToken token)
         {
-            if (await RequestOffAsync(system, controller, address, token) && system.IsOff)
+            bool wasOff = system.IsOff;
+            bool isAccepted = await RequestOffAsync(system, address, controller.PowersOn && !wasOff, token);
+            if (wasOff && isAccepted)
             {
                 await Task.Delay(BlindWait, time, token);
                 await system.RefreshAsync(token);
             }
-
-            while (!system.IsOff)
+            else if (wasOff)
             {
-                await Task.Delay(PollInterval, time, token);
-                try
-                {
-                    await system.RefreshAsync(token);
-                }
-                catch (RedfishException exception) when (exception.IsUnreachable
-                    || exception.Status >= HttpStatusCode.InternalServerError)
-                {
-                    // Controllers are often busy while the power changes.
-                }
+                // The refusal rests on the same report. Such a controller removes power only after it has applied it.
+                await system.ResetAsync("On", token);
+                await WaitForStateAsync(system, "On", token);
+                _ = await RequestOffAsync(system, address, owesPowerOn: false, token);
             }
 
+            await WaitForStateAsync(system, "Off", token);
             return $"{system} reports PowerState Off.";
         }
     }
@@ -168,11 +164,28 @@ public sealed class RedfishPower(TimeSpan timeout, TimeProvider time)
     private Guid? FirmwareUuid(RedfishController controller, Guid? reported) =>
         IsOwn(controller) ? OwnUuid : reported == OwnUuid ? null : reported;
 
+    private async Task WaitForStateAsync(RedfishSystem system, string powerState, CancellationToken cancellationToken)
+    {
+        while (system.PowerState != powerState)
+        {
+            await Task.Delay(PollInterval, time, cancellationToken);
+            try
+            {
+                await system.RefreshAsync(cancellationToken);
+            }
+            catch (RedfishException exception) when (exception.IsUnreachable
+                || exception.Status >= HttpStatusCode.InternalServerError)
+            {
+                // Controllers are often busy while the power changes.
+            }
+        }
+    }
+
     // False: the controller has answered that the host has no power to remove.
     private async Task<bool> RequestOffAsync(
-        RedfishSystem system, RedfishController controller, string address, CancellationToken cancellationToken)
+        RedfishSystem system, string address, bool owesPowerOn, CancellationToken cancellationToken)
     {
-        bool isNew = controller.PowersOn && !system.IsOff && _poweredOff.TryAdd(address, true);
+        bool isNew = owesPowerOn && _poweredOff.TryAdd(address, true);
         try
         {
             await system.ResetAsync("ForceOff", cancellationToken);

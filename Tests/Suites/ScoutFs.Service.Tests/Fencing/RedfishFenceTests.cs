@@ -92,14 +92,16 @@ internal sealed class RedfishFenceTests
     }
 
     [Test]
-    public async Task Try_HostIsAlreadyOff_CountsAndLeavesItOff()
+    public async Task Try_ReportedOffAndForceOffIsRefused_SwitchesThePowerAndLeavesItOff([Values] bool isRunning)
     {
         Write(_bmc.Entry("\"powerOn\": true"));
-        _bmc.Host.PowerState = "Off";
+        (_bmc.Host.PowerState, _bmc.Host.IsReportedOff) = isRunning ? ("On", true) : ("Off", false);
+        _bmc.Host.ChecksReportedState = true;
         await FencesAsync();
         await _fence.DisposeAsync();
         _fence = Create(TimeProvider.System);
-        Assert.That(_bmc.Resets, Is.EqualTo(["ForceOff"]));
+        Assert.That(_bmc.Host.PowerState, Is.EqualTo("Off"));
+        Assert.That(_bmc.Resets, Is.EqualTo(["ForceOff", "On", "ForceOff"]));
         Assert.That(_log.Lines, Has.None.Contains("power it on"));
     }
 
@@ -180,7 +182,7 @@ internal sealed class RedfishFenceTests
         };
         _ = await _fence.TryAsync(Request, CancellationToken.None);
         await FencesAsync();
-        Assert.That(() => _bmc.Resets, Is.EqualTo(["ForceOff", "On"]).After(60_000, 20));
+        Assert.That(() => _bmc.Resets, Is.EqualTo(["ForceOff", "On", "ForceOff", "On"]).After(60_000, 20));
     }
 
     [Test]
