@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Volume.Format;
