@@ -123,6 +123,10 @@ public sealed class NodeChanges
                 _ => AdminMessage.Unknown,
             };
         }
+        catch (OperationCanceledException)
+        {
+            return AdminMessage.Refusal("It is unmounting. Repeat the command when it has finished.");
+        }
         catch (Exception exception)
         {
             return AdminMessage.Refusal(exception.Message);
