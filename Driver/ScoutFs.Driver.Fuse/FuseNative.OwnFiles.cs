@@ -42,6 +42,7 @@ internal static unsafe partial class FuseNative
         const nint closeRange = 436;
         const nint ownTable = 2;
         const int lastStandard = 2;
+        BlockProcessSignals();
 
         // Close from the top down, so that the kernel copies only the descriptors below the first range.
         nuint last = uint.MaxValue;
@@ -237,4 +238,23 @@ internal static unsafe partial class FuseNative
         public uint Low;
         public uint Generation;
     }
+
+    // .NET's handler writes each signal to a pipe, and aborts the process if the thread has no descriptor for that.
+    // Faults stay unblocked, and so do the real-time signals with which the runtime suspends threads.
+    private static void BlockProcessSignals()
+    {
+        const int block = 0;
+        const int setWords = 16;
+        const ulong standard = (1UL << 31) - 1;
+
+        // SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE and SIGSEGV. Signal N has bit N - 1.
+        const ulong faults = 0b100_1111_1000;
+        ulong* set = stackalloc ulong[setWords];
+        new Span<ulong>(set, setWords).Clear();
+        set[0] = standard & ~faults;
+        _ = SetSignalMask(block, set, null);
+    }
+
+    [LibraryImport("libc", EntryPoint = "pthread_sigmask")]
+    private static partial int SetSignalMask(int how, ulong* set, ulong* oldSet);
 }

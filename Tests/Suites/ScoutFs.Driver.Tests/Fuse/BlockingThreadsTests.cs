@@ -1,4 +1,7 @@
+using System;
 using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -25,6 +28,21 @@ internal sealed class BlockingThreadsTests
             }));
             Assert.That(await Task.WhenAll(calls), Is.EqualTo(Enumerable.Range(0, count)));
         }
+    }
+
+    // SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGCHLD, SIGCONT and SIGWINCH. On such a thread .NET's handler would abort.
+    [Test]
+    [Platform("Linux")]
+    public async Task Thread_WithItsOwnDescriptors_BlocksProcessSignals([Values(1, 2, 3, 15, 17, 18, 28)] int nr)
+    {
+        const string field = "SigBlk:";
+        string[] status = await new BlockingThreads(sharesHandles: false).RunAsync(ReadStatus);
+
+        string mask = status.Single(static line => line.StartsWith(field, StringComparison.Ordinal))[field.Length..];
+        ulong blocked = ulong.Parse(mask, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        Assert.That(blocked & (1UL << (nr - 1)), Is.Not.Zero);
+
+        static string[] ReadStatus() => File.ReadAllLines("/proc/thread-self/status");
     }
 
     [Test]
