@@ -90,7 +90,7 @@ internal static class SpaceCommands
             "Grows a mounted volume after its devices have been enlarged.",
             new CliExample("resize-devices -p /mnt/archive -d 40T", "Grow the data device to 40 TiB"));
         command.Notes.Add("Requires administrator privileges. A volume cannot shrink. An omitted size is unchanged.");
-        command.Notes.Add("First remount every node: a node reads the sizes of its devices only when it mounts.");
+        command.Notes.Add("First rescan the devices on every host.");
         var path = command.AddPath();
         var meta = command.AddOption(
             "SIZE", "New size of the metadata device in bytes; suffixes K, M, G, T, P.", "--meta-size", "-m");

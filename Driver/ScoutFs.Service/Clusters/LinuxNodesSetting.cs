@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -43,8 +44,17 @@ internal static class LinuxNodesSetting
             fs,
             stored =>
             {
+                var settings = new SecuritySettings(stored);
+                if (change.Allow.Count > 0 && !change.IsRefusingAll && settings.Damaged.Contains(LinuxNodes.XattrName))
+                {
+                    throw new NodeException(
+                        "The list of kernel-module nodes was removed or replaced, and this would overwrite its backup. "
+                        + "Nothing was changed. First run \"scoutfs cluster restore-settings\", or start a new list "
+                        + "with \"refuse\" and no address.");
+                }
+
                 // A corrupt value allows no nodes, and is overwritten.
-                _ = LinuxNodes.TryParse(new SecuritySettings(stored).ValueOf(LinuxNodes.XattrName), out now);
+                _ = LinuxNodes.TryParse(settings.ValueOf(LinuxNodes.XattrName), out now);
                 if (change.Allow.Count + change.Refuse.Count == 0 && !change.IsRefusingAll)
                     return [];
                 var kept = change.IsRefusingAll ? now.Allowed.Clear() : now.Allowed.Except(refused.Allowed);
