@@ -171,7 +171,7 @@ internal sealed class RedfishFenceTests
         Write(_bmc.Entry("\"powerOn\": true"));
         _bmc.Intercept = context =>
         {
-            bool isLost = context.Request.Method == "POST" && _bmc.Host.PowerState == "On";
+            bool isLost = context.Request.Method == "POST" && _bmc.Host.PowerState == "On" && _bmc.Resets.IsEmpty;
             if (isLost)
             {
                 _bmc.Host.PowerState = "Off";
