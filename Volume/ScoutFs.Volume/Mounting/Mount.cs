@@ -421,7 +421,12 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         // A checkpoint is not enough: the next holder may report seqs, which later changes must not have.
         bool mustCommit;
         lock (_gate)
-            mustCommit = from != LockMode.Read && clusterLock.DirtyTransSeq == Transaction.TransSeq;
+        {
+            // A change that waits for the thaw has marked its lock. An empty commit would make readers wait with it.
+            bool isFrozenClean = IsFrozen && Transaction.IsClean && _buffers.FlushedStamp == _buffers.WriteStamp;
+            mustCommit = from != LockMode.Read && clusterLock.DirtyTransSeq == Transaction.TransSeq && !isFrozenClean;
+        }
+
         if (mustCommit)
         {
             Counters.Add(Counter.LockInvalidateSync);

@@ -100,6 +100,24 @@ internal sealed class OnlineChangeTests
     }
 
     [Test]
+    public void Freeze_WithAWaitingCreate_LetsOtherNodesRead() => Run(static async (cluster, leader, follower) =>
+    {
+        ulong ino = await leader.CreateAsync("before");
+        _ = await follower.CreateAsync("takes inode numbers");
+        _ = await leader.CreateAsync("takes the lock back");
+        Assert.That((await leader.ChangeAsync(AdminKind.Freeze, 180)).IsDone);
+        var waiting = follower.CreateAsync("during");
+        await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
+
+        var lookup = leader.LookUpAsync("before");
+
+        Assert.That(await lookup.WaitAsync(TimeSpan.FromSeconds(5), cluster.Time), Is.EqualTo(ino));
+        Assert.That(waiting.IsCompleted, Is.False);
+        Assert.That((await leader.ChangeAsync(AdminKind.Thaw)).IsDone);
+        Assert.That(await waiting, Is.Not.Zero);
+    });
+
+    [Test]
     public void Thaw_AfterAFollowerWasKilled_SaysThatTheFreezeHasEnded() => Run(static async (_, leader, follower) =>
     {
         Assert.That((await leader.ChangeAsync(AdminKind.Freeze, 180)).IsDone);
