@@ -27,5 +27,8 @@ manual how-to/diagnose-a-fenced-node "Find the cause"
 await_exits node1
 manual how-to/set-up-tls "Create certificates manually" 3
 on node1 "grep -qx resumed /mnt/archive/file"
-manual how-to/join-a-kernel-cluster "Add a user-mode node to a kernel-module cluster"
+
+# Only a kernel-module node lets setfattr change a setting.
+on node1 "! setfattr -n trusted.scoutfs.linux_nodes -v 'allow 10.0.0.11' /mnt/archive"
+on node1 "scoutfs linux-nodes /mnt/archive allow 10.0.0.11 10.0.0.12 10.0.0.13"
 manual how-to/join-a-kernel-cluster "Add a kernel-module node to a user-mode cluster"
