@@ -18,7 +18,7 @@ manual how-to/manage-nodes "Stop and start the cluster" 1
 await_exits node1 node2 node3
 manual how-to/configure-fencing "Set or change the method"
 manual how-to/manage-nodes "Change the quorum slots"
-manual how-to/configure-fencing "Fence with a program"
+manual how-to/fence-with-a-program "Write your own"
 [ ! -e "$LAB/node3/on" ]
 manual how-to/set-up-tls "Replace the token" 1
 read_token

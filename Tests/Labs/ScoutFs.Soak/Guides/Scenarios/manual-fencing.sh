@@ -16,13 +16,13 @@ elect_node1
 mount_id=$(status node1 rid)
 on node1 "ip link set eth0 down"
 await node2 "scoutfs fence /mnt/archive | grep $mount_id"
-manual how-to/diagnose-a-fenced-node "The cluster is waiting"
+manual how-to/troubleshooting "The cluster is waiting"
 manual how-to/configure-fencing "Fence manually"
 on node2 "echo resumed >/mnt/archive/file"
 on node1 "ip link set eth0 up"
 await_status node1 '.state == "isolated"'
-manual how-to/diagnose-a-fenced-node "A node is isolated"
-manual how-to/diagnose-a-fenced-node "Find the cause"
+manual how-to/troubleshooting "A node is isolated"
+manual how-to/troubleshooting "Find the cause"
 
 await_exits node1
 manual how-to/set-up-tls "Create certificates manually" 3
