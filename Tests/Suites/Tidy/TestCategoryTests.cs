@@ -8,7 +8,7 @@ namespace ScoutFs.Tidy;
 public sealed class TestCategoryTests
 {
     [TestCase("RealTime", "Integration.Tests Posix.Tests PowerShell.Tests Service.Tests")]
-    [TestCase("Large", "Cluster.Tests Engine.Tests Simulation Volume.Tests")]
+    [TestCase("Large", "Archiver.Tests Cluster.Tests Driver.Tests Engine.Tests Simulation Volume.Tests")]
     public void Category_Repository_IsUsedOnlyWhereItRuns(string category, string suites)
     {
         var users = SourceTree.CSharp

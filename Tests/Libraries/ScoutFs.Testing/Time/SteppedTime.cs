@@ -14,6 +14,19 @@ public sealed class SteppedTime : FakeTimeProvider
 {
     private readonly Channel<TimeSpan> _delays = Channel.CreateUnbounded<TimeSpan>();
 
+    /// <summary>The clock that supplies the date and the timestamps; null: this one. While it stands still, advancing
+    /// ends delays, but no heartbeat or claim grows old.</summary>
+    public TimeProvider? Calendar { get; init; }
+
+    /// <inheritdoc/>
+    public override long TimestampFrequency => Calendar?.TimestampFrequency ?? base.TimestampFrequency;
+
+    /// <inheritdoc/>
+    public override DateTimeOffset GetUtcNow() => Calendar?.GetUtcNow() ?? base.GetUtcNow();
+
+    /// <inheritdoc/>
+    public override long GetTimestamp() => Calendar?.GetTimestamp() ?? base.GetTimestamp();
+
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
@@ -46,6 +59,21 @@ public sealed class SteppedTime : FakeTimeProvider
             // The delay is discarded.
         }
     }
+
+    /// <summary>Polls for a state that loops reach which never end, and advances ten seconds after each miss.</summary>
+    /// <remarks>Set <see cref="Calendar"/>, so that the result does not depend on the number of polls.</remarks>
+    public async Task StepUntilAsync(Func<Task<bool>> isReached, CancellationToken cancellationToken)
+    {
+        while (!await isReached())
+        {
+            Advance(TimeSpan.FromSeconds(10));
+            await Task.Delay(10, cancellationToken);
+        }
+    }
+
+    /// <inheritdoc cref="StepUntilAsync(Func{Task{bool}}, CancellationToken)"/>
+    public Task StepUntilAsync(Func<bool> isReached, CancellationToken cancellationToken) =>
+        StepUntilAsync(() => Task.FromResult(isReached()), cancellationToken);
 
     /// <summary>Advances by the delay of each timer until a task ends. Timeouts expire too.</summary>
     /// <param name="work">The task.</param>

@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Archiver.Tests.Catalogue;
 
@@ -19,7 +20,7 @@ internal sealed class CatalogueScaleTests
 
     // The directories are far apart, so that they share no part and no block.
     [TestCase(1_000_000UL)]
-    [TestCase(1_000_000_000UL)]
+    [TestCase(1_000_000_000UL, Category = TestCategories.Large)]
     public async Task Lookup_FiveDirectoriesDeep_ReadsLittle(ulong files)
     {
         using var store = new SyntheticCatalogue();
@@ -48,6 +49,7 @@ internal sealed class CatalogueScaleTests
 
     // The worst case: among a billion files, no two changes share a block.
     [Test]
+    [Category(TestCategories.Large)]
     public async Task Clean_AfterAThousandScatteredChanges_CostsLittleMoreAmongABillionFiles()
     {
         var (million, billion) = (await CleanAsync(1_000_000), await CleanAsync(1_000_000_000));

@@ -29,7 +29,7 @@ internal sealed class CatalogueMergerTests
         var records = await SampleRecords.ListAsync(Disk, KeyRanges.Inodes);
         var restore = Disk.TakeBackup();
         int calls = 1;
-        for (bool isHit = true; isHit; calls += TestSize.Of(11, 1))
+        for (bool isHit = true; isHit; calls += TestSize.Of(29, 1))
         {
             restore();
             isHit = false;

@@ -64,7 +64,7 @@ internal sealed class ContainerMergingTests
     {
         await BeginAsync("ab");
         Action[] restores = [_site.Volume.TakeSnapshot(), .. _site.Disks.Values.Select(disk => disk.TakeBackup())];
-        for (var (calls, isDone) = (0, false); !isDone; calls += TestSize.Of(3, 1))
+        for (var (calls, isDone) = (0, false); !isDone; calls += TestSize.Of(7, 1))
         {
             Array.ForEach(restores, restore => restore());
             _site.Disks[failing].CallsLeft = calls;
@@ -92,7 +92,7 @@ internal sealed class ContainerMergingTests
             _ = await CleanAsync();
         _ = await FormatUpgrade.RunAsync(_site.Contents.Store, _site.Time, default);
         var (restore, copy) = (_site.Disks['a'].TakeBackup(), await _site.CopyOfAsync(13));
-        for (var (calls, hasRun) = (1, true); hasRun; calls++)
+        for (var (calls, hasRun) = (1, true); hasRun; calls += isReader ? 1 : TestSize.Of(7, 1))
         {
             restore();
             hasRun = false;

@@ -18,7 +18,8 @@ internal sealed class IncrementalCleaningTests
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     [Test]
-    public async Task Clean_WithoutSweeps_LeavesWhatARewriteWould([Range(1, 2)] int seed, [Values] bool hasContainers)
+    public async Task Clean_WithoutSweeps_LeavesWhatARewriteWould(
+        [SampledRange(1, 2)] int seed, [Values] bool hasContainers)
     {
         var (site, random) = (await BeginAsync("a", hasContainers), new Random(seed));
         var (disk, next, forgotten) = (site.Disks['a'], 20UL, 0L);
@@ -67,7 +68,7 @@ internal sealed class IncrementalCleaningTests
         await site.ArchiveAsync();
         string[] current = [.. ObjectsOf(site, 'a').Except(old)];
         var restore = disk.TakeBackup();
-        for (int calls = 0; ; calls++)
+        for (int calls = 0; ; calls += TestSize.Of(5, 1))
         {
             restore();
             site.Time.Advance(Day);

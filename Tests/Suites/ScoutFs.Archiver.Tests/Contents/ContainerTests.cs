@@ -14,6 +14,7 @@ using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Archiver.Tests.Contents;
 
@@ -235,7 +236,7 @@ internal sealed class ContainerTests
     [Test]
     public async Task Clean_InterruptedAtAnyRequest_LosesNothingAndIsCompletedLater([Values] bool hasBadLeftover)
     {
-        for (int calls = 0; ; calls++)
+        for (int calls = 0; ; calls += TestSize.Of(5, 1))
         {
             var archive = await MakeReleasedAsync();
             await DeleteAsync(archive, All[..8]);

@@ -13,17 +13,20 @@ using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Archiver.Tests.Copies;
 
 /// <summary>A command gives the same result if another process cleans or replicates before any of its calls to a
 /// store, or in the middle of any listing.</summary>
+/// <remarks>Commands with many calls are interrupted at each one only at full size.</remarks>
 internal sealed class ConcurrentProcessTests
 {
     private const ulong Fsid = SimulatedVolume.Fsid;
 
     private static readonly CancellationToken None = CancellationToken.None;
     private static readonly TimeSpan Month = TimeSpan.FromDays(30);
+    private static readonly int LongStep = TestSize.Of(7, 1);
 
     private SimulatedSite _site = null!;
 
@@ -32,7 +35,7 @@ internal sealed class ConcurrentProcessTests
     {
         await BeginAsync("ab", hasContainers);
         await _site.CleanAsync();
-        await AtEachCallAsync(_site.ReplicateAsync, ReplicateAsync);
+        await AtEachCallAsync(_site.ReplicateAsync, ReplicateAsync, LongStep);
     }
 
     [Test]
@@ -41,7 +44,7 @@ internal sealed class ConcurrentProcessTests
         await BeginAsync("ab");
         _site.Write(13);
         await _site.ArchiveAsync();
-        await AtEachCallAsync(CleanAndReplicateAsync, ReplicateAsync);
+        await AtEachCallAsync(CleanAndReplicateAsync, ReplicateAsync, LongStep);
     }
 
     [Test]
@@ -49,7 +52,10 @@ internal sealed class ConcurrentProcessTests
         [Values] bool isDeleted, [Values] bool isExpired)
     {
         var keep = isExpired ? TimeSpan.Zero : Month;
-        for (int call = 1; ; call++)
+
+        // The four cases sample different calls.
+        int firstCall = TestSize.Of((isDeleted ? 2 : 1) + (isExpired ? 4 : 0), 1);
+        for (int call = firstCall; ; call += LongStep)
         {
             _site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
             _site.Write(13);
@@ -85,7 +91,7 @@ internal sealed class ConcurrentProcessTests
     public async Task Clean_WhileAnotherProcessCleans_Succeeds([Values] bool hasContainers)
     {
         await BeginAsync("a", hasContainers);
-        await AtEachCallAsync(_site.CleanAsync, async () =>
+        await AtEachCallAsync(_site.CleanAsync, step: LongStep, command: async () =>
         {
             await _site.CleanAsync();
             Assert.That(await _site.ListIntactAsync('a'), Is.EqualTo([10UL]));
@@ -135,7 +141,7 @@ internal sealed class ConcurrentProcessTests
         }
 
         var inos = (await ReadAsync()).Select(record => record.Ino).Distinct().ToList();
-        await AtEachCallAsync(() => CleanAsync(Month), async () =>
+        await AtEachCallAsync(() => CleanAsync(Month), step: LongStep, command: async () =>
         {
             _ = await new CatalogueMerger(_site.Contents.Store, Fsid, new(), _site.Time).MergeAsync(None);
             Assert.That((await ReadAsync()).Select(record => record.Ino).Distinct(), Is.EqualTo(inos));
@@ -147,7 +153,9 @@ internal sealed class ConcurrentProcessTests
     {
         await BeginAsync("ab");
         await AtEachCallAsync(
-            CleanAndReplicateAsync, async () => Assert.That((await _site.VerifyAsync()).Faults, Is.Zero, Said));
+            CleanAndReplicateAsync,
+            async () => Assert.That((await _site.VerifyAsync()).Faults, Is.Zero, Said),
+            LongStep);
     }
 
     [Test]
@@ -208,7 +216,7 @@ internal sealed class ConcurrentProcessTests
         await BeginAsync("a");
         long earlier = _site.Time.GetUtcNow().ToUnixTimeSeconds();
         SimulatedVolume? rebuilt = null;
-        await AtEachCallAsync(async () => rebuilt = await RebuildAsync(earlier), async () =>
+        await AtEachCallAsync(async () => rebuilt = await RebuildAsync(earlier), step: LongStep, command: async () =>
         {
             rebuilt = null;
             await _site.CleanAsync();
@@ -316,11 +324,11 @@ internal sealed class ConcurrentProcessTests
         _site.Volume.Commit();
     }
 
-    private async Task AtEachCallAsync(Func<Task> other, Func<Task> command)
+    private async Task AtEachCallAsync(Func<Task> other, Func<Task> command, int step = 1)
     {
         var restores = _site.Disks.Values.Select(disk => disk.TakeBackup()).ToList();
         bool hasRun = true;
-        for (int call = 1; hasRun; call++)
+        for (int call = 1; hasRun; call += step)
         {
             restores.ForEach(restore => restore());
             _site.Said.Clear();

@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Copies;
 
@@ -211,10 +212,11 @@ internal sealed class ReplicatorTests(bool hasContainers)
         site.Write(13);
         await site.ArchiveAsync();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = site.MakeMover(TimeProvider.System);
+        var time = new SteppedTime { Calendar = site.Time };
+        using var mover = site.MakeMover(time);
         var running = mover.RunAsync(ending.Token);
-        while (!running.IsCompleted && (await site.ListIntactAsync('b')).Count < 4)
-            await Task.Delay(10, cancellationToken);
+        await time.StepUntilAsync(
+            async () => running.IsCompleted || (await site.ListIntactAsync('b')).Count >= 4, cancellationToken);
         await ending.CancelAsync();
         await running;
         Assert.That(await site.ListIntactAsync('b'), Is.EqualTo(Four));

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Archiver.Tests.Files;
 
@@ -154,7 +155,7 @@ internal sealed class RestoreGuardTests(bool hasContainers)
         var (resetStore, resetVolume) = (_site.Disks['a'].TakeBackup(), _site.Volume.TakeSnapshot());
         int restoredCount = 0;
         bool hasRun = true;
-        for (int call = 1; hasRun; call++)
+        for (int call = 1; hasRun; call += TestSize.Of(5, 1))
         {
             resetStore();
             resetVolume();

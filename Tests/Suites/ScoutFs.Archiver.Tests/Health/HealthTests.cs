@@ -155,21 +155,17 @@ internal sealed class HealthTests
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Cleaning_DueSinceBeforeARestart_IsNotPostponed(CancellationToken cancellationToken)
     {
         var year = TimeSpan.FromDays(365);
         _site.Time.Advance(year);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = new Mover(
-            _site.Volume,
-            Disk,
-            _settings with { Clean = new(year, year) },
-            _site.Report,
-            new ScaledTime(0.001) { Calendar = _site.Time });
+        var time = new SteppedTime { Calendar = _site.Time };
+        using var mover = new Mover(_site.Volume, Disk, _settings with { Clean = new(year, year) }, _site.Report, time);
         var running = mover.RunAsync(ending.Token);
-        while ((await MaintenanceTimes.ReadAsync(Disk, Fsid, cancellationToken)).Cleaned is null)
-            await Task.Delay(10, cancellationToken);
+        await time.StepUntilAsync(
+            async () => (await MaintenanceTimes.ReadAsync(Disk, Fsid, None)).Cleaned is not null, cancellationToken);
         await ending.CancelAsync();
         await running;
         Assert.That((await MaintenanceTimes.ReadAsync(Disk, Fsid, None)).Cleaned, Is.EqualTo(_site.Time.GetUtcNow()));

@@ -22,8 +22,6 @@ internal sealed class StatusReaderTests
 
     private static readonly CancellationToken None = CancellationToken.None;
 
-    private static ScaledTime ShortPauses => new(0.001);
-
     [Test]
     public async Task FailedFile_AcrossARestart_IsListedUntilItIsArchived()
     {
@@ -33,7 +31,7 @@ internal sealed class StatusReaderTests
         await RunOnceAsync(archive);
 
         // A new archiver has joined, and not reached the file yet.
-        await new MoverGroup(archive.Store, Fsid, "next", TimeProvider.System).BeatAsync(new ChangePositions(), None);
+        await new MoverGroup(archive.Store, Fsid, "next", archive.Time).BeatAsync(new ChangePositions(), None);
         var status = await ReadAsync(archive);
         Assert.That(status.Failed.Select(file => file.Path), Is.EqualTo(["/odd"]));
         Assert.That(status.Failed[0].Cause, Is.Not.Empty);
@@ -52,7 +50,7 @@ internal sealed class StatusReaderTests
     {
         var archive = new SimulatedArchive { Volume = { CommitsByItself = true } };
         archive.Volume.Write(10, "file", [1], archive.Time.GetUtcNow().ToUnixTimeSeconds() - ageSeconds);
-        var status = await ReadAsync(archive, archive.Time);
+        var status = await ReadAsync(archive);
         Assert.That(status.OldestChange, Is.EqualTo(TimeSpan.FromSeconds(ageSeconds)));
         Assert.That(status.ListProblems(SettingsOf(archive)).Any(), Is.EqualTo(isOverdue));
     }
@@ -68,7 +66,7 @@ internal sealed class StatusReaderTests
         await WriteAsync("silent", fresh with { Time = now - 60 });
         await WriteAsync("replaced", fresh with { Time = now - 1000 });
         await WriteAsync("killed", fresh with { Host = Environment.MachineName, ProcessId = int.MaxValue });
-        var status = await ReadAsync(archive, new ScaledTime(0) { Calendar = archive.Time });
+        var status = await ReadAsync(archive);
         Assert.That(status.Alive, Is.EqualTo(["running"]));
         Assert.That(status.Dead, Is.EqualTo(["killed", "silent"]));
 
@@ -78,15 +76,19 @@ internal sealed class StatusReaderTests
             None);
     }
 
-    private static async Task<ArchiveStatus> ReadAsync(SimulatedArchive archive, TimeProvider? time = null) =>
-        await new StatusReader(archive.Volume, archive.Store, time ?? ShortPauses).ReadAsync(
-            await VolumeEpoch.FindAsync(archive.Volume, archive.Store, None), archive.Release, None);
+    private static async Task<ArchiveStatus> ReadAsync(SimulatedArchive archive)
+    {
+        var time = new SteppedTime { Calendar = archive.Time };
+        return await time.RunAsync(new StatusReader(archive.Volume, archive.Store, time).ReadAsync(
+            await VolumeEpoch.FindAsync(archive.Volume, archive.Store, None), archive.Release, None));
+    }
 
     private static async Task RunOnceAsync(SimulatedArchive archive, string name = "one")
     {
+        var time = new SteppedTime { Calendar = archive.Time };
         using var mover = new Mover(
-            archive.Volume, archive.Store, SettingsOf(archive) with { Name = name }, archive.Report, ShortPauses);
-        await mover.RunOnceAsync(None);
+            archive.Volume, archive.Store, SettingsOf(archive) with { Name = name }, archive.Report, time);
+        await time.RunAsync(mover.RunOnceAsync(None));
     }
 
     private static ArchiverSettings SettingsOf(SimulatedArchive archive) => new()

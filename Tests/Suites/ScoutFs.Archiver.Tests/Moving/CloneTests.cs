@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Moving;
@@ -65,7 +66,7 @@ internal sealed class CloneTests
     public async Task Clone_ThatArchivesAtEachCallOfTheOriginal_IsKeptApart([Values(0, 100)] int commitsAhead)
     {
         bool hasRun = true;
-        for (int calls = 1; hasRun; calls++)
+        for (int calls = 1; hasRun; calls += TestSize.Of(5, 1))
         {
             await CloneAsync();
             WriteBoth();
@@ -89,7 +90,7 @@ internal sealed class CloneTests
     public async Task Clone_ThatIsAheadAndDiesAtEachCall_IsKeptApart()
     {
         bool hasDied = true;
-        for (int calls = 0; hasDied; calls++)
+        for (int calls = 0; hasDied; calls += TestSize.Of(5, 1))
         {
             await CloneAsync();
             WriteBoth();
@@ -168,24 +169,31 @@ internal sealed class CloneTests
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Mover_OnAnIdleClone_MovesAsideAndIsReported(CancellationToken cancellationToken)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = _site.MakeMover(new ScaledTime(0.001) { Calendar = _site.Time }, _clone);
+        var time = new SteppedTime { Calendar = _site.Time };
+        using var mover = _site.MakeMover(time, _clone);
         var running = mover.RunAsync(ending.Token);
-        while (mover.ArchivedUntil is null)
-            await Task.Delay(10, cancellationToken);
+        await time.StepUntilAsync(() => mover.ArchivedUntil is not null, cancellationToken);
         _site.Write(13);
         _ = await _site.RunOnceAsync();
-        while (await ListProblemsAsync(_site.Volume) is [])
-            await Task.Delay(10, cancellationToken);
+        await time.StepUntilAsync(IsReportedAsync, cancellationToken);
         await ending.CancelAsync();
         await running;
         Assert.That((await FindEpochAsync(_clone)).Number, Is.EqualTo(Fsid + 1));
         Assert.That(await VolumeRecord.HasHeirsAsync(Disk, Fsid, None));
         Assert.That(_site.Said, Has.Some.Contain("diverged from a clone"));
         Assert.That(await ListProblemsAsync(_site.Volume), Is.Empty);
+
+        // The search watches for a heartbeat, so it shares the mover's clock.
+        async Task<bool> IsReportedAsync()
+        {
+            var search = Divergence.ListProblemsAsync(Disk, Fsid, await FindEpochAsync(_site.Volume), time, None);
+            await time.StepUntilAsync(() => search.IsCompleted, cancellationToken);
+            return await search is not [];
+        }
     }
 
     // The same inode number, version and length.
@@ -225,9 +233,11 @@ internal sealed class CloneTests
     private Task<VolumeEpoch> FindEpochAsync(SimulatedVolume volume) =>
         VolumeEpoch.FindAsync(volume, _site.Contents.Store, None);
 
-    private async Task<IReadOnlyList<string>> ListProblemsAsync(SimulatedVolume volume) =>
-        await Divergence.ListProblemsAsync(
-            Disk, Fsid, await FindEpochAsync(volume), new ScaledTime(0.002) { Calendar = _site.Time }, None);
+    private async Task<IReadOnlyList<string>> ListProblemsAsync(SimulatedVolume volume)
+    {
+        var time = new SteppedTime { Calendar = _site.Time };
+        return await time.RunAsync(Divergence.ListProblemsAsync(Disk, Fsid, await FindEpochAsync(volume), time, None));
+    }
 
     private async Task<List<InodeRecord>> ReadAsync(ulong number) =>
         await CatalogueReader.ReadAsync(Disk, await CatalogueReader.ListAsync(Disk, number, None), None).ToListAsync();

@@ -110,22 +110,24 @@ internal sealed class LargeCopyTests
         {
             BeforeWrite = (_, bytes) => bytes == Data.Length ? open.Task : Task.CompletedTask,
         };
-        using var mover = new Mover(
-            _site.Volume, store, _site.MoverSettings, _site.Report, new ScaledTime(0.001) { Calendar = _site.Time });
+        var time = new SteppedTime { Calendar = _site.Time };
+        using var mover = new Mover(_site.Volume, store, _site.MoverSettings, _site.Report, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(end);
         var running = mover.RunAsync(stop.Token);
         for (ulong ino = 14; ino < 17; ino++)
         {
             _site.Write(ino);
-            while (await _site.Volume.FindTagAsync(ino, end) is null && !running.IsCompleted)
-                await Task.Delay(5, end);
+            await time.StepUntilAsync(
+                async () => await _site.Volume.FindTagAsync(ino, end) is not null || running.IsCompleted, end);
         }
 
         long? claimed = mover.ArchivedUntil?.ToUnixTimeSeconds();
         if (!isStopped)
+        {
             open.SetResult();
-        while (!isStopped && !await IsPassedAsync())
-            await Task.Delay(5, end);
+            await time.StepUntilAsync(IsPassedAsync, end);
+        }
+
         await stop.CancelAsync();
         await running;
         Assert.That((await IsPassedAsync(), claimed), Is.EqualTo((!isStopped, until)));
@@ -142,8 +144,9 @@ internal sealed class LargeCopyTests
     public async Task LargeFile_ThatTheStoreRefuses_FailsAndIsCopiedLater(CancellationToken end)
     {
         Disk.Accepts = key => !ArchiveKeys.IsOfContents(key);
-        using var mover = _site.MakeMover(new ScaledTime(0) { Calendar = _site.Time });
-        await mover.RunOnceAsync(end);
+        var time = new SteppedTime { Calendar = _site.Time };
+        using var mover = _site.MakeMover(time);
+        await time.RunAsync(mover.RunOnceAsync(end));
         Assert.That(mover.FailedCount, Is.EqualTo(1));
         Disk.Accepts = _ => true;
         _ = await _site.RunOnceAsync();

@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
@@ -15,6 +14,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Moving;
@@ -97,13 +97,10 @@ internal sealed class MoverTests
             goBack();
             archive.Volume.Write(11, "new", [3]);
         };
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = MakeMover(archive);
-        var running = mover.RunAsync(ending.Token);
-        while (!running.IsCompleted && !(await ReadAsync(archive, Fsid + 1)).Any(record => record.Ino == 11))
-            await Task.Delay(10, cancellationToken);
-        await ending.CancelAsync();
-        await running;
+        await RunUntilAsync(
+            archive,
+            async () => (await ReadAsync(archive, Fsid + 1)).Any(record => record.Ino == 11),
+            cancellationToken);
         Assert.That(await ListAsync(archive, Fsid + 1), Is.EqualTo(["old 01", "new 03"]));
     }
 
@@ -111,7 +108,7 @@ internal sealed class MoverTests
     public async Task Mover_ThatDiesWithItsNodeAtEachCall_TellsCrashesFromSnapshots([Values] bool isSetBack)
     {
         bool hasDied = true;
-        for (int calls = 0; hasDied; calls++)
+        for (int calls = 0; hasDied; calls += TestSize.Of(5, 1))
         {
             var archive = await BeginAsync();
             var goBack = archive.Volume.TakeSnapshot();
@@ -155,7 +152,7 @@ internal sealed class MoverTests
     public async Task Store_RolledBack_IsRepairedThoughTheMoverDiesAtEachCall()
     {
         bool hasDied = true;
-        for (int calls = 0; hasDied; calls++)
+        for (int calls = 0; hasDied; calls += TestSize.Of(5, 1))
         {
             var archive = await BeginAsync();
             var restore = archive.Store.TakeBackup();
@@ -182,27 +179,27 @@ internal sealed class MoverTests
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Store_RolledBackUnderARunningMover_IsRepaired(CancellationToken cancellationToken)
     {
         var archive = await BeginAsync();
         var restore = archive.Store.TakeBackup();
-        await RunAsync(
-            archive,
-            async () =>
-            {
-                archive.Volume.Write(11, "new", [2]);
-                while (await archive.Volume.FindTagAsync(11, cancellationToken) is null)
-                    await Task.Delay(10, cancellationToken);
-                var tagged = (await archive.Volume.FindInodeAsync(11, cancellationToken))!;
-                while ((await archive.Volume.FindMarkAsync(cancellationToken)).Seq < tagged.MetaSeq
-                    || !(await MoverGroup.ReadAllAsync(archive.Store, Fsid, None)).Positions.IsDone(11, tagged.MetaSeq))
-                    await Task.Delay(10, cancellationToken);
-                restore();
-                await WaitForCopyAsync(archive, 11, cancellationToken);
-            },
-            cancellationToken);
+        await RunAsync(archive, RollBackAsync, cancellationToken);
         Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "new 02"]));
+
+        async Task RollBackAsync(SteppedTime time)
+        {
+            archive.Volume.Write(11, "new", [2]);
+            await time.StepUntilAsync(
+                async () => await archive.Volume.FindTagAsync(11, None) is not null, cancellationToken);
+            ulong seq = (await archive.Volume.FindInodeAsync(11, None))!.MetaSeq;
+            await time.StepUntilAsync(
+                async () => (await archive.Volume.FindMarkAsync(None)).Seq >= seq
+                    && (await MoverGroup.ReadAllAsync(archive.Store, Fsid, None)).Positions.IsDone(11, seq),
+                cancellationToken);
+            restore();
+            await time.StepUntilAsync(() => HasCopyAsync(archive, 11), cancellationToken);
+        }
     }
 
     [Test]
@@ -240,18 +237,18 @@ internal sealed class MoverTests
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task File_ThatNeverStopsChanging_GetsACopyThatReleasesNothing(
         [Values] bool isOnce, CancellationToken cancellationToken)
     {
         var archive = await BeginAsync();
-        archive.Archive = archive.Archive with { ConfiguredMaxDelay = TimeSpan.FromMilliseconds(50) };
+        archive.Archive = archive.Archive with { ConfiguredMaxDelay = TimeSpan.FromSeconds(1) };
         archive.Volume.Write(11, "log", [2]);
         archive.Volume.Busy = 11;
         if (isOnce)
             await RunOnceAsync(archive);
         else
-            await RunAsync(archive, () => WaitForCopyAsync(archive, 11, cancellationToken), cancellationToken);
+            await RunUntilAsync(archive, AgeAndFindCopyAsync, cancellationToken);
         Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "log 02"]));
         Assert.That(await archive.Volume.FindTagAsync(11, None), Is.Null);
 
@@ -259,6 +256,12 @@ internal sealed class MoverTests
         archive.Volume.Overwrite(11, [3]);
         await RunOnceAsync(archive);
         Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "log 03"]));
+
+        Task<bool> AgeAndFindCopyAsync()
+        {
+            archive.Time.Advance(TimeSpan.FromSeconds(1));
+            return HasCopyAsync(archive, 11);
+        }
     }
 
     [Test]
@@ -299,7 +302,7 @@ internal sealed class MoverTests
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Recall_OnAFullVolume_ReleasesEarlierRecallsWithoutAnyTimer(CancellationToken cancellationToken)
     {
         var archive = await BeginAsync();
@@ -315,7 +318,7 @@ internal sealed class MoverTests
             archive.Volume.Waiting.Add(new WaitingProgram(ino, 0, "cat", (long)ino));
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = MakeMover(archive, new FakeTimeProvider(DateTimeOffset.UtcNow));
+        using var mover = MakeMover(archive, archive.Time);
         var running = mover.RunAsync(ending.Token);
         while (archive.Volume.Read(12) is null && !running.IsCompleted)
             await Task.Delay(10, cancellationToken);
@@ -326,7 +329,7 @@ internal sealed class MoverTests
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Recall_WhenItsOwnPartFillsTheVolume_ReleasesThatPart(CancellationToken cancellationToken)
     {
         var archive = new SimulatedArchive { Volume = { CommitsByItself = true } };
@@ -341,7 +344,7 @@ internal sealed class MoverTests
         archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "cat", 0));
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = MakeMover(archive, new FakeTimeProvider(DateTimeOffset.UtcNow));
+        using var mover = MakeMover(archive, archive.Time);
         var running = mover.RunAsync(ending.Token);
         while (!archive.Volume.Explained.Contains((10UL, "")) && !running.IsCompleted)
             await Task.Delay(10, cancellationToken);
@@ -353,39 +356,27 @@ internal sealed class MoverTests
     [TestCase(true, 1UL)]
     [TestCase(true, 3UL)]
     [TestCase(false, 3UL)]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Recall_ForAChangeThatCannotFit_FailsWithEnospc(
         bool isWrite, ulong totalBlocks, CancellationToken cancellationToken)
     {
         var archive = await BeginPartlyRecalledAsync(totalBlocks, cancellationToken);
         _ = await archive.Volume.SetPinsAsync([11], true, cancellationToken);
         archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "sh", 0) { IsWrite = isWrite, IsResize = !isWrite });
-        await RunAsync(archive, WaitAsync, cancellationToken);
+        await RunUntilAsync(archive, () => HasRecallEndedAsync(archive), cancellationToken);
         Assert.That(archive.Volume.LastErrno, Is.EqualTo(28));
         Assert.That(archive.Said, Has.One.Contain("does not fit on the volume"));
-
-        async Task WaitAsync()
-        {
-            while (archive.Volume.FailedWaits.Count == 0 && archive.Volume.Read(10) is null)
-                await Task.Delay(10, cancellationToken);
-        }
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Recall_ForAWriteOnAFullVolume_ReleasesOnlyOtherFiles(CancellationToken cancellationToken)
     {
         var archive = await BeginPartlyRecalledAsync(3, cancellationToken);
         archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "sh", 0) { IsWrite = true });
-        await RunAsync(archive, WaitAsync, cancellationToken);
+        await RunUntilAsync(archive, () => HasRecallEndedAsync(archive), cancellationToken);
         Assert.That(archive.Volume.FailedWaits, Is.Empty);
         Assert.That(archive.Volume.Read(11), Is.Null);
-
-        async Task WaitAsync()
-        {
-            while (archive.Volume.FailedWaits.Count == 0 && archive.Volume.Read(10) is null)
-                await Task.Delay(10, cancellationToken);
-        }
     }
 
     [Test]
@@ -414,7 +405,7 @@ internal sealed class MoverTests
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Recall_OfALostCopy_MakesTheStatusUnhealthy(CancellationToken cancellationToken)
     {
         var archive = new SimulatedArchive { Volume = { CommitsByItself = true } };
@@ -423,14 +414,12 @@ internal sealed class MoverTests
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
         archive.Store.Damage(archive.KeysIn("contents").Single());
         archive.Volume.Waiting.Add(new WaitingProgram(10, 0, "cat", 0));
-        await RunAsync(archive, WaitAsync, cancellationToken);
+        await RunUntilAsync(
+            archive,
+            async () => (await ScrubState.ReadAsync(archive.Store, Fsid, None)).HasLostFiles
+                && archive.Volume.FailedWaits.Count > 0,
+            cancellationToken);
         Assert.That(archive.Volume.FailedWaits, Does.Contain(10));
-
-        async Task WaitAsync()
-        {
-            while (!(await ScrubState.ReadAsync(archive.Store, SimulatedVolume.Fsid, cancellationToken)).HasLostFiles)
-                await Task.Delay(10, cancellationToken);
-        }
     }
 
     // File 10 has one of its two blocks online, and file 11 has both.
@@ -450,14 +439,20 @@ internal sealed class MoverTests
         return archive;
     }
 
-    private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)
+    private static Task RunUntilAsync(
+        SimulatedArchive archive, Func<Task<bool>> isReached, CancellationToken cancellationToken) =>
+        RunAsync(archive, time => time.StepUntilAsync(isReached, cancellationToken), cancellationToken);
+
+    private static async Task RunAsync(
+        SimulatedArchive archive, Func<SteppedTime, Task> during, CancellationToken cancellationToken)
     {
+        var time = new SteppedTime { Calendar = archive.Time };
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var mover = MakeMover(archive);
+        using var mover = MakeMover(archive, time);
         var running = mover.RunAsync(ending.Token);
         try
         {
-            await during();
+            await during(time);
         }
         finally
         {
@@ -466,11 +461,11 @@ internal sealed class MoverTests
         }
     }
 
-    private static async Task WaitForCopyAsync(SimulatedArchive archive, ulong ino, CancellationToken cancellationToken)
-    {
-        while (!(await ReadAsync(archive, Fsid)).Any(record => record.Ino == ino && record.Copy is not null))
-            await Task.Delay(10, cancellationToken);
-    }
+    private static async Task<bool> HasCopyAsync(SimulatedArchive archive, ulong ino) =>
+        (await ReadAsync(archive, Fsid)).Any(record => record.Ino == ino && record.Copy is not null);
+
+    private static Task<bool> HasRecallEndedAsync(SimulatedArchive archive) =>
+        Task.FromResult(archive.Volume.FailedWaits.Count > 0 || archive.Volume.Read(10) is not null);
 
     private static async Task<SimulatedArchive> BeginAsync()
     {
@@ -482,11 +477,12 @@ internal sealed class MoverTests
 
     private static async Task RunOnceAsync(SimulatedArchive archive)
     {
-        using var mover = MakeMover(archive);
-        await mover.RunOnceAsync(None);
+        var time = new SteppedTime { Calendar = archive.Time };
+        using var mover = MakeMover(archive, time);
+        await time.RunAsync(mover.RunOnceAsync(None));
     }
 
-    private static Mover MakeMover(SimulatedArchive archive, TimeProvider? time = null)
+    private static Mover MakeMover(SimulatedArchive archive, TimeProvider time)
     {
         var settings = new ArchiverSettings
         {
@@ -498,7 +494,7 @@ internal sealed class MoverTests
             Recall = new RecallSettings(1, 1, [], []),
             Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
         };
-        return new Mover(archive.Volume, archive.Store, settings, archive.Report, time ?? new ScaledTime(0.001));
+        return new Mover(archive.Volume, archive.Store, settings, archive.Report, time);
     }
 
     // The records that hold.

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Threading;
+using System.Threading.Channels;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
@@ -46,29 +47,40 @@ internal sealed class OverlapTests
     }
 
     [Test]
-    [CancelAfter(60_000)]
+    [CancelAfter(300_000)]
     public async Task Upload_WhileAnotherCopyIsReadBack_BeginsWithinTheLimit(CancellationToken end)
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
         site.Archive = site.Archive with { ParallelCount = 1, ReadsBack = true };
-        ulong[] inos = [20, 21, 22];
+        ulong[] inos = [.. Enumerable.Range(20, 20).Select(ino => (ulong)ino)];
         Array.ForEach(inos, site.Write);
-        var readBack = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var readBacks = Channel.CreateUnbounded<TaskCompletionSource>();
         using var store = new GatedStore(site.Disks['a']);
-        store.BeforeRead = (key, _) => ArchiveKeys.IsOfContents(key) ? readBack.Task : Task.CompletedTask;
+        store.BeforeRead = (key, _) => ArchiveKeys.IsOfContents(key) ? HoldAsync() : Task.CompletedTask;
         using var mover = new Mover(site.Volume, store, site.MoverSettings, site.Report, site.Time);
 
+        // Each read-back is held until the next has begun. A third would have many chances to show.
         var running = mover.RunOnceAsync(end);
-        while (CountReadBacks() < 2)
-            await Task.Delay(5, end);
-        await Task.Delay(100, end);
-        Assert.That(CountReadBacks(), Is.EqualTo(2));
-        Assert.That(await site.Volume.FindTagAsync(inos[0], end), Is.Null);
-        readBack.SetResult();
+        var held = await readBacks.Reader.ReadAsync(end);
+        foreach (ulong ino in inos[..^1])
+        {
+            var next = await readBacks.Reader.ReadAsync(end);
+            Assert.That(await site.Volume.FindTagAsync(ino, end), Is.Null);
+            Assert.That(readBacks.Reader.Count, Is.Zero);
+            held.SetResult();
+            held = next;
+        }
+
+        held.SetResult();
         await running;
         Assert.That(await site.ListIntactAsync('a'), Is.SupersetOf(inos));
 
-        int CountReadBacks() => store.Reads.Count(read => ArchiveKeys.IsOfContents(read.Key));
+        Task HoldAsync()
+        {
+            var readBack = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _ = readBacks.Writer.TryWrite(readBack);
+            return readBack.Task;
+        }
     }
 
     [Test]

@@ -16,7 +16,7 @@ using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Sharing;
 
-[CancelAfter(120_000)]
+[CancelAfter(300_000)]
 internal sealed class SharedCopiesTests
 {
     private const ulong Fsid = SimulatedVolume.Fsid;
@@ -33,6 +33,7 @@ internal sealed class SharedCopiesTests
         var (disk, owner) = (site.Disks['a'], ShardAssignment.MoverOf(0, Names));
         var writes = new ConcurrentQueue<(string Mover, string Key)>();
         var helped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var time = new SteppedTime { Calendar = site.Time };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(end);
 
         // Each knows the other from its start.
@@ -41,8 +42,8 @@ internal sealed class SharedCopiesTests
         Array.ForEach(Inos, site.Write);
         ulong seq = (await site.Volume.FindInodeAsync(Inos[^1], end))!.MetaSeq;
         var running = Task.WhenAll(Names.Select(RunAsync));
-        while (!(await MoverGroup.ReadAllAsync(disk, Fsid, end)).Positions.IsDone(Inos[^1], seq))
-            await Task.Delay(5, end);
+        await time.StepUntilAsync(
+            async () => (await MoverGroup.ReadAllAsync(disk, Fsid, end)).Positions.IsDone(Inos[^1], seq), end);
         await stop.CancelAsync();
         await running;
 
@@ -66,7 +67,6 @@ internal sealed class SharedCopiesTests
                     await helped.Task;
                 writes.Enqueue((name, key));
             };
-            var time = new ScaledTime(0.001) { Calendar = site.Time };
             using var mover = new Mover(site.Volume, store, site.MoverSettings with { Name = name }, site.Report, time);
             await mover.RunAsync(stop.Token);
         }
@@ -76,10 +76,10 @@ internal sealed class SharedCopiesTests
     public async Task Owner_WhoseHelperHangs_StopsWaiting(CancellationToken end)
     {
         var archive = new SimulatedArchive();
-        var (time, start) = (archive.Time, archive.Time.GetUtcNow());
+        var time = new SteppedTime();
         SharedPass? helper = null;
         var claimed = new TaskCompletionSource();
-        var sharing = ShareTwoAsync(archive, async (_, _, _) =>
+        var sharing = ShareTwoAsync(archive, time, async (_, _, _) =>
         {
             Assert.That(helper, Is.Null);
             helper = (await SharedPass.ListAsync(archive.Store, Fsid, "copy", time, end))[0];
@@ -87,23 +87,17 @@ internal sealed class SharedCopiesTests
             claimed.SetResult();
         });
         await claimed.Task.WaitAsync(end);
-        for (; !sharing.IsCompleted; await Task.Delay(1, end))
-        {
-            await helper!.WriteAsync(1, "", isHeld: true, isDone: false, end);
 
-            // In small steps, so that the claim does not expire while the owner is preempted.
-            time.Advance(TimeSpan.FromMilliseconds(50));
-        }
-
-        await sharing;
-        Assert.That(time.GetUtcNow() - start, Is.AtLeast(TimeSpan.FromMinutes(1)));
+        // The helper renews its claim whenever the owner pauses.
+        await time.RunAsync(sharing, _ => helper!.WriteAsync(1, "", isHeld: true, isDone: false, end));
+        Assert.That(time.GetUtcNow() - time.Start, Is.AtLeast(TimeSpan.FromMinutes(1)));
     }
 
     [Test]
     public async Task Slice_WhileThePreviousOneIsRecorded_BeginsOnce(CancellationToken end)
     {
         var (begun, second) = (new ConcurrentQueue<ulong>(), new TaskCompletionSource());
-        await ShareTwoAsync(new SimulatedArchive(), (changes, uploaded, _) =>
+        await ShareTwoAsync(new SimulatedArchive(), new SteppedTime(), (changes, uploaded, _) =>
         {
             begun.Enqueue(changes[0].Ino);
             if (begun.Count == 2)
@@ -118,13 +112,15 @@ internal sealed class SharedCopiesTests
     public async Task Owner_ThatMayNotDelete_OffersNothing()
     {
         var archive = new SimulatedArchive { Store = { DeniesDeleting = true } };
-        await ShareTwoAsync(archive, (_, _, _) => Task.CompletedTask);
+        await ShareTwoAsync(archive, archive.Time, (_, _, _) => Task.CompletedTask);
         Assert.That(archive.Store.Objects, Is.Empty);
     }
 
     private static Task ShareTwoAsync(
-        SimulatedArchive archive, Func<IReadOnlyList<ChangedInode>, Action, CancellationToken, Task> work) =>
-        new SharedCopies(archive.Store, Fsid, "one", archive.Time)
+        SimulatedArchive archive,
+        TimeProvider time,
+        Func<IReadOnlyList<ChangedInode>, Action, CancellationToken, Task> work) =>
+        new SharedCopies(archive.Store, Fsid, "one", time)
         {
             Helpers = () => ["two"],
             Archive = work,

@@ -112,8 +112,9 @@ internal sealed class SimulatedSite
     /// <summary>The same on a clone of the volume.</summary>
     public async Task<bool> RunOnceOnAsync(SimulatedVolume clone)
     {
-        using var mover = MakeMover(new ScaledTime(0) { Calendar = Time }, clone);
-        await mover.RunOnceAsync(None);
+        var time = new SteppedTime { Calendar = Time };
+        using var mover = MakeMover(time, clone);
+        await time.RunAsync(mover.RunOnceAsync(None));
         return !mover.Copies.IsIncomplete;
     }
 

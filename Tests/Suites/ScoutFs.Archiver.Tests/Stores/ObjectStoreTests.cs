@@ -3,7 +3,6 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using Amazon.S3;
 using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
 
@@ -11,26 +10,26 @@ namespace ScoutFs.Archiver.Tests.Stores;
 
 /// <summary>What the archiver relies on holds for each kind of store.</summary>
 [TestFixture("directory")]
-[TestFixture("s3")]
-internal sealed class ObjectStoreTests(string kind)
+internal class ObjectStoreTests(string kind)
 {
     private const string Bucket = "archive";
 
-    private S3Server? _server;
     private string _directory = "";
     private IObjectStore _store = new Simulated.SimulatedStore();
+
+    protected S3Server? Server { get; private set; }
 
     [OneTimeSetUp]
     public async Task StartAsync()
     {
         if (kind == "s3")
-            _server = await S3Server.StartAsync(Bucket);
+            Server = await S3Server.StartAsync(Bucket);
     }
 
     [OneTimeTearDown]
     public void Stop()
     {
-        _server?.Dispose();
+        Server?.Dispose();
         _store.Dispose();
     }
 
@@ -39,7 +38,7 @@ internal sealed class ObjectStoreTests(string kind)
     {
         _directory = Directory.CreateTempSubdirectory("scoutfs-store-").FullName;
         _store.Dispose();
-        _store = _server?.OpenStore(Bucket, $"{TestContext.CurrentContext.Test.ID}/") as IObjectStore
+        _store = Server?.OpenStore(Bucket, $"{TestContext.CurrentContext.Test.ID}/") as IObjectStore
             ?? new DirectoryStore(_directory);
     }
 
@@ -125,28 +124,6 @@ internal sealed class ObjectStoreTests(string kind)
         Assert.That(await _store.ReadTextAsync("key", CancellationToken.None), Is.EqualTo("old"));
         Assert.That(await _store.FindLengthAsync("other", CancellationToken.None), Is.EqualTo(length));
         Assert.That(Directory.GetFiles(_directory), kind == "s3" ? Is.Empty : Has.Length.EqualTo(2));
-    }
-
-    [Test]
-    public async Task Cleaning_InAVersionedBucket_FreesWhatTheArchiverDeletedOrRewrote()
-    {
-        const string Versioned = "versioned";
-        const string Data = "volumes/0000000000000abc/contents/0/a.1";
-        const string Beat = "volumes/0000000000000abc/movers/one.json";
-        if (_server is null)
-            return;
-        using var client = _server.OpenClient();
-        _ = await client.PutBucketAsync(Versioned);
-        _ = await client.PutBucketVersioningAsync(
-            new() { BucketName = Versioned, VersioningConfig = new() { Status = VersionStatus.Enabled } });
-        using var store = _server.OpenStore(Versioned, "");
-        foreach (string key in new[] { Data, Data, Data + "0", Data + "0", Beat, Beat, Beat })
-            await store.WriteTextAsync(key, "text", CancellationToken.None);
-        await store.DeleteAsync(Data, CancellationToken.None);
-        await store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);
-        Assert.That(
-            (await client.ListVersionsAsync(Versioned)).Versions.Select(version => version.Key),
-            Is.EquivalentTo([Data + "0", Data + "0", Beat]));
     }
 
     private static byte[] Bytes(int length)

@@ -1,0 +1,34 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Amazon.S3;
+using NUnit.Framework;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Tests.Stores;
+
+/// <summary>The tests of every store, and those of S3 alone, on a real S3 server.</summary>
+[TestFixture]
+internal sealed class S3ObjectStoreTests() : ObjectStoreTests("s3")
+{
+    [Test]
+    public async Task Cleaning_InAVersionedBucket_FreesWhatTheArchiverDeletedOrRewrote()
+    {
+        const string Versioned = "versioned";
+        const string Data = "volumes/0000000000000abc/contents/0/a.1";
+        const string Beat = "volumes/0000000000000abc/movers/one.json";
+        using var client = Server!.OpenClient();
+        _ = await client.PutBucketAsync(Versioned);
+        _ = await client.PutBucketVersioningAsync(
+            new() { BucketName = Versioned, VersioningConfig = new() { Status = VersionStatus.Enabled } });
+        using var store = Server.OpenStore(Versioned, "");
+        foreach (string key in new[] { Data, Data, Data + "0", Data + "0", Beat, Beat, Beat })
+            await store.WriteTextAsync(key, "text", CancellationToken.None);
+        await store.DeleteAsync(Data, CancellationToken.None);
+        await store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);
+        Assert.That(
+            (await client.ListVersionsAsync(Versioned)).Versions.Select(version => version.Key),
+            Is.EquivalentTo([Data + "0", Data + "0", Beat]));
+    }
+}
