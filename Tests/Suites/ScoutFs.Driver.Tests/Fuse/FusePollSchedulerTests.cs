@@ -7,6 +7,7 @@ using NUnit.Framework;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.Fuse.Transport;
 using ScoutFs.Platform.Linux;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 
@@ -42,7 +43,7 @@ internal sealed class FusePollSchedulerTests
     public void Requests_OfManyCallers_AreAllServed()
     {
         const int callers = 6;
-        const int each = 3000;
+        int each = TestSize.Of(500, 3000);
         using var crew = new Crew(threads: 4, canSpin: true);
         int served = 0;
         var threads = new List<Thread>();

@@ -8,6 +8,7 @@ using NUnit.Framework;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Platform.Text;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Synthetic;
 using ScoutFs.Volume.Primitives;
 
@@ -65,6 +66,7 @@ internal sealed class CaseFoldIndexTests : MountedFixture
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public async Task GetAsync_CanceledInALongRead_ResumesAndReadsOnce()
     {
         const int names = 1_200_000;

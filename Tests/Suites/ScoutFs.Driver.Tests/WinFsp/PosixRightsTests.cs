@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Driver.Tests.WinFsp;
@@ -13,6 +14,8 @@ internal sealed class PosixRightsTests
     private const AccessRights Write = AccessRights.WriteData | AccessRights.AppendData;
     private const AccessRights Modify = AccessRights.ReadData | Write | AccessRights.Execute;
     private const byte DefaultFlags = AclEntry.InheritsAll;
+
+    private static readonly int Trials = TestSize.Of(4000, 20_000);
 
     private static readonly IdMap Ids = new([new IdMapEntry("S-1-5-21-7-7-7-5", 20, IsGroup: true)], "S-1-5-21-1-2-3");
 
@@ -36,7 +39,7 @@ internal sealed class PosixRightsTests
     {
         var random = new Random(1);
         int given = 0;
-        for (int i = 0; i < 20000; i++)
+        for (int i = 0; i < Trials; i++)
         {
             var entries = MakeEntries(random);
             string owner = Pick(random, Users, Groups);
@@ -49,7 +52,7 @@ internal sealed class PosixRightsTests
             given += Check(acl, rights.Uid, rights.Gid, person, entries, $"{i}: {owner} {group} {person}");
         }
 
-        Assert.That(given, Is.GreaterThan(5000), "something is given at all");
+        Assert.That(given, Is.GreaterThan(Trials / 4), "something is given at all");
     }
 
     [Test]
@@ -57,7 +60,7 @@ internal sealed class PosixRightsTests
     {
         var random = new Random(2);
         int given = 0;
-        for (int i = 0; i < 20000; i++)
+        for (int i = 0; i < Trials; i++)
         {
             var entries = MakeEntries(random);
             string owner = Pick(random, Users, Groups);
@@ -82,7 +85,7 @@ internal sealed class PosixRightsTests
             }
         }
 
-        Assert.That(given, Is.GreaterThan(1000), "something is given at all");
+        Assert.That(given, Is.GreaterThan(Trials / 20), "something is given at all");
     }
 
     [Test]

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.Fuse.Dentries;
@@ -19,9 +20,10 @@ public sealed class DirectoryGateTests
         [Values(ModelTraits.None, ModelTraits.FindsOnlyPositive, ModelTraits.HasNoStacks)] ModelTraits traits,
         [Values(0, 2000)] int quietMs)
     {
-        var runs = Enumerable.Range(1, Seeds).Select(seed => Run(seed, traits, quietMs)).ToArray();
+        int seeds = TestSize.Of(20, Seeds);
+        var runs = Enumerable.Range(1, seeds).Select(seed => Run(seed, traits, quietMs)).ToArray();
         Assert.That(runs.SelectMany(run => run.Stale), Is.Empty);
-        Assert.That(runs.Sum(run => run.HitCount), Is.GreaterThan(Seeds * 10));
+        Assert.That(runs.Sum(run => run.HitCount), Is.GreaterThan(seeds * 10));
         if (traits == ModelTraits.None)
             Assert.That(runs.Max(run => run.Longest), Is.LessThan(TimeSpan.FromSeconds(ModelNode.ValidSec)));
     }
