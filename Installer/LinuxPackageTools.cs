@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 
 namespace ScoutFs.Installer;
 
@@ -14,12 +15,17 @@ internal sealed class LinuxPackageTools : IPackageTools
         + "`Nullable` CHAR(4) NOT NULL, `MinValue` LONG, `MaxValue` LONG, `KeyTable` CHAR(255), `KeyColumn` SHORT, "
         + "`Category` CHAR(32), `Set` CHAR(255), `Description` CHAR(255) PRIMARY KEY `Table`, `Column`)";
 
+    // Tables.sql creates these. Newer versions of wixl create them too, empty and with other column types: ActionText
+    // since 0.102, and Environment since 0.104.
+    private static readonly string[] OwnTables = ["ActionText", "Environment"];
+
     /// <inheritdoc/>
     public void Compile(string folder, IReadOnlyList<string> sources, string version, string package)
     {
         string[] options = ["--arch", "x64", "--define", $"Version={version}", "--output", package];
         Tool.Run(folder, Remedy, "wixl", [.. options, .. sources]);
-        Execute(package, [CreateValidation]);
+        string[] tables = Tool.Read(folder, "msiinfo", ["tables", package], Remedy).Split('\n');
+        Execute(package, [CreateValidation, .. OwnTables.Intersect(tables).Select(table => $"DROP TABLE `{table}`")]);
     }
 
     /// <inheritdoc/>

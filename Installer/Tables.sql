@@ -55,6 +55,10 @@ INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
 -- Every name needs a short (8.3) form, which wixl does not generate. The builder adds those of files.
 UPDATE `Directory` SET `DefaultDir` = 'WINDOWSP|WindowsPowerShell' WHERE `Directory` = 'POWERSHELLDIR';
 
+-- Older versions of wixl mark the actions that set a property (51) to run as SYSTEM (0x800), which applies only to
+-- actions in the script.
+UPDATE `CustomAction` SET `Type` = 51 WHERE `Type` = 2099;
+
 -- Rollback actions: a program (18) run as SYSTEM (0x800) in the script (0x400) for rollback (0x100), whose failure is
 -- ignored (0x40).
 UPDATE `CustomAction` SET `Type` = 3410 WHERE `Action` = 'AddFirewallRulesUndo';

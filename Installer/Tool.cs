@@ -23,8 +23,9 @@ internal static class Tool
     /// <param name="folder">The working directory.</param>
     /// <param name="program">The tool's name or path.</param>
     /// <param name="arguments">The arguments.</param>
+    /// <param name="remedy">How to get the tool, shown if it is missing.</param>
     /// <exception cref="PackageException">The tool is missing or failed.</exception>
-    public static string Read(string folder, string program, IEnumerable<string> arguments)
+    public static string Read(string folder, string program, IEnumerable<string> arguments, string remedy = "")
     {
         string output = "";
         var start = new ProcessStartInfo(program, arguments)
@@ -33,7 +34,7 @@ internal static class Tool
             RedirectStandardOutput = true,
         };
         start.Environment["PATH"] = folder + Path.PathSeparator + start.Environment["PATH"];
-        Run(start, "", process => output = process.StandardOutput.ReadToEnd());
+        Run(start, remedy, process => output = process.StandardOutput.ReadToEnd());
         return output;
     }
 
