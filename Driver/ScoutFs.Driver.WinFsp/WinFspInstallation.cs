@@ -33,15 +33,19 @@ public static class WinFspInstallation
     /// <returns>Null, or an error message that says what is missing or unsuitable and what to do.</returns>
     public static string? FindFault(ILogger log)
     {
-        return FindFault(FindFolder(), AssemblyLoadContext.Default, static () => FileSystemHost.Version(), log);
+        return FindFault(
+            FindFolder(), AssemblyLoadContext.Default, NativeLibrary.Load, static () => FileSystemHost.Version(), log);
     }
 
     /// <summary>Loads and checks the WinFsp installation in a directory.</summary>
     /// <param name="root">The installation directory; null if it is not installed.</param>
     /// <param name="context">Loads the assembly on demand.</param>
+    /// <param name="loadLibrary">Loads the native library, given its full path.</param>
     /// <param name="readVersion">Reads the version from the assembly.</param>
     /// <param name="log">Receives the error.</param>
-    internal static string? FindFault(string? root, AssemblyLoadContext context, Func<Version> readVersion, ILogger log)
+    internal static string? FindFault(
+        string? root, AssemblyLoadContext context, Func<string, nint> loadLibrary, Func<Version> readVersion,
+        ILogger log)
     {
         if (root is null)
             return Missing(log, "It is not installed.");
@@ -53,8 +57,7 @@ public static class WinFspInstallation
         {
             if (System.Reflection.AssemblyName.GetAssemblyName(file).Name != AssemblyName)
                 throw new BadImageFormatException($"{file} is not the WinFsp assembly.");
-            if (OperatingSystem.IsWindows())
-                _ = NativeLibrary.Load(library);
+            _ = loadLibrary(library);
             context.Resolving += (loader, name) => Resolve(loader, name, file);
             var release = new WinFspRelease(readVersion(), ReadBuild(library));
             if (!release.IsSupported)

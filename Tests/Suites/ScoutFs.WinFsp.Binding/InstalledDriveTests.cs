@@ -48,7 +48,8 @@ internal sealed class InstalledDriveTests : MountedFixture
         string folder = Path.Combine(AppContext.BaseDirectory, "installed");
         Assert.That(
             WinFspInstallation.FindFault(
-                folder, AssemblyLoadContext.Default, static () => new Version(2, 2), NullLogger.Instance),
+                folder, AssemblyLoadContext.Default, static _ => 0, static () => new Version(2, 2),
+                NullLogger.Instance),
             Is.Null);
     }
 

@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Microsoft.Extensions.Logging;
 using NUnit.Framework;
@@ -24,7 +25,8 @@ public sealed class WinFspInstallationTests
         Assert.That(File.Exists(Path.Combine(AppContext.BaseDirectory, FileName)), Is.False, "it is not shipped");
         var log = new EventLog();
         Assert.That(
-            WinFspInstallation.FindFault(Installed, AssemblyLoadContext.Default, static () => new Version(2, 2), log),
+            WinFspInstallation.FindFault(
+                Installed, AssemblyLoadContext.Default, LoadNothing, static () => new Version(2, 2), log),
             Is.Null);
         Assert.That(log.Events, Is.Empty);
 
@@ -51,6 +53,17 @@ public sealed class WinFspInstallationTests
     }
 
     [Test]
+    public void WinFsp_WithoutItsNativeLibrary_IsEvent1002()
+    {
+        var log = new EventLog();
+        var context = new AssemblyLoadContext("unused", isCollectible: true);
+        Assert.That(
+            WinFspInstallation.FindFault(Installed, context, NativeLibrary.Load, static () => new Version(2, 2), log),
+            Does.Contain(Path.Combine(Installed, "bin", "winfsp-")));
+        Assert.That(log.Events.Single(), Is.EqualTo(1002));
+    }
+
+    [Test]
     public void WinFsp_ThatIsUnsuitable_IsEvent1003()
     {
         Assert.That(EventOf(Installed, new Version(2, 0)), Is.EqualTo(1003));
@@ -68,10 +81,15 @@ public sealed class WinFspInstallationTests
     {
         var log = new EventLog();
         var context = new AssemblyLoadContext("unused", isCollectible: true);
-        Assert.That(WinFspInstallation.FindFault(Installed, context, static () => new Version(2, 1), log), Is.Null);
+        Assert.That(
+            WinFspInstallation.FindFault(Installed, context, LoadNothing, static () => new Version(2, 1), log),
+            Is.Null);
         Assert.That(log.Events.Single(), Is.EqualTo(1010));
         Assert.That(WinFspInstallation.Release, Is.EqualTo(new WinFspRelease(new Version(2, 1))));
     }
+
+    // Building the native library takes a C compiler. The labs under Wine load it.
+    private static nint LoadNothing(string library) => 0;
 
     private static bool IsCompiled(MethodInfo method) => !method.IsAbstract && !method.ContainsGenericParameters
         && method.GetMethodBody() is not null;
@@ -82,7 +100,7 @@ public sealed class WinFspInstallationTests
         var log = new EventLog();
         var context = new AssemblyLoadContext("unused", isCollectible: true);
         Assert.That(
-            WinFspInstallation.FindFault(root, context, () => version ?? new Version(2, 2), log),
+            WinFspInstallation.FindFault(root, context, LoadNothing, () => version ?? new Version(2, 2), log),
             Does.StartWith("WinFsp ").And.Contain("https://winfsp.dev"));
         return log.Events.Single();
     }

@@ -50,7 +50,7 @@ internal static unsafe class InstalledLibrary
     private static bool Connect()
     {
         string? folder = Path.GetDirectoryName(typeof(InstalledLibrary).Assembly.Location);
-        if (!OperatingSystem.IsWindows() || folder is null)
+        if (!OperatingSystem.IsWindows() || folder is null || !File.Exists(Path.Combine(folder, FileName)))
             return false;
 
         // A process sees the drive that it mounts, as on Windows. The DLL finds the mount point, which is taken by now.
