@@ -22,8 +22,8 @@ internal static class DiskId
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
 
     // The headers of STORAGE_DEVICE_ID_DESCRIPTOR and of each STORAGE_IDENTIFIER in it.
-    private const int PageHeaderBytes = 12;
-    private const int EntryHeaderBytes = 16;
+    private const int PageHeaderBytes = 12, CountAt = 8;
+    private const int EntryHeaderBytes = 16, TypeAt = 4, IdBytesAt = 8, NextAt = 10, AssociationAt = 12;
 
     /// <summary>Whether the text has the form of a unique ID rather than a path.</summary>
     /// <remarks>To open a file with such a name, include its directory: <c>.\naa.600</c>.</remarks>
@@ -43,12 +43,12 @@ internal static class DiskId
         var ids = new List<string>();
         if (page.Length < PageHeaderBytes)
             return ids;
-        uint count = BinaryPrimitives.ReadUInt32LittleEndian(page[8..]);
+        uint count = BinaryPrimitives.ReadUInt32LittleEndian(page[CountAt..]);
         var rest = page[PageHeaderBytes..];
         for (uint i = 0; i < count && rest.Length > EntryHeaderBytes; i++)
         {
-            int idBytes = BinaryPrimitives.ReadUInt16LittleEndian(rest[8..]);
-            int nextBytes = BinaryPrimitives.ReadUInt16LittleEndian(rest[10..]);
+            int idBytes = BinaryPrimitives.ReadUInt16LittleEndian(rest[IdBytesAt..]);
+            int nextBytes = BinaryPrimitives.ReadUInt16LittleEndian(rest[NextAt..]);
             if (idBytes > rest.Length - EntryHeaderBytes)
                 break;
             if (OfEntry(rest, rest.Slice(EntryHeaderBytes, idBytes)) is { } id)
@@ -74,10 +74,10 @@ internal static class DiskId
         const uint NaaType = 3;
         const uint NameType = 8;
         uint codeSet = BinaryPrimitives.ReadUInt32LittleEndian(header);
-        uint type = BinaryPrimitives.ReadUInt32LittleEndian(header[4..]);
+        uint type = BinaryPrimitives.ReadUInt32LittleEndian(header[TypeAt..]);
 
         // Port and target IDs are shared with other disks, and an all-zero ID is invalid.
-        uint association = BinaryPrimitives.ReadUInt32LittleEndian(header[12..]);
+        uint association = BinaryPrimitives.ReadUInt32LittleEndian(header[AssociationAt..]);
         if (association != 0 || !id.ContainsAnyExcept((byte)0))
             return null;
         if (codeSet == Binary && type is EuiType or NaaType)

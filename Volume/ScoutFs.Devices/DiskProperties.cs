@@ -24,6 +24,12 @@ internal sealed record DiskProperties
     // Large enough for the partition layout of any disk.
     private const int ReplyBytes = 64 << 10;
 
+    // STORAGE_DEVICE_NUMBER.
+    private const int NumberBytes = 12, NumberAt = 4, PartitionAt = 8;
+
+    // GET_DISK_ATTRIBUTES.
+    private const int AttributesBytes = 16, AttributesAt = 8, Offline = 1, ReadOnly = 2;
+
     /// <summary>The N in <c>\\.\PhysicalDriveN</c>; null for a volume or file, or if unknown.</summary>
     public int? Number { get; init; }
 
@@ -55,13 +61,15 @@ internal sealed record DiskProperties
     /// disk.</summary>
     public static DiskProperties ReadIdentity(IDiskIoctls disk)
     {
+        // STORAGE_DEVICE_DESCRIPTOR.
+        const int VendorAt = 12, ProductAt = 16, SerialAt = 24;
         byte[] buffer = new byte[ReplyBytes];
         int? number = NumberOf(Ask(disk, GetNumber, [], buffer, out _));
         if (number is null)
             return new DiskProperties();
         var description = Ask(disk, QueryProperty, PropertyQuery(Description), buffer, out _);
-        string model = $"{TextAt(description, 12)} {TextAt(description, 16)}".Trim();
-        string? serial = DiskId.OfSerial(TextAt(description, 24));
+        string model = $"{TextAt(description, VendorAt)} {TextAt(description, ProductAt)}".Trim();
+        string? serial = DiskId.OfSerial(TextAt(description, SerialAt));
         var ids = DiskId.OfPage(Ask(disk, QueryProperty, PropertyQuery(IdPage), buffer, out _));
         return new DiskProperties
         {
@@ -79,21 +87,25 @@ internal sealed record DiskProperties
             return props;
         byte[] buffer = new byte[ReplyBytes];
 
-        // DISK_GEOMETRY_EX: sector size at offset 20, disk size at offset 24.
+        // DISK_GEOMETRY_EX.
+        const int SectorBytesAt = 20, SizeAt = 24;
         var geometry = Ask(disk, GetGeometry, [], buffer, out _);
-        if (geometry.Length >= 32)
+        if (geometry.Length >= SizeAt + sizeof(long))
         {
             props = props with
             {
-                SectorBytes = BinaryPrimitives.ReadInt32LittleEndian(geometry[20..]),
-                SizeBytes = BinaryPrimitives.ReadInt64LittleEndian(geometry[24..]),
+                SectorBytes = BinaryPrimitives.ReadInt32LittleEndian(geometry[SectorBytesAt..]),
+                SizeBytes = BinaryPrimitives.ReadInt64LittleEndian(geometry[SizeAt..]),
             };
         }
 
-        // GET_DISK_ATTRIBUTES: attributes at 8, bit 0 offline, bit 1 read-only.
         var attributes = Ask(disk, GetAttributes, [], buffer, out int attributesFailure);
-        if (attributes.Length >= 16)
-            props = props with { IsOffline = (attributes[8] & 1) != 0, IsReadOnly = (attributes[8] & 2) != 0 };
+        if (attributes.Length >= AttributesBytes)
+        {
+            byte flags = attributes[AttributesAt];
+            props = props with { IsOffline = (flags & Offline) != 0, IsReadOnly = (flags & ReadOnly) != 0 };
+        }
+
         int? partitions = CountPartitions(Ask(disk, GetLayout, [], buffer, out int layoutFailure));
         return props with
         {
@@ -103,12 +115,12 @@ internal sealed record DiskProperties
     }
 
     /// <summary>Reads only <see cref="Number"/>.</summary>
-    public static int? ReadNumber(IDiskIoctls disk) => NumberOf(Ask(disk, GetNumber, [], new byte[12], out _));
+    public static int? ReadNumber(IDiskIoctls disk) => NumberOf(Ask(disk, GetNumber, [], new byte[NumberBytes], out _));
 
     /// <summary>Reads only <see cref="IsOffline"/>.</summary>
     public static bool? ReadIsOffline(IDiskIoctls disk) =>
-        Ask(disk, GetAttributes, [], new byte[16], out _) is { Length: 16 } attributes
-            ? (attributes[8] & 1) != 0
+        Ask(disk, GetAttributes, [], new byte[AttributesBytes], out _) is { Length: AttributesBytes } attributes
+            ? (attributes[AttributesAt] & Offline) != 0
             : null;
 
     /// <summary>True for the Win32 errors with which a driver rejects a request that it does not know.</summary>
@@ -139,9 +151,9 @@ internal sealed record DiskProperties
     private static int? NumberOf(ReadOnlySpan<byte> answer)
     {
         const int DiskType = 7;
-        return answer.Length >= 12 && BinaryPrimitives.ReadInt32LittleEndian(answer) == DiskType
-            && BinaryPrimitives.ReadInt32LittleEndian(answer[8..]) is 0 or -1
-            ? BinaryPrimitives.ReadInt32LittleEndian(answer[4..])
+        return answer.Length >= NumberBytes && BinaryPrimitives.ReadInt32LittleEndian(answer) == DiskType
+            && BinaryPrimitives.ReadInt32LittleEndian(answer[PartitionAt..]) is 0 or -1
+            ? BinaryPrimitives.ReadInt32LittleEndian(answer[NumberAt..])
             : null;
     }
 
@@ -164,13 +176,14 @@ internal sealed record DiskProperties
     {
         const int Mbr = 0;
         const int Gpt = 1;
+        const int CountAt = 4;
         const int EntriesAt = 48;
         const int EntryBytes = 144;
         const int MbrTypeAt = 32;
-        if (layout.Length < 8)
+        if (layout.Length < CountAt + sizeof(int))
             return null;
         int kind = BinaryPrimitives.ReadInt32LittleEndian(layout);
-        int count = BinaryPrimitives.ReadInt32LittleEndian(layout[4..]);
+        int count = BinaryPrimitives.ReadInt32LittleEndian(layout[CountAt..]);
         if (kind != Mbr)
             return kind == Gpt ? count : 0;
 

@@ -30,14 +30,14 @@ internal static class DiskVolumes
         return [.. names.Order(StringComparer.OrdinalIgnoreCase)];
     }
 
-    /// <summary>Parses VOLUME_DISK_EXTENTS: a count, then from offset 8, 24-byte entries that begin with the disk
-    /// number.</summary>
+    /// <summary>Parses VOLUME_DISK_EXTENTS: a count, then entries that begin with the disk number.</summary>
     private static bool IsOn(IDiskIoctls volume, int diskNumber)
     {
+        const int ExtentsAt = 8, ExtentBytes = 24;
         byte[] answer = new byte[ReplyBytes];
         if (volume.Ask(GetExtents, [], answer, out int replyBytes) != 0)
             return false;
-        for (int at = 8; at + 24 <= replyBytes; at += 24)
+        for (int at = ExtentsAt; at + ExtentBytes <= replyBytes; at += ExtentBytes)
         {
             if (BinaryPrimitives.ReadInt32LittleEndian(answer.AsSpan(at)) == diskNumber)
                 return true;

@@ -133,14 +133,17 @@ public sealed partial class RawBlockDevice
     [SupportedOSPlatform("windows")]
     private static long SectorBytesOnWindows(SafeFileHandle handle)
     {
-        // STORAGE_PROPERTY_QUERY { PropertyId = StorageAccessAlignmentProperty, QueryType = standard, 1 byte, padding }
-        ReadOnlySpan<byte> query = [6, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
+        const byte AlignmentProperty = 6;
 
-        // STORAGE_ACCESS_ALIGNMENT_DESCRIPTOR: version, size, cache line, its offset, logical at 16, physical at 20.
-        Span<byte> answer = stackalloc byte[28];
+        // STORAGE_ACCESS_ALIGNMENT_DESCRIPTOR.
+        const int AlignmentBytes = 28, LogicalSectorAt = 16;
+        Span<byte> answer = stackalloc byte[AlignmentBytes];
         bool isKnown = WindowsNative.TryControl(
-            handle, WindowsNative.StorageQueryProperty, query, answer, out int got);
-        return isKnown && got >= 20 ? BinaryPrimitives.ReadUInt32LittleEndian(answer[16..]) : 0;
+            handle, WindowsNative.StorageQueryProperty, DiskProperties.PropertyQuery(AlignmentProperty), answer,
+            out int got);
+        return isKnown && got >= LogicalSectorAt + sizeof(uint)
+            ? BinaryPrimitives.ReadUInt32LittleEndian(answer[LogicalSectorAt..])
+            : 0;
     }
 
     private static string LongPath(string path)

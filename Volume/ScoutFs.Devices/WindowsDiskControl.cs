@@ -15,8 +15,9 @@ internal static class WindowsDiskControl
     public static int Trim(IDiskIoctls disk, long offsetBytes, long byteCount)
     {
         const int HeaderBytes = 28;
+        const int ActionAt = 4, FlagsAt = 8, RangesOffsetAt = 20, RangesLengthAt = 24;
         const int RangeAt = 32;
-        const int RangeBytes = 16;
+        const int RangeBytes = 16, LengthAt = 8;
         const int TrimAction = 1;
         const uint NotAllocatedByFileSystem = 0x80000000;
 
@@ -24,12 +25,12 @@ internal static class WindowsDiskControl
         Span<byte> request = stackalloc byte[RangeAt + RangeBytes];
         request.Clear();
         BinaryPrimitives.WriteInt32LittleEndian(request, HeaderBytes);
-        BinaryPrimitives.WriteInt32LittleEndian(request[4..], TrimAction);
-        BinaryPrimitives.WriteUInt32LittleEndian(request[8..], NotAllocatedByFileSystem);
-        BinaryPrimitives.WriteInt32LittleEndian(request[20..], RangeAt);
-        BinaryPrimitives.WriteInt32LittleEndian(request[24..], RangeBytes);
+        BinaryPrimitives.WriteInt32LittleEndian(request[ActionAt..], TrimAction);
+        BinaryPrimitives.WriteUInt32LittleEndian(request[FlagsAt..], NotAllocatedByFileSystem);
+        BinaryPrimitives.WriteInt32LittleEndian(request[RangesOffsetAt..], RangeAt);
+        BinaryPrimitives.WriteInt32LittleEndian(request[RangesLengthAt..], RangeBytes);
         BinaryPrimitives.WriteInt64LittleEndian(request[RangeAt..], offsetBytes);
-        BinaryPrimitives.WriteInt64LittleEndian(request[(RangeAt + 8)..], byteCount);
+        BinaryPrimitives.WriteInt64LittleEndian(request[(RangeAt + LengthAt)..], byteCount);
         return disk.Ask(ManageDataSet, request, [], out _);
     }
 
