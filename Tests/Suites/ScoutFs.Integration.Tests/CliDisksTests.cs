@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Devices;
 using ScoutFs.Integration.Tests.Devices;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -40,20 +41,29 @@ public sealed class CliDisksTests
     public async Task Disks_NameOfNone_IsAnError() => (await CliRun.RunAsync("disks", "/dev/none")).ExpectFailure(
         "disks failed: No such file or directory (2)", "Disk /dev/none was not found on this host.");
 
+    // Listing opens every disk exclusively for a moment, also the loop devices of other tests.
     [Test]
+    [Category(TestCategories.RealTime)]
     public async Task Disks_OfThisMachine_HaveSizes()
     {
-        foreach (var disk in await HostDisks.FindAsync(null))
-            Assert.That(disk.SizeBytes, Is.GreaterThan(0), disk.Path);
-        if (!OperatingSystem.IsWindows())
-            return;
-        var windows = new WindowsDisks();
-        Assert.That(windows.FindVolumes().SelectMany(windows.FindMountPoints), Does.Contain(windows.WindowsDrive));
+        await using var own = OperatingSystem.IsLinux() ? TestDisk.Create(DiskKind.Loop, SizeBytes) : null;
+        using var document = JsonDocument.Parse((await CliRun.RunAsync("disks", "--json")).Expect(0).Output);
+        var sizes = document.RootElement.EnumerateArray().ToDictionary(
+            static disk => disk.GetProperty("path").GetString()!,
+            static disk => disk.GetProperty("size_bytes").GetInt64());
+        Assert.That(sizes.Values, Is.All.Positive);
+        if (own is not null)
+            Assert.That(sizes, Does.ContainKey(own.Path));
+        if (OperatingSystem.IsWindows())
+        {
+            var windows = new WindowsDisks();
+            Assert.That(windows.FindVolumes().SelectMany(windows.FindMountPoints), Does.Contain(windows.WindowsDrive));
+        }
     }
 
     private static async Task<JsonElement> FindAsync(string path)
     {
-        var run = (await CliRun.RunAsync("disks", "--json")).Expect(0);
+        var run = (await CliRun.RunAsync("disks", "--json", path)).Expect(0);
         using var document = JsonDocument.Parse(run.Output);
         return document.RootElement.EnumerateArray()
             .Single(disk => disk.GetProperty("path").GetString() == path)

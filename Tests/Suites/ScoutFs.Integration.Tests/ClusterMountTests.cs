@@ -19,7 +19,10 @@ internal sealed class ClusterMountTests
     private CliImages _images = null!;
     private string[] _directories = [];
 
-    [SetUp]
+    // The tests share the cluster, and each has a directory.
+    private static string Folder => TestContext.CurrentContext.Test.Name;
+
+    [OneTimeSetUp]
     public async Task MountOnAllAsync()
     {
         if (FuseSupport.FindFault() is { } fault)
@@ -35,7 +38,10 @@ internal sealed class ClusterMountTests
             _ = run.Expect(0);
     }
 
-    [TearDown]
+    [SetUp]
+    public void MakeFolder() => Directory.CreateDirectory(InNode(0, ""));
+
+    [OneTimeTearDown]
     public async Task UnmountAsync()
     {
         var runs = await Task.WhenAll(_directories.Select(directory => CliRun.RunAsync("umount", directory)));
@@ -69,7 +75,7 @@ internal sealed class ClusterMountTests
                 Assert.That(await File.ReadAllTextAsync(InNode(node, "last")), Is.EqualTo(text));
                 Assert.That((await File.ReadAllLinesAsync(InNode(node, "log"))).Length, Is.EqualTo(i + 1));
                 Assert.That(
-                    Directory.GetFileSystemEntries(_directories[node]).Select(Path.GetFileName),
+                    Directory.GetFileSystemEntries(InNode(node, "")).Select(Path.GetFileName),
                     Is.EquivalentTo(new[] { "log", "last", "d" + i }));
             }
         }
@@ -81,7 +87,7 @@ internal sealed class ClusterMountTests
         // A shell appends with O_APPEND, .NET does not.
         const int lines = 10;
         const string script = "for i in 0 1 2 3 4 5 6 7 8 9; do echo $0 $i >> f$((i / 5)) || exit 1; done";
-        var shells = _directories
+        var shells = Enumerable.Range(0, Nodes).Select(node => InNode(node, ""))
             .Select(directory => Process.Start(
                 new ProcessStartInfo("sh", ["-c", script, directory]) { WorkingDirectory = directory })!)
             .ToArray();
@@ -151,7 +157,7 @@ internal sealed class ClusterMountTests
 
     private Task<JsonNode> StatusAsync(int node) => StatusAsync(_directories[node]);
 
-    private string InNode(int node, string name) => Path.Combine(_directories[node % Nodes], name);
+    private string InNode(int node, string name) => Path.Combine(_directories[node % Nodes], Folder, name);
 
     private Task<CliRun> MountAsync(int slot) => MountAsync(slot, _directories[slot]);
 

@@ -57,23 +57,31 @@ internal sealed class SuspendedMountTests
 
         string process = (await StatusAsync(leader))["process_id"]!.ToString();
         await RunAsync($"kill -STOP {process}");
-        Task listing;
+        using var listing = new Process { StartInfo = new("ls", [client]) { RedirectStandardOutput = true } };
+        using var reading = new Process { StartInfo = new("cat", [path]) { RedirectStandardOutput = true } };
         try
         {
             await WaitAsync(async () => !await IsResidentAsync(path));
             await WaitAsync(async () => (bool)(await StatusAsync(client))["cluster"]!["is_suspended"]!);
+            foreach (var caller in new[] { listing, reading })
+            {
+                _ = caller.Start();
+                await BlockedCalls.WaitForFuseAsync(caller.Id);
+            }
+
+            // The daemon answers this later request, and neither of theirs.
             Assert.That(
                 (await CliRun.RunAsync("status", client)).Output, Does.Contain("SUSPENDED").And.Contain("suspended"));
-            listing = RunAsync($"ls '{client}' >/dev/null");
-            await RunAsync($"timeout 0.5 cat '{path}'; [ $? = 124 ]");
-            Assert.That(listing.IsCompleted, Is.False);
+            Assert.That((listing.HasExited, reading.HasExited), Is.EqualTo((false, false)));
+            reading.Kill();
+            await reading.WaitForExitAsync().WaitAsync(WaitTimeout);
         }
         finally
         {
             await RunAsync($"kill -CONT {process}");
         }
 
-        await listing;
+        Assert.That(await listing.StandardOutput.ReadToEndAsync(), Is.EqualTo("dirty\nmapped\n"));
         Assert.That(await File.ReadAllTextAsync(Path.Combine(leader, "dirty")), Is.EqualTo("kept"));
         Assert.That(view.ReadByte(0), Is.EqualTo((byte)'o'));
     }

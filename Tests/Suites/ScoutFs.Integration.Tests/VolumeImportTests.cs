@@ -362,12 +362,9 @@ internal sealed class VolumeImportTests
     private static async Task ExpectCleanAsync(CliImages images)
     {
         _ = (await CliRun.RunAsync("check", images.Meta, images.Data)).Expect(0);
-        if (CrossCheckSession.FindScript() is not { } script
-            || CrossCheckSession.TryStart(script) is not { } session)
-        {
-            return;
-        }
-
+        var session = CrossCheckSession.TryStart(CrossCheckSession.FindScript()!);
+        if (session is null)
+            Assert.Ignore("volcheck.py needs python3.");
         await using (session)
         {
             var answer = await session.CheckAsync(images.Meta, images.Data);

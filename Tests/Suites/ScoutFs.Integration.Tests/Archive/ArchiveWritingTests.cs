@@ -75,18 +75,25 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         using var node = (await NodeAdminClient.FindAsync(Mount, default))!;
         ulong root = await node.Archive.FindFileAsync("/", default);
         ulong ino = (await node.Archive.CreateInodeAsync(root, "unknown", regular, "", 0, default)).Ino;
+        int daemon = (await node.GetStatusAsync(default)).ProcessId;
+        using var shell = new Process { StartInfo = new("sh", ["-c", "printf x >>\"$0\"", At("unknown")]) };
         _ = await PrintAsync("cluster", "freeze", Mount);
         var restoring = node.Archive.SetFileAsync(new() { Ino = ino, DataVersion = 1, Size = 4096 }, default);
-        await Task.Delay(500);
-        var appending = RunAsync("sh", "-c", "printf x >>\"$0\"", At("unknown"));
-        await Task.Delay(500);
-        _ = await PrintAsync("cluster", "thaw", Mount);
+        try
+        {
+            // The daemon holds the kernel's inode lock by an lseek on its own mount.
+            await BlockedCalls.WaitForSeekAsync(daemon);
+            _ = shell.Start();
+            await BlockedCalls.WaitForWriteAsync(shell.Id);
+        }
+        finally
+        {
+            _ = await PrintAsync("cluster", "thaw", Mount);
+        }
 
-        // On a busy host the append can come first, and the restore then fails.
-        await restoring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _ = await appending;
-        string restored = restoring.IsCompletedSuccessfully ? new('\0', 4096) : "";
-        Assert.That(await File.ReadAllTextAsync(At("unknown")), Is.EqualTo(restored + "x"));
+        await restoring;
+        await shell.WaitForExitAsync();
+        Assert.That(await File.ReadAllTextAsync(At("unknown")), Is.EqualTo(new string('\0', 4096) + "x"));
     }
 
     [Test]

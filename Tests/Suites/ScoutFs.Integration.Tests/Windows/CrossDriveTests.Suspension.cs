@@ -25,9 +25,22 @@ internal sealed partial class CrossDriveTests
         meta!.Hang = hang.Task;
         while (!drive.Node!.Suspension.Contains("does not respond", StringComparison.Ordinal))
             await Task.Delay(50);
+        var reader = new TaskCompletionSource<Thread>(TaskCreationOptions.RunContinuationsAsynchronously);
         var reading = Task.Factory.StartNew(
-            () => drive.Read(name), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        bool isAnswered = await Task.WhenAny(reading, Task.Delay(300)) == reading;
+            () =>
+            {
+                reader.SetResult(Thread.CurrentThread);
+                return drive.Read(name);
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+
+        // An answer from a cache would not block the thread.
+        var thread = await reader.Task;
+        while (!reading.IsCompleted && !thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin))
+            await Task.Delay(10);
+        bool isAnswered = reading.IsCompleted;
         hang.SetResult();
 
         Assert.That((isAnswered, await reading), Is.EqualTo((false, "cached")));

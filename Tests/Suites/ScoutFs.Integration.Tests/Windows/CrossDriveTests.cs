@@ -267,10 +267,12 @@ internal sealed partial class CrossDriveTests
         await HearAsync(watch, NotifyAction.Added, "new", () => one.Write(folder + @"\new", "text"));
         var file = Open(other, folder + @"\new", Rights.AllRead);
         await ProbeAsync(watch, NotifyAction.Modified, _ => one.Write(folder + @"\new", "probe"), "new");
+        await DrainAsync("open");
         await HearAsync(watch, NotifyAction.Modified, "new", () => one.Write(folder + @"\new", "longer"));
         Expect(other.Calls.CloseHandle(file));
 
         // A file that nobody has open is looked at when its directory changes.
+        await DrainAsync("closed");
         await HearAsync(watch, NotifyAction.Modified, "new", () =>
         {
             one.Write(folder + @"\new", "longer still");
@@ -280,6 +282,14 @@ internal sealed partial class CrossDriveTests
         watch = other.Kernel.Watch(directory, NotifyFilter.ChangeDirName, includesBelow: false);
         await HearAsync(watch, NotifyAction.Removed, "sub", () => Expect(one.Calls.RemoveDirectory(folder + @"\sub")));
         Expect(other.Calls.CloseHandle(directory));
+
+        // The report of an earlier write would look like that of the next. The drive polls in batches, so it has sent
+        // all earlier reports when it reports the second of two changes.
+        async Task DrainAsync(string prefix)
+        {
+            foreach (string name in new[] { $"{prefix} 1", $"{prefix} 2" })
+                await HearAsync(watch, NotifyAction.Added, name, () => one.Write($@"{folder}\{name}", ""));
+        }
     }
 
     // A file or directory is watched from a moment after it was opened, so change it until a change is reported.
@@ -299,9 +309,6 @@ internal sealed partial class CrossDriveTests
 
     private static async Task HearAsync(NtWatch watch, NotifyAction action, string name, Action change)
     {
-        // The report of an earlier write would look the same.
-        if (action == NotifyAction.Modified)
-            await Task.Delay(600);
         _ = watch.Take();
         change();
         var heard = new List<(NotifyAction Action, string Name)>();

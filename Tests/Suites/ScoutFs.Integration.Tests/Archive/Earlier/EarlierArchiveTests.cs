@@ -67,7 +67,7 @@ internal sealed class EarlierArchiveTests
     }
 
     [TestCase(1, true)]
-    [TestCase(2, false)]
+    [TestCase(2, false, Category = TestCategories.Large)]
     [FullSizeCase(1, false)]
     [FullSizeCase(2, true)]
     [FullSizeCase(4, false)]
@@ -114,6 +114,7 @@ internal sealed class EarlierArchiveTests
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public async Task DamagedPart_ThatACommandMeets_StaysInTheStatusUntilItIsRepaired()
     {
         string volume = await UnpackAsync(4);
