@@ -36,6 +36,7 @@ public sealed class ContentVersions
     {
         _runner = runner;
         _buffers = buffers;
+        runner.OnLinked = Linked;
     }
 
     /// <summary>Number of tracked files.</summary>
@@ -184,12 +185,12 @@ public sealed class ContentVersions
         }
     }
 
-    /// <summary>Gets what must be durable for a file's data to be durable. Returns false if the file is not tracked;
-    /// the caller must then consult the inode.</summary>
+    /// <summary>Gets what must be durable for a file's data to be found under its names after a crash. Returns false if
+    /// the file is not tracked; the caller must then consult the inode.</summary>
     public bool TryGet(ulong ino, out VersionClaim state)
     {
         bool isKnown = _entries.TryGetValue(ino, out var entry);
-        state = new VersionClaim(entry.DurableAt, entry.WriteStamp);
+        state = new VersionClaim(Math.Max(entry.DurableAt, entry.LinkedAt), entry.WriteStamp);
         return isKnown;
     }
 
@@ -211,6 +212,13 @@ public sealed class ContentVersions
 
     /// <summary>The prerequisite that a blocked claim waits on; it completes at the next <c>EndOpening</c>.</summary>
     public IPrerequisite Turn => _turn ??= new PendingEvent();
+
+    // An untracked file needs no record: it is tracked again only by a change that is at least as new.
+    private void Linked(ulong ino)
+    {
+        if (_entries.ContainsKey(ino))
+            Known(ino).LinkedAt = Generation;
+    }
 
     private bool IsGiven(ulong seq) => seq <= _givenSeq;
 
@@ -250,6 +258,9 @@ public sealed class ContentVersions
     {
         // The generation that has the current version, size and extents.
         public ulong DurableAt;
+
+        // The generation that has the file's newest name.
+        public ulong LinkedAt;
 
         // data_seq of the current version; 0 once claimed.
         public ulong Seq;

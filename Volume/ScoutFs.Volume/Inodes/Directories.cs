@@ -136,6 +136,7 @@ public static class Directories
         context.Items.Put(Keys.Readdir(directory.Ino, pos), seq, value);
         context.Items.Put(
             Keys.LinkBackref(target.Ino, directory.Ino, pos), context.ItemSeq(target.Lock), value);
+        context.OnLinked(target.Ino);
     }
 
     /// <summary>Removes an entry that was found and prepared; cannot fail. The directory is stored by the

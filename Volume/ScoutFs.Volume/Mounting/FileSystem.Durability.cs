@@ -38,8 +38,8 @@ public sealed partial class FileSystem
         return await CloseAsync(Counter.TransCommitFsync, cancellationToken);
     }
 
-    /// <summary>Implements fdatasync: makes durable a file's data and the metadata needed to read it, but not
-    /// necessarily its timestamps.</summary>
+    /// <summary>Implements fdatasync: makes durable a file's data and the metadata needed to find and read
+    /// it, but not necessarily its timestamps.</summary>
     /// <remarks>If blocks were only overwritten, this costs one flush of the data device, shared among callers. May
     /// block the calling thread.</remarks>
     /// <param name="ino">Inode number.</param>

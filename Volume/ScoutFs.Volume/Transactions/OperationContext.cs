@@ -195,6 +195,9 @@ public sealed class OperationContext
     /// <summary>Has work run as soon as the mount lock is released. The attempt must then return true.</summary>
     internal void Defer(IDeferredWork work) => _deferred = work;
 
+    /// <summary>Reports that an inode has got a directory entry in the held transaction.</summary>
+    internal void OnLinked(ulong ino) => _runner.OnLinked?.Invoke(ino);
+
     /// <summary>Removes and returns the deferred work, if there is any.</summary>
     internal IDeferredWork? TakeDeferred()
     {

@@ -102,6 +102,9 @@ public sealed class OperationRunner
     /// <summary>Quota rules of the volume; null where none are enforced.</summary>
     public IQuotaCheck? Quota { get; set; }
 
+    /// <summary>Receives each inode that gets a directory entry in the held transaction.</summary>
+    internal Action<ulong>? OnLinked { get; set; }
+
     /// <summary>Memory for clean items, in bytes.</summary>
     public long ItemBytes { get; }
 

@@ -105,14 +105,20 @@ public sealed class CrashJudge
         return text;
     }
 
-    // Where everything else is as it was before an fdatasync, contents must be as they were then, or later ones.
+    // Where everything else is as it was before an fdatasync, the file must have the names that it had then, and the
+    // data that it had then or later.
     private string? JudgeData(ModelState found, long survived)
     {
         foreach (var (ino, (id, number)) in _syncedData)
         {
-            if (number <= survived || found.Find(ino) is not { } inode)
+            if (number <= survived)
                 continue;
             int first = (int)(number - _firstNumber);
+            var links = _states[(int)(survived - _firstNumber)].Find(id)?.Links ?? [];
+            if (_states[first].Find(id)?.Links.RemoveAll(links.Contains) is [var lost, ..])
+                return $"Inode {ino}, whose contents were synced after operation {number}, has lost the name {lost}.";
+            if (found.Find(ino) is not { } inode)
+                continue;
             var later = _states.GetRange(first + 1, _states.Count - first - 1);
             if (ModelComparison.ContentsDifference(_states[first].Find(id), inode, later) is { } difference)
                 return $"Inode {ino}, whose contents were synced after operation {number}: {difference}";
