@@ -100,7 +100,11 @@ internal static class ClusterCommands
                 CultureInfo.InvariantCulture,
                 $"The leader is quorum slot {leader.Slot} at {leader.Address}, in term {leader.Term}.");
             if (slot is not null && leader.Slot != slot)
-                throw new VolumeException(FsError.WouldBlock, $"Slot {slot} did not become leader in time. {line}");
+            {
+                throw new VolumeException(
+                    FsError.WouldBlock, $"Slot {slot} did not become leader in time. {line} {leader.Obstacle}".Trim());
+            }
+
             console.Print(line);
             return 0;
         });

@@ -25,11 +25,12 @@ public sealed class MoveLeaderCommand : VolumeCmdlet
         string action = To is { } slot ? $"Transfer leadership to quorum slot {slot}" : "Transfer leadership";
         if (!ShouldProcess(Volume ?? "the mounted volume", action))
             return;
-        var leader = new ClusterLeader(Call("MoveLeader", Volume, ("slot", To)).Single());
+        var reply = Call("MoveLeader", Volume, ("slot", To)).Single();
+        var leader = new ClusterLeader(reply);
         if (To is { } wanted && leader.Slot != wanted)
         {
-            WriteWarning(
-                $"Slot {wanted} did not become leader in time. The leader is now slot {leader.Slot}.");
+            string outcome = $"Slot {wanted} did not become leader in time. The leader is now slot {leader.Slot}.";
+            WriteWarning($"{outcome} {reply["answer"]["obstacle"].Text}".Trim());
         }
 
         WriteObject(leader);

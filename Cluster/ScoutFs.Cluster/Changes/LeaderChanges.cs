@@ -104,8 +104,6 @@ internal sealed class LeaderChanges(LeaderHost host, NodeContext? context, ulong
         if (request.Kind == AdminKind.Thaw)
             return request.IsDry ? freeze!.Notice : await freeze!.ThawAsync();
         var all = new Participants(host, time);
-        if (request.Kind == AdminKind.MoveLeader && context is not null)
-            return await LeaderTransfer.PassOnAsync(context, all, request.First);
         all.RequireAll();
         await SettleAsync(all);
         return request.Kind switch

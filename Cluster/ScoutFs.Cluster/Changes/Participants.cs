@@ -43,9 +43,6 @@ internal sealed class Participants(LeaderHost host, TimeProvider time)
     /// <summary>Whether a mount is connected, and runs the kernel module or an earlier release.</summary>
     public bool IsUnable(ulong rid) => host.Sessions!.Find(rid)?.Features?.HasFlag(LinkFeatures.Admin) == false;
 
-    /// <summary>Whether a mount is connected.</summary>
-    public bool IsConnected(ulong rid) => host.Sessions!.IsConnected(rid);
-
     /// <summary>Refuses unless all mounts are connected and can take part.</summary>
     public void RequireAll()
     {

@@ -93,7 +93,6 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
                 MayCampaign = MayStandAsync,
                 Trusts = _disks.Trusts,
             };
-            context.HandOver = _voter.HandOver;
         }
 
         _mount = new Mount(
@@ -195,6 +194,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <summary>The leader that this node runs; null if it is not the leader.</summary>
     internal LeaderServer? Leader => _leadership.Term?.Leader;
 
+    /// <summary>The node's voter; null if it has no quorum slot.</summary>
+    internal Voter? Voter => _voter;
+
     /// <summary>Mounts a volume in cluster mode and takes part in its elections.</summary>
     /// <param name="meta">Writable metadata device; the caller keeps ownership.</param>
     /// <param name="data">Writable data device; the caller keeps ownership.</param>
@@ -269,10 +271,10 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <summary>Transfers leadership from this node to another and waits for the new leader.</summary>
     /// <param name="slot">Quorum slot of the successor; null: any other node.</param>
     /// <param name="cancellationToken">Cancels the wait, but not a transfer that has begun.</param>
-    /// <returns>The new leader; or null and an error message.</returns>
+    /// <returns>The new leader, or null; and an error message unless that is the requested one.</returns>
     public ValueTask<(QuorumLeader? Leader, string Obstacle)> HandOverAsync(
         int? slot, CancellationToken cancellationToken) => _voter is { } voter && IsLeading
-        ? LeaderTransfer.RunAsync(_context, voter, Changes, _slot!.Value.Nr, slot, cancellationToken)
+        ? LeaderTransfer.RunAsync(_context, voter, _leadership, slot, cancellationToken)
         : new((null, "This node is not the leader."));
 
     /// <summary>Unmounts cleanly: commits everything and has the leader reclaim the mount.</summary>

@@ -3,9 +3,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Changes;
 using ScoutFs.Cluster.Quorum;
-using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -13,102 +11,108 @@ namespace ScoutFs.Cluster.Nodes;
 
 /// <summary>Transfers leadership to another node.</summary>
 /// <remarks>The leader first stops and records that, so it need not be fenced. Mounts then reconnect as after any other
-/// change of leader. The successor only starts its election first, so a slow one can lose. The winner is then asked to
-/// pass leadership on.</remarks>
+/// change of leader. <see cref="HandoverHold"/> reserves the election for the successor.</remarks>
 internal static class LeaderTransfer
 {
-    // Covers the time from the old leader's last commit to the new one's first response, including lock recovery.
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
-
-    // How long an unintended winner may wait for the successor to connect, and how often one is asked.
-    private static readonly TimeSpan PassOnTimeout = TimeSpan.FromSeconds(5);
-    private const int MaxPasses = 3;
+    // Covers an ordinary election after the hold has ended, and the new leader's start.
+    private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Transfers leadership and waits for the new leader.</summary>
     /// <param name="context">The current leader's node.</param>
     /// <param name="voter">Its voter.</param>
-    /// <param name="changes">Sends its requests to later leaders.</param>
-    /// <param name="own">Its slot.</param>
+    /// <param name="leadership">Its terms.</param>
     /// <param name="wanted">Slot of the successor; null: any other node.</param>
     /// <param name="cancellationToken">Cancels the wait, but not a transfer that has begun.</param>
-    /// <returns>The new leader; or null and an error message.</returns>
+    /// <returns>The new leader, or null; and an error message unless that is the requested one.</returns>
     public static async ValueTask<(QuorumLeader? Leader, string Obstacle)> RunAsync(
-        NodeContext context,
-        Voter voter,
-        NodeChanges changes,
-        int own,
-        int? wanted,
-        CancellationToken cancellationToken)
+        NodeContext context, Voter voter, Leadership leadership, int? wanted, CancellationToken cancellationToken)
     {
         using var records = context.OpenRecords();
-        var (error, before) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
-        if (error != FsError.None)
-            return (null, $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}.");
-        if (!before.TryFindLeader(out var last) || last.Rid != context.Rid)
-            return (null, "This node is no longer the leader.");
-        if (wanted == own)
-            return (last, "");
-        int[] others = [.. before.Slots.Where(other => other.Slot.Nr != own && QuorumSnapshot.HasNode(other.Block))
-            .Select(static other => other.Slot.Nr)];
-        if (others.Length == 0 || (wanted is { } slot && !others.Contains(slot)))
-            return (null, Describe(before, wanted, others));
-        voter.HandOver(wanted ?? others[0]);
-
         long start = context.Time.GetTimestamp();
-        int passes = 0;
-        while (context.Time.GetElapsedTime(start) < WaitTimeout)
+        do
+        {
+            var (error, before) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
+            if (error != FsError.None)
+                return (null, Unreadable(error));
+            if (!before.TryFindLeader(out var last) || last.Rid != context.Rid)
+                return (null, "This node is no longer the leader.");
+            if (wanted == last.Slot.Nr)
+                return (last, "");
+            var others = before.Slots.Where(other => other.Slot != last.Slot && QuorumSnapshot.HasNode(other.Block))
+                .Select(static other => (other.Slot.Nr, QuorumSnapshot.Event(other.Block, QuorumEventKind.Begin).Rid))
+                .ToArray();
+            var eligible = Array.FindAll(others, other => wanted is null || other.Nr == wanted);
+            if (eligible.Length == 0)
+                return (null, Describe(before, wanted, [.. others.Select(static other => other.Nr)]));
+
+            // The volume would be without a leader for as long as the voters wait for a successor that has failed.
+            if (Array.FindAll(eligible, other => leadership.Term?.Sessions?.IsConnected(other.Rid) == true)
+                is [var chosen, ..])
+            {
+                int successor = voter.HandOver(last.Term, chosen.Nr);
+                return wanted is null || wanted == successor
+                    ? await WaitAsync(
+                        context, voter.Hold, new(last.Slot.Nr, successor, last.Term), wanted, cancellationToken)
+                    : (null, $"Another command is already transferring leadership to quorum slot {successor}.");
+            }
+
+            if (!await context.Time.DelayAsync(context.Timing.Connect, cancellationToken))
+                return (null, "The transfer was canceled before it began.");
+        }
+        while (context.Time.GetElapsedTime(start) < context.Timing.Heartbeat);
+
+        string missing = wanted is null
+            ? "No other node with a quorum slot is"
+            : $"The node of quorum slot {wanted} is not";
+        return (null, $"{missing} connected, so this node remains the leader. See \"scoutfs cluster sessions\".");
+    }
+
+    private static async ValueTask<(QuorumLeader? Leader, string Obstacle)> WaitAsync(
+        NodeContext context, HandoverHold hold, Handover handover, int? wanted, CancellationToken cancellationToken)
+    {
+        using var records = context.OpenRecords();
+        var timeout = hold.Limit + ElectionTimeout;
+        long start = context.Time.GetTimestamp();
+        while (context.Time.GetElapsedTime(start) < timeout)
         {
             if (!await context.Time.DelayAsync(context.Timing.Connect, cancellationToken))
                 return (null, "The wait for the new leader was canceled.");
-            (error, var now) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
+            var (error, now) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
+            if (error == FsError.Isolated)
+                return (null, Unreadable(error));
 
             // The FENCE event shows that the new leader is serving, not merely elected.
-            if (error == FsError.None && now.TryFindLeader(out var next) && next.Term > last.Term
-                && now.FencedTerm == next.Term)
+            if (error != FsError.None || !now.TryFindLeader(out var next) || next.Term <= handover.Term
+                || now.FencedTerm != next.Term)
             {
-                if (wanted is not { } nr || next.Slot.Nr == nr || ++passes > MaxPasses
-                    || !await TryPassOnAsync(context, changes, nr, cancellationToken))
-                {
-                    return (next, "");
-                }
-
-                (last, start) = (next, context.Time.GetTimestamp());
+                continue;
             }
+
+            if (wanted is null ? next.Slot.Nr != handover.From : next.Slot.Nr == wanted)
+                return (next, "");
+            string failure = $"The transfer failed: {Explain(hold, handover, now)}.";
+            return wanted is null ? (null, $"{failure} This node is the leader again.") : (next, failure);
         }
 
+        string cause = hold.FailureSince(handover.Term) is { Length: > 0 } clause ? $": {clause}" : "";
         return (null, string.Create(
-            CultureInfo.InvariantCulture, $"No node became the leader within {WaitTimeout.TotalSeconds} s."));
+            CultureInfo.InvariantCulture,
+            $"No node became the leader within {timeout.TotalSeconds} s{cause}. See \"scoutfs status\"."));
     }
 
-    /// <summary>Serves <see cref="AdminKind.MoveLeader"/>.</summary>
-    /// <exception cref="VolumeException">No user-mode node is connected in that slot.</exception>
-    public static async Task<string> PassOnAsync(NodeContext context, Participants all, ulong wanted)
+    private static string Explain(HandoverHold hold, Handover handover, QuorumSnapshot now)
     {
-        using var records = context.OpenRecords();
-        var (_, snapshot) = await records.ReadAllAsync(skipUnreadable: true, CancellationToken.None);
-        var (slot, block) = snapshot.Slots.FirstOrDefault(one => (ulong)one.Slot.Nr == wanted);
-        ulong rid = QuorumSnapshot.Event(block, QuorumEventKind.Begin).Rid;
-        if (!QuorumSnapshot.HasNode(block) || !all.IsConnected(rid))
-            throw new VolumeException(FsError.WouldBlock, $"The node of quorum slot {wanted} is not connected.");
-        if (rid != context.Rid)
-            context.HandOver(slot.Nr);
-        return "";
+        if (hold.FailureSince(handover.Term) is { Length: > 0 } failure)
+            return failure;
+        var (_, block) = now.Slots.FirstOrDefault(one => one.Slot.Nr == handover.To);
+        return QuorumSnapshot.Event(block, QuorumEventKind.Elect).Term > handover.Term
+            ? $"the successor in slot {handover.To} was elected, but did not remain the leader; its log says why"
+            : $"another voter did not wait for the successor in slot {handover.To}. It runs the kernel module or an "
+                + "earlier release, or the heartbeats timed out before this node had stopped";
     }
 
-    // A leader that stops before it has responded makes the request go to its successor.
-    private static async Task<bool> TryPassOnAsync(
-        NodeContext context, NodeChanges changes, int wanted, CancellationToken cancellationToken)
-    {
-        using var timeout = new CancellationTokenSource(PassOnTimeout, context.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        AdminMessage response;
-        do
-        {
-            response = await changes.RequestAsync(new(AdminKind.MoveLeader, (ulong)wanted), either.Token);
-        }
-        while (response.IsTransient && await context.Time.DelayAsync(context.Timing.Connect, either.Token));
-        return response.IsDone;
-    }
+    private static string Unreadable(FsError error) =>
+        $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}.";
 
     private static string Describe(QuorumSnapshot snapshot, int? wanted, int[] others)
     {

@@ -101,9 +101,6 @@ internal sealed class NodeContext
     /// <summary>The tie-breaker; null unless this node has one of exactly two quorum slots.</summary>
     public DiskWitness? Witness { get; set; }
 
-    /// <summary>Begins to transfer this node's leadership to a slot.</summary>
-    public Action<int> HandOver { get; set; } = static _ => { };
-
     /// <summary>This node's latest challenge of a leader; null if there was none. Thread-safe.</summary>
     public LeaseChallenge? Challenge { get => _challenge; set => _challenge = value; }
 

@@ -51,6 +51,7 @@ internal sealed class Voter : IDisposable
     private readonly LinuxSlots _linux;
     private readonly Leadership _leadership;
     private readonly QuorumMember _member;
+    private readonly HandoverHold _hold;
     private readonly QuorumSlot _slot;
     private readonly QuorumSlot[] _slots;
     private readonly QuorumEffects _effects = new();
@@ -74,7 +75,7 @@ internal sealed class Voter : IDisposable
     private TaskCompletionSource? _sleep;
     private bool _isWoken;
     private bool _isExiting;
-    private int? _successor;
+    private Handover? _handover;
     private bool _isIsolated;
 
     /// <summary>Creates the voter of a slot.</summary>
@@ -90,6 +91,7 @@ internal sealed class Voter : IDisposable
         _slots = new QuorumSlot[FormatConstants.QuorumSlots];
         _member = new QuorumMember(
             slot.Nr, context.Slots, context.Timing.Heartbeat, context.Prng.Fork("votes"), context.Counters);
+        _hold = new HandoverHold(context);
         _timer = _thread.Time.CreateTimer(
             static voter => ((Voter)voter!).Wake(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         context.Heard.OnListening();
@@ -102,6 +104,9 @@ internal sealed class Voter : IDisposable
 
     /// <summary>Current term, for status output.</summary>
     public ulong Term => _member.Term;
+
+    /// <summary>Reserves elections for the successor of a leader.</summary>
+    public HandoverHold Hold => _hold;
 
     /// <summary>The error that stopped the voter before unmount; None if there was none.</summary>
     public FsError Fault { get; private set; }
@@ -163,12 +168,20 @@ internal sealed class Voter : IDisposable
         _ = sleep?.TrySetResult();
     }
 
-    /// <summary>Transfers leadership to another slot, if this node is the leader.</summary>
-    public void HandOver(int successor)
+    /// <summary>Transfers leadership to another slot, if this node is still the leader of a term.</summary>
+    /// <returns>The term's successor, which only the first call chooses.</returns>
+    public int HandOver(ulong term, int successor)
     {
         lock (_mutex)
-            _successor = successor;
+        {
+            if (_handover?.Term == term)
+                return _handover.Value.To;
+            if (!(_handover?.Term > term))
+                _handover = new(_slot.Nr, successor, term);
+        }
+
         Wake();
+        return successor;
     }
 
     /// <summary>Leaves the quorum: stops the node's leader, then records that.</summary>
@@ -201,6 +214,8 @@ internal sealed class Voter : IDisposable
     {
         var (_, snapshot) = await _records.ReadAllAsync(skipUnreadable: true, CancellationToken.None);
         _linux.Learn(snapshot);
+        if (snapshot.TryFindLeader(out var leader))
+            _hold.OnLeader(leader.Term);
         _member.Start(snapshot, Now, _effects);
         await CarryOutAsync(successor: null);
         _hasBegun = true;
@@ -208,31 +223,41 @@ internal sealed class Voter : IDisposable
         {
             WatchLeader();
             await WatchWitnessAsync();
+
+            // The step must not see a later time, or it could start an election without the checks below.
+            var now = Now;
             var message = TakeMessage();
-            if (message is null && _member.Role != QuorumRole.Leader && Now > _member.Deadline)
+            if (message is null && _member.Role != QuorumRole.Leader && now > _member.Deadline)
             {
-                if (await MustYieldAsync() || !await MayCampaign())
-                    _member.Yield(Now);
+                bool mustYield = await MustYieldAsync() || !await MayCampaign();
+                now = Now;
+                if (_hold.Successor is { } awaited && awaited != _slot.Nr)
+                    _member.YieldTo(awaited, now, _effects);
+                else if (mustYield)
+                    _member.Yield(now);
                 message = TakeMessage();
             }
 
             bool isLeaving;
             int? successor;
             lock (_mutex)
-                (isLeaving, successor, _successor) = (_isExiting, _successor, null);
+                (isLeaving, successor) = (_isExiting, _handover?.Term == _member.Term ? _handover.Value.To : null);
             isLeaving |= !TryFollowSlots();
-            _member.IneligibleSlots = await FindUnwantedAsync(message);
+            _hold.Step(message);
+            _member.IneligibleSlots = (ushort)(await FindUnwantedAsync(message) | _hold.Excluded);
             var (role, term) = (_member.Role, _member.Term);
             if (successor is { } next)
                 _member.HandOver(next, _leadership.Status, _effects);
             if (isLeaving)
                 _member.Leave(_leadership.Status, _effects);
             else
-                _member.Step(message, _leadership.Status, Now, _effects);
+                _member.Step(message, _leadership.Status, message is null ? now : Now, _effects);
             ReportElection(message, role, term);
             await CarryOutAsync(successor);
             if (_member.IsEnded)
                 break;
+            if (_hold.Successor == _slot.Nr && _member.Role == QuorumRole.Candidate && _member.Term != term)
+                _member.AwaitVotes(Now);
             Pulse();
             await SleepAsync();
         }
@@ -362,6 +387,7 @@ internal sealed class Voter : IDisposable
             _electionReportedAt = Now;
         string reason = _lastOfLeader switch
         {
+            _ when _hold.LastFailure is { Length: > 0 } failure => failure,
             _ when term != 0 && term == _exitedTerm => "the process of the leader has exited",
             { Kind: QuorumMessageKind.Resignation } last when last.Term == term =>
                 $"the leader in slot {last.From} stepped down",
@@ -389,9 +415,11 @@ internal sealed class Voter : IDisposable
     {
         if (_context.Storage.HasFault)
             return true;
+        long start = _context.Time.GetTimestamp();
         if (await ReadRecordsAsync() is not { } snapshot)
             return false;
         _member.RecordedTerm = snapshot.MaxTerm;
+        _thread.RunDetached(() => _hold.Observe(snapshot, start));
 
         // The heartbeats of a kernel-module leader may not reach this node. An election that it is unaware of would
         // cause split brain.
@@ -485,7 +513,9 @@ internal sealed class Voter : IDisposable
             switch (effect.Kind)
             {
                 case QuorumEffectKind.Persist:
-                    var error = await RecordAsync(effect.Event, effect.Term);
+                    var error = await RecordAsync(effect.Event, effect.Term, effect.To);
+                    if (error == FsError.None && effect.To >= 0)
+                        _hold.Open(new(_slot.Nr, effect.To, effect.Term));
                     if (error == FsError.None)
                         break;
 
@@ -505,6 +535,7 @@ internal sealed class Voter : IDisposable
                         _context.Network.SendToLinux(_slots[effect.To], message);
                     break;
                 case QuorumEffectKind.StartServer:
+                    _hold.OnLeader(effect.Term);
                     StartLeading(effect.Term);
                     break;
                 case QuorumEffectKind.StopServer:
@@ -555,12 +586,12 @@ internal sealed class Voter : IDisposable
 
     // Retry transient errors: if one failed flush stopped each voter permanently, no leader could be elected.
     // A running voter also outlasts an outage of the array. If only its host fails, the storage monitor isolates it.
-    private async ValueTask<FsError> RecordAsync(QuorumEventKind kind, ulong term)
+    private async ValueTask<FsError> RecordAsync(QuorumEventKind kind, ulong term, int successor)
     {
         await _pulse;
         for (int attempt = 1; ; attempt++)
         {
-            var error = await _records.WriteAsync(_slot.Nr, _context.Rid, kind, term, Now);
+            var error = await _records.WriteAsync(_slot.Nr, _context.Rid, kind, term, Now, successor: successor);
             if (error is FsError.None or FsError.Isolated || IsIsolated())
                 return error;
             bool isOutage = kind != QuorumEventKind.Begin && _context.MetaHealth.IsFailing;

@@ -27,7 +27,7 @@ public enum QuorumEffectKind
 /// <param name="Term">Term of the event, message or server.</param>
 /// <param name="Event">Persist: which event.</param>
 /// <param name="Message">Send: which message.</param>
-/// <param name="To">Send: slot.</param>
+/// <param name="To">Send: slot. Persist of STOP: the successor's slot, or -1.</param>
 public readonly record struct QuorumEffect(
     QuorumEffectKind Kind,
     ulong Term,
@@ -62,8 +62,8 @@ public sealed class QuorumEffects
     /// <summary>Removes all effects.</summary>
     public void Clear() => _effects.Clear();
 
-    internal void Persist(QuorumEventKind kind, ulong term) =>
-        _effects.Add(new QuorumEffect(QuorumEffectKind.Persist, term, Event: kind));
+    internal void Persist(QuorumEventKind kind, ulong term, int successor = -1) =>
+        _effects.Add(new QuorumEffect(QuorumEffectKind.Persist, term, Event: kind, To: successor));
 
     internal void Send(QuorumMessageKind kind, ulong term, int to) =>
         _effects.Add(new QuorumEffect(QuorumEffectKind.Send, term, Message: kind, To: to));

@@ -41,8 +41,8 @@ public sealed class QuorumMember
     private const int ElectionRandomMs = 100;
     private const int MaxDoublings = 6;
 
-    // After transferring leadership, a member starts an election if its successor is not elected within this time.
-    private static readonly TimeSpan SuccessionTimeout = TimeSpan.FromSeconds(2);
+    // A successor has no rivals, so it and the former leader repeat their messages only once these must be lost.
+    private static readonly TimeSpan HandoverRetry = TimeSpan.FromSeconds(1);
 
     // All followers time out at the same instant. They start elections in slot order, this far apart.
     private static readonly TimeSpan ElectionStagger = TimeSpan.FromMilliseconds(50);
@@ -64,6 +64,7 @@ public sealed class QuorumMember
     private bool _isFenceRecorded;
     private bool _isExiting;
     private int _successor = -1;
+    private (ulong Term, TimeSpan At) _resigned;
 
     /// <summary>Creates a member that has not started.</summary>
     /// <param name="slot">Its slot.</param>
@@ -98,7 +99,8 @@ public sealed class QuorumMember
     /// or those members would ignore it later.</summary>
     public ulong RecordedTerm { get; set; }
 
-    /// <summary>Bit n: the candidate in slot n gets no vote, because this node could not connect to it.</summary>
+    /// <summary>Bit n: the candidate in slot n gets no vote, because this node could not connect to it, or
+    /// because leadership is being transferred to another slot.</summary>
     public ushort IneligibleSlots { get; set; }
 
     /// <summary>True once the member has stopped permanently.</summary>
@@ -204,8 +206,20 @@ public sealed class QuorumMember
             Deadline = now + PrecedenceAfter(slot);
     }
 
-    /// <summary>Transfers leadership: stops the server, then sends the resignation only to the successor, so that it
-    /// starts an election first. Does nothing unless this member is the leader.</summary>
+    /// <summary>Postpones the next election in favor of a successor. The former leader repeats its resignation until
+    /// that has started one.</summary>
+    public void YieldTo(int successor, TimeSpan now, QuorumEffects effects)
+    {
+        Yield(now);
+        if (_resigned.Term == Term && now - _resigned.At >= HandoverRetry)
+            Resign(successor, Term, now, effects);
+    }
+
+    /// <summary>Gives the voters more time to respond to a successor, which has just sent its vote requests.</summary>
+    public void AwaitVotes(TimeSpan now) => Deadline = now + HandoverRetry + NextElectionTimeout();
+
+    /// <summary>Transfers leadership: stops the server, names the successor in STOP, and sends the resignation only to
+    /// it. Does nothing unless this member is the leader.</summary>
     /// <param name="successor">The successor's slot.</param>
     /// <param name="server">Status of this member's server.</param>
     /// <param name="effects">Receives the effects.</param>
@@ -333,25 +347,27 @@ public sealed class QuorumMember
             StopServer(server, effects);
         if (_serverTerm == 0 || server != LeaderServerStatus.Down)
             return;
-        ulong stopped = _serverTerm;
-        _serverTerm = 0;
+        var (stopped, successor) = (_serverTerm, _successor);
+        (_serverTerm, _successor) = (0, -1);
 
         // Persist STOP before announcing it, so that the next leader does not fence this node.
-        effects.Persist(QuorumEventKind.Stop, stopped);
+        effects.Persist(QuorumEventKind.Stop, stopped, successor);
         if (Role != QuorumRole.Leader)
             return;
         Follow();
         Deadline = now + NextElectionTimeout();
-        if (_successor < 0)
-        {
+        if (successor < 0)
             SendToAll(QuorumMessageKind.Resignation, stopped, effects);
-            return;
-        }
+        else
+            Resign(successor, stopped, now, effects);
+    }
 
+    // Kernel-module nodes and earlier releases do not read the successor's slot, and would start elections.
+    private void Resign(int successor, ulong term, TimeSpan now, QuorumEffects effects)
+    {
+        _resigned = (term, now);
         _counters.Add(Counter.QuorumSendResignation);
-        effects.Send(QuorumMessageKind.Resignation, stopped, _successor);
-        Deadline += SuccessionTimeout;
-        _successor = -1;
+        effects.Send(QuorumMessageKind.Resignation, term, successor);
     }
 
     private void StopServer(LeaderServerStatus server, QuorumEffects effects)
@@ -370,7 +386,7 @@ public sealed class QuorumMember
             return;
         if (_serverTerm != 0)
         {
-            effects.Persist(QuorumEventKind.Stop, _serverTerm);
+            effects.Persist(QuorumEventKind.Stop, _serverTerm, _successor);
             SendToAll(QuorumMessageKind.Resignation, _serverTerm, effects);
             _serverTerm = 0;
         }

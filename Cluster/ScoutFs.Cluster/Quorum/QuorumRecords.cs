@@ -132,11 +132,12 @@ public sealed class QuorumRecords : IDisposable
     /// <param name="term">Term of the event.</param>
     /// <param name="time">The host's monotonic time; informational only.</param>
     /// <param name="writeNr">The write number that the block must still have; null: any.</param>
+    /// <param name="successor">For Stop, the slot to which leadership is transferred; -1: none.</param>
     /// <returns>None; Io if another mount uses the slot; Corrupt; or the device's error, after which the event may or
     /// may not be recorded.</returns>
     /// <remarks>Not cancelable, because the caller would not know what other nodes will read.</remarks>
     public async ValueTask<FsError> WriteAsync(
-        int slot, ulong rid, QuorumEventKind kind, ulong term, TimeSpan time, ulong? writeNr = null)
+        int slot, ulong rid, QuorumEventKind kind, ulong term, TimeSpan time, ulong? writeNr = null, int successor = -1)
     {
         _ = await _mutex.EnterAsync(CancellationToken.None);
         var block = _pool.TryRent()!;
@@ -147,7 +148,8 @@ public sealed class QuorumRecords : IDisposable
                 return error;
             if (writeNr is { } expected && Disk.Ref<QuorumBlock>(block.GetSpan()).WriteNr != expected)
                 return FsError.Io;
-            if (!TryChange(block.GetSpan(), rid, kind, term, time, IsStandalone))
+            uint marker = Handover.Mark(QuorumEvent.MarkOf(rid, IsStandalone), successor);
+            if (!TryChange(block.GetSpan(), rid, kind, term, time, marker))
                 return FsError.Io;
             error = await SmallBlocks.WriteAsync(_meta, BlknoOf(slot), block.Memory, CancellationToken.None);
             return error == FsError.None ? await _meta.FlushAsync(CancellationToken.None) : error;
@@ -165,7 +167,7 @@ public sealed class QuorumRecords : IDisposable
     private static ulong BlknoOf(int slot) => FormatConstants.QuorumBlkno + (ulong)slot;
 
     private static bool TryChange(
-        Span<byte> bytes, ulong rid, QuorumEventKind kind, ulong term, TimeSpan time, bool isAlone)
+        Span<byte> bytes, ulong rid, QuorumEventKind kind, ulong term, TimeSpan time, uint marker)
     {
         ref var block = ref Disk.Ref<QuorumBlock>(bytes);
         if (kind != QuorumEventKind.Begin && block.Events[(int)QuorumEventKind.Begin].Rid != rid)
@@ -178,7 +180,7 @@ public sealed class QuorumRecords : IDisposable
             Term = term,
             Sec = (ulong)(time.Ticks / TimeSpan.TicksPerSecond),
             Nsec = (uint)(time.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick),
-            Pad = QuorumEvent.MarkOf(rid, isAlone),
+            Pad = marker,
         };
         return true;
     }

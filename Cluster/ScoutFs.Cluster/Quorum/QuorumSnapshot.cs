@@ -81,6 +81,17 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
         }
     }
 
+    /// <summary>Finds the last transfer of leadership; null if there was none, or if any leader but its successor has
+    /// been elected or any leader has stopped since.</summary>
+    public Handover? FindHandover()
+    {
+        var last = Slots.Select(static one => Handover.Of(one.Slot.Nr, one.Block)).MaxBy(static one => one?.Term);
+        return last is { } found && Slots.All(one => found.Term
+            >= Event(one.Block, one.Slot.Nr == found.To ? QuorumEventKind.Stop : QuorumEventKind.Elect).Term)
+            ? found
+            : null;
+    }
+
     /// <summary>Whether another mount was elected in a term, even if it has stopped since.</summary>
     public bool HasElectedAnother(ulong rid, ulong term) => Slots.Any(slot =>
         Event(slot.Block, QuorumEventKind.Elect) is var elect && elect.Term == term && elect.Rid != rid);

@@ -1,6 +1,7 @@
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>What an <see cref="AdminMessage"/> asks for. These are on the wire; never renumber them.</summary>
+/// <summary>What an <see cref="AdminMessage"/> asks for. These are on the wire; never renumber them, and do
+/// not use 8, which earlier builds send.</summary>
 public enum AdminKind
 {
     /// <summary>Response: the request was refused or has failed.</summary>
@@ -26,9 +27,6 @@ public enum AdminKind
 
     /// <summary>To the leader: thaw.</summary>
     Thaw = 7,
-
-    /// <summary>To the leader: begin to transfer leadership to this slot.</summary>
-    MoveLeader = 8,
 
     /// <summary>To a mount: report the bytes of both devices.</summary>
     MeasureDevices = 32,

@@ -108,6 +108,7 @@ internal static class ClusterView
                 Address = now.Slot.AddressText,
                 Rid = now.Rid,
                 Term = now.Term,
+                Obstacle = obstacle,
             }
             : throw new NodeException(obstacle);
     }

@@ -61,9 +61,9 @@ internal static class PlantedFaults
             "QuorumMemberTests",
             new SourceChange(
                 Member,
-                "        effects.Persist(QuorumEventKind.Stop, stopped);",
+                "        effects.Persist(QuorumEventKind.Stop, stopped, successor);",
                 """
-                        effects.Persist(QuorumEventKind.Stop, stopped);
+                        effects.Persist(QuorumEventKind.Stop, stopped, successor);
                         IsEnded |= PLANTED;
                 """)),
         new(
@@ -91,13 +91,13 @@ internal static class PlantedFaults
                 """
                         Follow();
                         Deadline = now + NextElectionTimeout();
-                        if (_successor < 0)
+                        if (successor < 0)
                 """,
                 """
                         if (!PLANTED)
                             Follow();
                         Deadline = now + NextElectionTimeout();
-                        if (_successor < 0)
+                        if (successor < 0)
                 """)),
         new(
             "H-7",

@@ -3,13 +3,11 @@ using System.Threading;
 
 namespace ScoutFs.Testing.Time;
 
-/// <summary>The real clock with timestamps that a test can advance, pause or speed up. Timers keep real time.
-/// </summary>
+/// <summary>The real clock with timestamps that a test can advance or speed up. Timers keep real time.</summary>
 public sealed class AdjustableTime : TimeProvider
 {
     private readonly Lock _mutex = new();
     private long _offset;
-    private long? _pausedAt;
 
     /// <summary>Factor by which elapsed times appear longer.</summary>
     public int Speed { get; init; } = 1;
@@ -21,7 +19,7 @@ public sealed class AdjustableTime : TimeProvider
     public override long GetTimestamp()
     {
         lock (_mutex)
-            return (_pausedAt ?? base.GetTimestamp()) + _offset;
+            return base.GetTimestamp() + _offset;
     }
 
     /// <summary>Adds to all later timestamps.</summary>
@@ -29,22 +27,5 @@ public sealed class AdjustableTime : TimeProvider
     {
         lock (_mutex)
             _offset += (long)(time.TotalSeconds * TimestampFrequency);
-    }
-
-    /// <summary>Stops the timestamps.</summary>
-    public void Pause()
-    {
-        lock (_mutex)
-            _pausedAt ??= base.GetTimestamp();
-    }
-
-    /// <summary>Lets the timestamps continue from where they stopped.</summary>
-    public void Resume()
-    {
-        lock (_mutex)
-        {
-            _offset -= base.GetTimestamp() - _pausedAt ?? 0;
-            _pausedAt = null;
-        }
     }
 }

@@ -136,7 +136,8 @@ internal sealed class MixedChangeTests
             var other = await cluster.MountAsync(null);
             while (linuxLeads && !linux.Node.IsLeading)
             {
-                Array.Find(voters, static one => one.Node.IsLeading)?.Node.Changes.Context!.HandOver(2);
+                var leader = Array.Find(voters, static one => one.Node.IsLeading)?.Node;
+                _ = leader?.Voter!.HandOver(leader.Voter.Term, 2);
                 await Task.Delay(TimeSpan.FromSeconds(5), cluster.Time);
             }
 

@@ -100,7 +100,10 @@ internal sealed class SimCluster : IFencing
     public SimMember JoinAt(QuorumSlot? slot, bool isLinux = false)
     {
         string name = $"node {_members.Count}";
-        var member = new SimMember(_meta.Open(name), _data.Open(name), Network.Join(slot, isLinux));
+        var member = new SimMember(_meta.Open(name), _data.Open(name), Network.Join(slot, isLinux))
+        {
+            Time = new SimTime(_scheduler),
+        };
         _members.Add(member);
         return member;
     }
@@ -111,7 +114,7 @@ internal sealed class SimCluster : IFencing
         var options = Options with { Slot = slot, Report = member.Events.Add };
         IBlockDevice meta = member.Network.IsLinux ? new LinuxDress(member.Meta) : member.Meta;
         var (error, node, message) = await ClusterNode.StartAsync(
-            meta, member.Data, options, member.Network, this, _time,
+            meta, member.Data, options, member.Network, this, member.Time,
             _prng.Fork($"node {_members.IndexOf(member)}"), None);
         member.Node = node!;
         return (error, message);
@@ -153,6 +156,10 @@ internal sealed class SimCluster : IFencing
     /// <summary>Both disks do not answer a machine for a while.</summary>
     public void Stall(SimMember member, TimeSpan length) =>
         member.Meta.StalledUntilTicks = member.Data.StalledUntilTicks = _scheduler.NowTicks + length.Ticks;
+
+    /// <summary>No timer of a machine fires for a while.</summary>
+    public void Pause(SimMember member, TimeSpan length) =>
+        member.Time.PausedUntilTicks = _scheduler.NowTicks + length.Ticks;
 
     /// <inheritdoc cref="SimScheduler.AfterSteps"/>
     public void AfterSteps(long steps, Action action) => _scheduler.AfterSteps(steps, action);
@@ -208,6 +215,8 @@ internal sealed class SimMember(SimDiskView meta, SimDiskView data, SimPeer netw
     public SimDiskView Data { get; } = data;
 
     public SimPeer Network { get; } = network;
+
+    public required SimTime Time { get; init; }
 
     public ClusterNode Node { get; set; } = null!;
 

@@ -66,7 +66,7 @@ internal sealed class QuorumMemberTests
     }
 
     [Test]
-    public void HandOver_OfALeader_LetsTheSuccessorStandFirst()
+    public void HandOver_OfALeader_ResignsToTheSuccessorUntilThatStands()
     {
         Start();
         Timeout();
@@ -76,12 +76,17 @@ internal sealed class QuorumMemberTests
         Assert.That(Do(() => _member.HandOver(1, _server, _effects)), Is.EqualTo(new[] { "stop server 1" }));
         _server = LeaderServerStatus.Down;
         Assert.That(Poll(), Is.EqualTo(new[] { "persist Stop 1", "send Resignation 1 to 1" }));
+        Assert.That(_effects.All[0].To, Is.EqualTo(1));
         Assert.That(_member.Role, Is.EqualTo(QuorumRole.Follower));
+        Assert.That(Do(() => _member.YieldTo(1, _now, _effects)), Is.Empty);
+        _now += TimeSpan.FromSeconds(1);
+        Assert.That(Do(() => _member.YieldTo(1, _now, _effects)), Is.EqualTo(new[] { "send Resignation 1 to 1" }));
 
         // When nobody is elected it stands again itself, and who does not lead has nothing to hand over.
-        Assert.That(_member.Deadline - _now, Is.GreaterThan(TimeSpan.FromSeconds(2)));
         Assert.That(Do(() => _member.HandOver(2, _server, _effects)), Is.Empty);
         Assert.That(Timeout(), Does.Contain("persist Term 2"));
+        _now += TimeSpan.FromSeconds(1);
+        Assert.That(Do(() => _member.YieldTo(1, _now, _effects)), Is.Empty);
     }
 
     [Test]

@@ -124,11 +124,11 @@ internal sealed class EarlierLeaderTests
             nodes[0].Network.AdministerAsync(nodes[1].Node.QuorumSlots[1], request, GrpcCluster.Token);
     }
 
-    // On a slow machine another one may win the election.
     private static async Task MoveLeaderAsync(int slot, params GrpcMember[] nodes)
     {
-        while (await GrpcCluster.SettleAsync(nodes) is var leader && leader != nodes[slot])
-            _ = await leader.Node.HandOverAsync(slot, GrpcCluster.Token);
+        var leader = await GrpcCluster.SettleAsync(nodes);
+        Assert.That((await leader.Node.HandOverAsync(slot, GrpcCluster.Token)).Obstacle, Is.Empty);
+        Assert.That(await GrpcCluster.SettleAsync(nodes), Is.SameAs(nodes[slot]));
 
         // Each has to ask the new leader for the directory.
         for (int i = 0; i < nodes.Length; i++)

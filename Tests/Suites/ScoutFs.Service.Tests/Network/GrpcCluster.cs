@@ -35,7 +35,6 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
     private readonly NodeTiming _timing;
     private int _mounts;
     private ulong _deadRid;
-    private int _favorsCandidate;
 
     private GrpcCluster(int slots, NodeTiming timing) => (Slots, _timing) = (new LoopbackSlots(slots), timing);
 
@@ -75,18 +74,6 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
 
     /// <summary>Spares the next leader the wait for a former one to step down.</summary>
     public void ConfirmDead(GrpcMember member) => Volatile.Write(ref _deadRid, member.Node.Rid);
-
-    /// <summary>Transfers leadership. Once a node stands for election, the clocks of the others pause, so that they do
-    /// not time out and stand too if its messages are slow.</summary>
-    public async Task<(QuorumLeader? Leader, string Obstacle)> HandOverAsync(GrpcMember leader, int slot)
-    {
-        Volatile.Write(ref _favorsCandidate, 1);
-        var result = await leader.Node.HandOverAsync(slot, Token);
-        Volatile.Write(ref _favorsCandidate, 0);
-        foreach (var clock in Clocks())
-            clock.Resume();
-        return result;
-    }
 
     /// <summary>Mounts on one more node.</summary>
     /// <param name="slot">Its quorum slot; null: none.</param>
@@ -142,7 +129,7 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
         {
             Slot = slot,
             Waiting = text => Log.Add($"node {slot} waits: {text}"),
-            Report = change => OnEvent(slot, time, change),
+            Report = change => Log.Add($"node {slot}: {change}"),
             DisksCompared = (_, text) => Log.Add($"node {slot}: {text}"),
             Timing = _timing,
         };
@@ -193,15 +180,6 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
     {
         lock (_members)
             return [.. _members.Select(static member => member.Time)];
-    }
-
-    private void OnEvent(int? slot, AdjustableTime own, ClusterEvent change)
-    {
-        Log.Add($"node {slot}: {change}");
-        if (change.Kind != ClusterEventKind.Candidate || Interlocked.Exchange(ref _favorsCandidate, 0) == 0)
-            return;
-        foreach (var clock in Clocks().Where(clock => clock != own))
-            clock.Pause();
     }
 
     private string Describe(IEnumerable<GrpcMember> members) => string.Join('\n', members

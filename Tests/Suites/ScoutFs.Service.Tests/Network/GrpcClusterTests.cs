@@ -141,7 +141,7 @@ internal sealed class GrpcClusterTests
         {
             int old = Array.IndexOf(nodes, await GrpcCluster.SettleAsync(nodes));
             int next = (old + 1) % nodes.Length;
-            var (leader, obstacle) = await cluster.HandOverAsync(nodes[old], next);
+            var (leader, obstacle) = await nodes[old].Node.HandOverAsync(next, GrpcCluster.Token);
             Assert.That((leader?.Slot.Nr, obstacle), Is.EqualTo(((int?)next, "")));
             ulong ino = await nodes[old].CreateAsync("f" + turn);
             Assert.That(await nodes[(old + 2) % nodes.Length].LookUpAsync("f" + turn), Is.EqualTo(ino));
