@@ -71,6 +71,9 @@ public abstract class AgentTests : PosixTests
             bool haveEnded = SpinWait.SpinUntil(
                 () => _peers.TrueForAll(peer => peer.HasExited), TimeSpan.FromSeconds(Soon));
             Assert.That(haveEnded, Is.True, "Processes that the test has left cannot be killed.");
+
+            // A refused writeback is reported by the next syncfs of the volume, which must not be another test's.
+            _ = InTime(() => File.SyncVolume());
         }
         finally
         {

@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Syscalls;
 using static ScoutFs.Testing.Syscalls.Errno;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
@@ -78,7 +79,7 @@ public sealed class ArchiveMappingTests : AgentTests
     [Test]
     public void Store_IntoAPageThatIsBeingWritten_IsNotUndoneByThatWrite()
     {
-        const int rounds = 200;
+        int rounds = TestSize.Of(60, 200);
         Peer writer = Start();
         Peer program = StartMapping();
         using OpenFile direct = Dir.Open("file", O_RDWR | O_DIRECT);

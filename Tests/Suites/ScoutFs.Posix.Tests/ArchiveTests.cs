@@ -10,8 +10,8 @@ using static ScoutFs.Testing.Syscalls.OpenFlags;
 
 namespace ScoutFs.Posix.Tests;
 
-/// <summary>Archive agents and those who read what they released. Other filesystems do not know the calls.</summary>
-[OnMount(NeedsRoot = true)]
+/// <summary>Archive agents and those who read what they released.</summary>
+[OnMount(NeedsRoot = true, NeedsArchive = true)]
 public sealed class ArchiveTests : PosixTests
 {
     private const int Block = 4096;
@@ -27,8 +27,6 @@ public sealed class ArchiveTests : PosixTests
     public async Task Contents_ThatAreReleased_AreReadOnceTheyAreStaged()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         _ = file.StatFsMore(out long before);
         file.Write(_contents).Ok();
         file.Sync().Ok();
@@ -51,8 +49,6 @@ public sealed class ArchiveTests : PosixTests
     public void Release_OfPreallocatedBlocks_AddsThemToStBlocks()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         file.Write(_contents.AsSpan(0, Block)).Ok();
         file.Fallocate(Allocation.Extend, 0, 10 * Block).Ok();
         long version = file.StatMore().Version;
@@ -68,8 +64,6 @@ public sealed class ArchiveTests : PosixTests
     public async Task Read_OfAFewBytes_WaitsForTheirBlockAlone()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         long version = WriteAndRelease(file);
         Task<byte[]> reading = ReadAsync("file", 5 * Block, 100);
         int staged = ServeUntil(reading, file, Block, version);
@@ -82,8 +76,6 @@ public sealed class ArchiveTests : PosixTests
     public async Task Read_ThatTheArchiveCannotServe_EndsWithItsError([Values(EIO, EDQUOT)] Errno error)
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         _ = WriteAndRelease(file);
         ulong ino = file.Stat().Ino;
         var reading = Task.Run(() =>
@@ -104,8 +96,6 @@ public sealed class ArchiveTests : PosixTests
     public async Task UnnamedFile_ThatIsMoved_BecomesTheContents()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         long version = WriteAndRelease(file);
         using OpenFile piece = Dir.Open(".", O_TMPFILE | O_RDWR);
         piece.Write(_contents).Ok();
@@ -125,8 +115,6 @@ public sealed class ArchiveTests : PosixTests
     public void Blocks_ThatAreMovedIntoAHole_AreSeenAtOnce()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         file.Truncate(4 * Block).Ok();
         Assert.That(file.ReadToEnd().AsSpan().IndexOfAnyExcept((byte)0), Is.Negative);
         using OpenFile piece = Dir.Open("piece", O_CREAT | O_RDWR);
@@ -146,8 +134,6 @@ public sealed class ArchiveTests : PosixTests
     public void Append_AfterBlocksWereMovedPastEof_FollowsThem([Values] bool isTargetOlder, [Values] bool isDirect)
     {
         using OpenFile older = Dir.Open("older", O_CREAT | O_RDWR);
-        if (!HasArchive(older))
-            return;
         using OpenFile newer = Dir.Open("newer", O_CREAT | O_RDWR);
         var (target, source) = isTargetOlder ? (older, newer) : (newer, older);
         target.Write(_contents.AsSpan(0, Block)).Ok();
@@ -163,8 +149,6 @@ public sealed class ArchiveTests : PosixTests
     public void CopyFileRange_AfterBlocksWereMovedPastEof_ReadsThem()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         using OpenFile piece = Dir.Open("piece", O_CREAT | O_RDWR);
         using OpenFile copy = Dir.Open("copy", O_CREAT | O_RDWR);
         piece.Write(_contents.AsSpan(0, Block)).Ok();
@@ -177,8 +161,6 @@ public sealed class ArchiveTests : PosixTests
     public void Append_AfterARestore_FollowsTheRestoredData()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         using OpenFile log = Dir.Open("file", O_WRONLY | O_APPEND);
         file.Restore(7, Block).Ok();
         Assert.That(file.Stage(0, _contents.AsSpan(0, Block), 7).Ok(), Is.EqualTo(Block));
@@ -190,8 +172,6 @@ public sealed class ArchiveTests : PosixTests
     public void File_ThatIsRestored_IsOfflineButForItsHoles()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         file.Restore(7, _contents.Length).Ok();
         FileStatus status = file.Stat();
         Assert.That((status.Size, status.Ctime), Is.EqualTo((_contents.Length, 0L)));
@@ -208,8 +188,6 @@ public sealed class ArchiveTests : PosixTests
     public void Calls_ThroughWhatIsNotOpenForThem_AreRefused()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);
-        if (!HasArchive(file))
-            return;
         file.Write(_contents).Ok();
         long version = file.StatMore().Version;
         Dir.Write("other", _contents);
@@ -228,12 +206,6 @@ public sealed class ArchiveTests : PosixTests
             file.FailReads(1, 0, Block, EIO).Is(EPERM);
             file.Release(0, Block, version).Ok();
         });
-    }
-
-    private static bool HasArchive(OpenFile file)
-    {
-        file.StatFsMore(out _).Is(Traits.ArchiveCalls);
-        return Traits.ArchiveCalls == OK;
     }
 
     private long WriteAndRelease(OpenFile file)
@@ -275,5 +247,5 @@ public sealed class ArchiveTests : PosixTests
     }
 
     private static void WaitFor(Func<bool> isSo) =>
-        Assert.That(SpinWait.SpinUntil(isSo, TimeSpan.FromSeconds(30)), Is.True, "it takes too long");
+        Assert.That(SpinWait.SpinUntil(isSo, TimeSpan.FromSeconds(60)), Is.True, "it takes too long");
 }

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Syscalls;
 using static ScoutFs.Testing.Syscalls.Errno;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
@@ -15,8 +16,11 @@ namespace ScoutFs.Posix.Tests;
 /// </summary>
 public sealed class ArchiveVersionTests : AgentTests
 {
+    /// <summary>Rounds that a race has however busy the host is.</summary>
+    private const int LeastRounds = 20;
+
     /// <summary>Time for a race to happen in.</summary>
-    private static readonly TimeSpan RaceTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RaceTime = TimeSpan.FromMilliseconds(TestSize.Of(500, 2000));
 
     [TestCase(O_WRONLY, true)]
     [TestCase(O_WRONLY, false)]
@@ -29,7 +33,7 @@ public sealed class ArchiveVersionTests : AgentTests
         var clock = Stopwatch.StartNew();
         byte[] copy = new byte[MostBlocks * Block];
         int released = 0;
-        for (int round = 0; round == 0 || clock.Elapsed < RaceTime; round++)
+        for (int round = 0; round < LeastRounds || clock.Elapsed < RaceTime; round++)
         {
             if (grows)
                 File.Truncate(0).Ok();
@@ -90,7 +94,7 @@ public sealed class ArchiveVersionTests : AgentTests
         using var agent = new Repeater(3, Call);
         var clock = Stopwatch.StartNew();
         byte[] seen = new byte[Size];
-        while (clock.Elapsed < RaceTime)
+        while (turn < LeastRounds || clock.Elapsed < RaceTime)
         {
             byte number = (byte)(turn + 1);
             bytes.Bytes.Fill(number);
@@ -162,7 +166,8 @@ public sealed class ArchiveVersionTests : AgentTests
         byte[] contents = [.. Archived.Select(letter => (byte)letter)];
         using var one = new Repeater(1, Open);
         using var another = new Repeater(2, Open);
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < RaceTime;)
+        var clock = Stopwatch.StartNew();
+        for (int round = 0; round < LeastRounds || clock.Elapsed < RaceTime; round++)
         {
             last.Release(0, Blocks * Block, version).Ok();
             last.Stage(0, contents, version).Ok();
@@ -179,15 +184,19 @@ public sealed class ArchiveVersionTests : AgentTests
         other.MoveBlocks(file.Number, Half, Half, Half).Ok();
 
         // One agent moves the first half there and back, the other the second half.
-        void Move(OpenFile from, OpenFile to, int offset)
+        Result Move(OpenFile from, OpenFile to, int offset)
         {
             to.MoveBlocks(from.Number, offset, Half, offset).Ok();
-            from.MoveBlocks(to.Number, offset, Half, offset).Ok();
+            return from.MoveBlocks(to.Number, offset, Half, offset);
         }
 
-        using (new Repeater(1, _ => Move(file, other, 0)))
-        using (new Repeater(2, _ => Move(other, file, Half)))
-            Thread.Sleep(RaceTime);
+        using (new Repeater(1, _ => Move(file, other, 0).Ok()))
+        {
+            var clock = Stopwatch.StartNew();
+            for (int round = 0; round < LeastRounds || clock.Elapsed < RaceTime; round++)
+                InTime(() => Move(other, file, Half)).Ok();
+        }
+
         Assert.That(file.TextAt(0, Half), Is.EqualTo(Archived[..Half]));
         Assert.That(other.TextAt(Half, Half), Is.EqualTo(Archived[Half..]));
         Assert.That((file.StatMore().Online, other.StatMore().Online), Is.EqualTo((Blocks / 2L, Blocks / 2L)));

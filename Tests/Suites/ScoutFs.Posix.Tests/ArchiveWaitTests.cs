@@ -83,9 +83,6 @@ public sealed class ArchiveWaitTests : AgentTests
         using OpenFile other = Dir.Open("other", O_CREAT | O_RDWR);
         other.Write("text").Ok();
         InTime(() => other.Sync()).Ok();
-
-        // The first may tell of a change of another test's file that was refused.
-        _ = InTime(() => other.SyncVolume());
         InTime(() => other.SyncVolume()).Ok();
         using OpenFile folder = Dir.Open(".");
         InTime(() => folder.Sync()).Ok();

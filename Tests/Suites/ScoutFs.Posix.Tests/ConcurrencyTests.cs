@@ -5,6 +5,7 @@ using System.Runtime.ExceptionServices;
 using System.Threading;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
 using static ScoutFs.Testing.Syscalls.Errno;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
 
@@ -78,11 +79,11 @@ public sealed class ConcurrencyTests : PosixTests
     [Test]
     public void Folder_ThatManyThreadsChange_HasWhatEachLeft()
     {
-        const int Files = 300;
+        int files = TestSize.Of(90, 300);
         Folder dir = Dir;
         InParallel(Threads, number =>
         {
-            for (int i = 0; i < Files; i++)
+            for (int i = 0; i < files; i++)
             {
                 dir.Write($"{number} {i}", $"{number}");
                 if (i % 3 == 1)
@@ -94,7 +95,7 @@ public sealed class ConcurrencyTests : PosixTests
         string[] expected =
         [
             .. from number in Enumerable.Range(0, Threads)
-               from i in Enumerable.Range(0, Files)
+               from i in Enumerable.Range(0, files)
                where i % 3 != 0
                select $"{number} {i}" + (i % 3 == 2 ? " renamed" : ""),
         ];
@@ -105,7 +106,7 @@ public sealed class ConcurrencyTests : PosixTests
     [Test]
     public void File_ReplacedByRename_IsAlwaysAWholeVersion()
     {
-        const int Versions = 1000, SizeBytes = 5000;
+        const int SizeBytes = 5000;
         Folder dir = Dir;
         bool isDone = false;
         dir.Write("file", new byte[SizeBytes]);
@@ -113,7 +114,7 @@ public sealed class ConcurrencyTests : PosixTests
         {
             if (number == 0)
             {
-                for (int version = 1; version <= Versions; version++)
+                for (int version = 1; version <= TestSize.Of(250, 1000); version++)
                 {
                     byte[] contents = new byte[SizeBytes];
                     Array.Fill(contents, (byte)version);
@@ -188,7 +189,7 @@ public sealed class ConcurrencyTests : PosixTests
     {
         const int Machines = 4, InOtherProcess = 1;
         Folder dir = Dir;
-        RandomRun run = RandomRun.Of(1, 4000);
+        RandomRun run = RandomRun.Of(1, TestSize.Of(1200, 4000));
         TestContext.Out.WriteLine(run);
         string path = dir.FullPathOf(".");
         InParallel(Machines, number =>

@@ -161,7 +161,7 @@ public sealed class CrossCacheTests : ClusterFixture
         using OpenFile writer = There.Open("rewritten", O_WRONLY);
         var rewriting = Task.Run(() =>
         {
-            for (int round = 0; round < 40; round++)
+            for (int round = 0; round < TestSize.Of(15, 40); round++)
             {
                 writer.WriteAt(0, new string('x', 3000)).Ok();
                 writer.Truncate(10).Ok();

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Syscalls;
 using ScoutFs.Volume.Primitives;
 using static ScoutFs.Testing.Syscalls.Errno;
@@ -32,7 +33,6 @@ public sealed class CrossLockTests : ClusterFixture
     [Test]
     public void Calls_AtRandom_ReturnWhatALocalFilesystemDoes([Values] bool closes)
     {
-        const int Calls = 800;
         string local = Path.GetTempFileName();
         int[] nodes = [0, 0, 1, 2];
         Peer[] peers = [.. nodes.Select(static _ => new Peer())];
@@ -42,7 +42,7 @@ public sealed class CrossLockTests : ClusterFixture
             var seen = new HashSet<Errno>();
             for (int i = 0; i < 2 * peers.Length; i++)
                 OpenBoth(i / 2, i % 2);
-            for (int call = 0; call < Calls; call++)
+            for (int call = 0; call < TestSize.Of(300, 800); call++)
             {
                 var (process, file) = (prng.NextInt32(peers.Length), prng.NextInt32(2));
                 var peer = peers[process];
@@ -150,7 +150,7 @@ public sealed class CrossLockTests : ClusterFixture
     [Test]
     public void Flock_RightAfterACloseOnAnotherNode_IsGranted()
     {
-        for (int round = 0; round < 150; round++)
+        for (int round = 0; round < TestSize.Of(60, 150); round++)
         {
             using OpenFile next = Roots[round % 2].Open(_name, O_CREAT | O_RDWR);
             using (OpenFile holder = Roots[2].Open(_name))

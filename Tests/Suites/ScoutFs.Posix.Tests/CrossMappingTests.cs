@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Syscalls;
 using ScoutFs.Volume.Primitives;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
@@ -54,7 +55,8 @@ public sealed class CrossMappingTests : ClusterFixture
     [Test]
     public async Task Pages_ThatThreadsOfTwoNodesChangeAtOnce_KeepWhatEachHasStored()
     {
-        const int threads = 5, rounds = 100;
+        const int threads = 5;
+        int rounds = TestSize.Of(30, 100);
         Roots[0].Write("busy", new string('.', threads * Page));
         await RunTogetherAsync(threads, Work);
         string page = new string('x', rounds).PadRight(Page, '.');
@@ -169,8 +171,8 @@ public sealed class CrossMappingTests : ClusterFixture
 
         Task stores = RunTogetherAsync(2, thread => (thread == 0 ? before : after).Write(thread, "x").Ok());
         ulong ino = first.Stat().Ino;
-        SpinWait.SpinUntil(() => first.Waiting(ino).Count > 0 && second.Waiting(ino).Count > 0, 10_000);
-        bool hasWaited = !stores.IsCompleted;
+        bool hasWaited = SpinWait.SpinUntil(
+            () => first.Waiting(ino).Count > 0 && second.Waiting(ino).Count > 0, 60_000) && !stores.IsCompleted;
         using (OpenFile agent = Roots[agentNode].Open(name, O_RDWR))
             agent.Stage(Page, new byte[Page], agent.StatMore().Version).Ok();
         await stores;
@@ -207,7 +209,7 @@ public sealed class CrossMappingTests : ClusterFixture
     [Test]
     public async Task Mapping_OfAFileThatAnotherNodeLengthensAllTheTime_ReachesAsFarAsStatSays()
     {
-        const int pages = 300;
+        int pages = TestSize.Of(60, 300);
         Roots[0].Write("longer", "x");
         await RunTogetherAsync(3, thread =>
         {
@@ -230,7 +232,7 @@ public sealed class CrossMappingTests : ClusterFixture
         const int threads = 9;
         string name = $"counters{pages}";
         Roots[0].Write(name, new string('\0', pages * Page));
-        long end = Environment.TickCount64 + 4000;
+        long end = Environment.TickCount64 + TestSize.Of(1000, 4000);
         int[][] counts = [.. Enumerable.Range(0, threads).Select(_ => new int[pages])];
 
         await RunTogetherAsync(threads, thread =>
@@ -298,7 +300,8 @@ public sealed class CrossMappingTests : ClusterFixture
     [Test]
     public async Task Node_KilledWhileItTakesPagesBack_EndsAndLeavesNobodyWaiting()
     {
-        const int bytes = 64 << 20, victim = 2;
+        const int victim = 2;
+        int bytes = TestSize.Of(16, 64) << 20;
         Roots[0].Write("killed", "");
         OpenFile file = Roots[victim].Open("killed", O_RDWR);
         file.Truncate(bytes).Ok();
@@ -307,7 +310,9 @@ public sealed class CrossMappingTests : ClusterFixture
             for (int at = 0; at < bytes; at += Page)
                 mapping.Write(at, "x").Ok();
             Task<long> size = Task.Run(() => Roots[1].Stat("killed").Size);
-            await Task.Delay(100);
+
+            // The kernel unmaps the pages before it writes them back one by one.
+            Assert.That(SpinWait.SpinUntil(() => mapping.CountResidentBytes() < bytes / 2, 60_000), Is.True);
 
             await Cluster.CrashAsync(victim).WaitAsync(TimeSpan.FromSeconds(60));
 

@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Text;
-using System.Threading;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Syscalls;
 using static ScoutFs.Testing.Syscalls.Errno;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
@@ -45,14 +45,15 @@ public sealed partial class CrossMountTests
         Assert.That(there.Read("file"), Is.EqualTo(error == EOPNOTSUPP ? "ab23456789" : "abcd456789"));
     });
 
-    [TestCase(3 * Mib, 1, 4, O_APPEND, 0)]
-    [TestCase(3000, 300, 60, O_APPEND, 0)]
-    [TestCase(3000, 300, 60, O_WRONLY, RwfAppend)]
-    public void Appends_ThatTheKernelSplits_AreNotInterleaved(int size, int parts, int count, OpenFlags mode, int flags)
+    [TestCase(3 * Mib, 1, O_APPEND, 0)]
+    [TestCase(3000, 300, O_APPEND, 0)]
+    [TestCase(3000, 300, O_WRONLY, RwfAppend)]
+    public void Appends_ThatTheKernelSplits_AreNotInterleaved(int size, int parts, OpenFlags mode, int flags)
     {
+        int count = parts == 1 ? 4 : TestSize.Of(20, 60);
         Folder[] dirs = MakeFolder();
         dirs[0].Write("log");
-        AtOnce(dirs.Length, node =>
+        ConcurrencyTests.InParallel(dirs.Length, node =>
         {
             using OpenFile log = dirs[node].Open("log", O_WRONLY | mode);
             byte[] record = [.. Enumerable.Repeat((byte)('a' + node), size)];
@@ -86,7 +87,7 @@ public sealed partial class CrossMountTests
             using OpenFile writer = here.Open("file", O_WRONLY | O_CREAT), seeker = there.Open("file", mode);
             using OpenFile neighbor = here.Open("neighbor", O_WRONLY | O_CREAT);
             using var busy = new Repeater(0, _ => neighbor.WriteAt(0, "x").Ok());
-            for (int i = 0; i < 15; i++)
+            for (int i = 0; i < TestSize.Of(5, 15); i++)
             {
                 writer.WriteAt(0, new byte[1000]).Ok();
                 Assert.That(seeker.Seek(0, Whence.End).Ok(), Is.EqualTo(1000));
@@ -147,9 +148,9 @@ public sealed partial class CrossMountTests
     public void Create_RacingWithUnlink_AlwaysOpensAndTruncates()
     {
         Folder[] dirs = MakeFolder();
-        AtOnce(dirs.Length, node =>
+        ConcurrencyTests.InParallel(dirs.Length, node =>
         {
-            for (int i = 0; i < 60; i++)
+            for (int i = 0; i < TestSize.Of(20, 60); i++)
             {
                 using OpenFile file = dirs[node].Open("name", O_RDWR | O_CREAT | O_TRUNC);
                 if (node == 0)
@@ -178,7 +179,7 @@ public sealed partial class CrossMountTests
         });
         Caller.User(Uid).Run(() =>
         {
-            for (int i = 0; i < 40; i++)
+            for (int i = 0; i < TestSize.Of(15, 40); i++)
             {
                 int opened = Libc.OpenAt(there.Number, "name", (O_RDWR | O_CREAT).ForKernel(), Octal.Bits(600));
                 if (opened < 0)
@@ -287,25 +288,6 @@ public sealed partial class CrossMountTests
     {
         long moved = Libc.Splice(file.Number, &offset, pipeIn.Number, null, Mib, 0);
         return moved <= 0 ? moved : pipeOut.Read(new byte[moved]).Value;
-    }
-
-    private static void AtOnce(int count, Action<int> work)
-    {
-        var failures = new Exception?[count];
-        Thread[] threads = [.. Enumerable.Range(0, count).Select(i => new Thread(() =>
-        {
-            try
-            {
-                work(i);
-            }
-            catch (Exception e)
-            {
-                failures[i] = e;
-            }
-        }))];
-        Array.ForEach(threads, static thread => thread.Start());
-        Array.ForEach(threads, static thread => thread.Join());
-        Assert.That(failures, Is.All.Null);
     }
 
     private void OnTwo(Action<Folder, Folder> test)

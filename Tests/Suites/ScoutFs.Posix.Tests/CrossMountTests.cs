@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Syscalls;
 using static ScoutFs.Testing.Syscalls.Errno;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
@@ -273,7 +274,7 @@ public sealed partial class CrossMountTests : ClusterFixture
     [Test]
     public void RenameWithoutReplacing_FromAllNodesToOneName_SucceedsOnce()
     {
-        const int Rounds = 100;
+        int rounds = TestSize.Of(20, 100);
         Folder[] dirs = MakeFolder();
         using var barrier = new Barrier(dirs.Length);
         int winners = 0;
@@ -281,7 +282,7 @@ public sealed partial class CrossMountTests : ClusterFixture
         {
             try
             {
-                for (int round = 0; round < Rounds; round++)
+                for (int round = 0; round < rounds; round++)
                 {
                     dirs[node].Write($"own {node}");
                     barrier.SignalAndWait();
@@ -298,7 +299,7 @@ public sealed partial class CrossMountTests : ClusterFixture
                 barrier.RemoveParticipant();
             }
         });
-        Assert.That(winners, Is.EqualTo(Rounds));
+        Assert.That(winners, Is.EqualTo(rounds));
         Close(dirs);
     }
 
@@ -306,15 +307,15 @@ public sealed partial class CrossMountTests : ClusterFixture
     [Test]
     public void Files_MadeByAllNodesAtOnce_AreAllThere([Values] bool isOneDirectory)
     {
-        int files = isOneDirectory ? 200 : 2000;
+        // A node allocates inode numbers in groups of 1024.
+        int files = isOneDirectory ? TestSize.Of(40, 200) : TestSize.Of(1100, 2000);
         Folder[] dirs = MakeFolder();
         ConcurrencyTests.InParallel(dirs.Length, node =>
         {
-            string own = isOneDirectory ? "" : $"node {node}/";
-            if (!isOneDirectory)
-                dirs[node].Mkdir($"node {node}").Ok();
+            // A path through the common parent would move the lock of its inode group for every file.
+            using Folder own = isOneDirectory ? dirs[node].Enter(".") : dirs[node].Make($"node {node}");
             for (int i = 0; i < files; i++)
-                dirs[node].Write($"{own}{node}.{i}", "x");
+                own.Write($"{node}.{i}", "x");
         });
         foreach (Folder dir in dirs)
         {
@@ -336,7 +337,7 @@ public sealed partial class CrossMountTests : ClusterFixture
     [Test]
     public unsafe void Handles_OpenedWhileOthersRemoveTheirFiles_GiveThemOrAreStale()
     {
-        const int MaxHandleBytes = 128, HeadBytes = 8, Rounds = 100;
+        const int MaxHandleBytes = 128, HeadBytes = 8;
         Folder[] dirs = MakeFolder();
         byte[]? known = null;
         int left = dirs.Length - 1;
@@ -356,7 +357,7 @@ public sealed partial class CrossMountTests : ClusterFixture
 
             try
             {
-                for (int i = 0; i < Rounds; i++)
+                for (int i = 0; i < TestSize.Of(20, 100); i++)
                 {
                     dir.Write($"{node}", "contents");
                     byte[] handle = new byte[HeadBytes + MaxHandleBytes];
@@ -414,7 +415,7 @@ public sealed partial class CrossMountTests : ClusterFixture
     public void Names_ChangedByAllNodesAtOnce_StayConsistent()
     {
         Folder[] dirs = MakeFolder();
-        var run = new RandomRun(7, 150);
+        var run = new RandomRun(7, TestSize.Of(75, 150));
         ConcurrencyTests.InParallel(
             dirs.Length, node => NamespaceMachine.Run(dirs[node], run.Draw(node), run.Operations));
         foreach (Folder dir in dirs)
@@ -449,15 +450,15 @@ public sealed partial class CrossMountTests : ClusterFixture
     private static (int, uint, uint, uint, long, long, long, long) FactsOf(FileStatus status) => (
         status.Mode, status.Uid, status.Gid, status.Links, status.Size, status.Blocks, status.Mtime, status.Ctime);
 
-    // In a directory of their own, which the first has made.
+    // Each pair has a directory that the first has made. Whichever node leads, the pairs of neighbors have all roles:
+    // leader and follower, follower and leader, and two followers. The full size adds the other direction.
     private void ForAllPairs(Action<Folder, Folder> test)
     {
         for (int here = 0; here < Roots.Length; here++)
         {
-            for (int there = 0; there < Roots.Length; there++)
+            for (int distance = 1; distance <= TestSize.Of(1, Roots.Length - 1); distance++)
             {
-                if (here == there)
-                    continue;
+                int there = (here + distance) % Roots.Length;
                 Folder[] dirs = MakeFolder(here);
                 test(dirs[here], dirs[there]);
                 Close(dirs);

@@ -1,4 +1,5 @@
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Posix.Tests;
 
@@ -11,7 +12,8 @@ public sealed class FileModelTests : PosixTests
     [TestCase(4, Reach.Direct, 256 * 1024)]
     public void File_UnderRandomOperations_HasTheBytesOfItsModel(int seed, Reach reach, int maxBytes)
     {
-        using var machine = new FileMachine(Dir, RandomRun.Of(seed, 3000), reach, maxBytes, Traits);
+        var run = RandomRun.Of(seed, TestSize.Of(1000, 3000));
+        using var machine = new FileMachine(Dir, run, reach, maxBytes, Traits);
         machine.Run();
     }
 }

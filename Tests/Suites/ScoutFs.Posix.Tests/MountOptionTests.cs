@@ -155,8 +155,15 @@ public sealed class MountOptionTests
             }
 
             root.Mknod("fifo", FileType.Fifo).Ok();
+            root.Write("next");
+            const int Opened = 0x20;
+            using var watches = OpenFile.Own(Result.Of(Libc.InotifyInit1(OpenFlags.O_NONBLOCK.ForKernel())).Ok());
+            Result.Of(Libc.InotifyAddWatch(watches.Number, root.PathOf("next"), Opened)).Ok();
+
+            // The daemon opens such files in this order.
             root.Utimens("fifo", 1, 1).Ok();
-            await Task.Delay(200, CancellationToken.None);
+            root.Utimens("next", 1, 1).Ok();
+            Assert.That(SpinWait.SpinUntil(() => watches.Read(new byte[4096]).Error == Errno.OK, 60_000), Is.True);
         }
 
         await volume.CheckAsync();

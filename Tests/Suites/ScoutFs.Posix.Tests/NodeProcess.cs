@@ -75,11 +75,27 @@ internal sealed class NodeProcess : IDisposable
         Result.Of(Libc.Umount2(MountPoint, Detach)).Ok();
     }
 
-    /// <summary>Stops or continues the daemon with a signal.</summary>
+    /// <summary>Stops or continues the daemon with a signal, and waits until all its threads have stopped.</summary>
     public void SetStopped(bool isStopped)
     {
         const int Continue = 18, Stop = 19;
         Result.Of(Platform.Linux.Libc.Kill(_process.Id, isStopped ? Stop : Continue)).Ok();
+        if (isStopped && !SpinWait.SpinUntil(HasStopped, TimeSpan.FromMinutes(1)))
+            throw new InvalidOperationException("scoutfsd did not stop.");
+
+        // A thread that waits for the daemon itself cannot stop, but it cannot serve a request either.
+        bool HasStopped() => Directory.GetDirectories($"/proc/{_process.Id}/task").All(static thread =>
+        {
+            try
+            {
+                return File.ReadAllText($"{thread}/stat").Split(") ")[^1][0] is 'T' or 'D';
+            }
+            catch (IOException)
+            {
+                // The thread has exited.
+                return true;
+            }
+        });
     }
 
     /// <summary>Has it unmount, and waits for its end.</summary>

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Syscalls;
 using ScoutFs.Volume.Primitives;
 using static ScoutFs.Testing.Syscalls.OpenFlags;
@@ -86,7 +87,7 @@ public sealed class OlderKernelTests : ClusterFixture
         const int threads = 9;
         string name = $"counters{pages}";
         Roots[0].Write(name, new string('\0', pages * Page));
-        long end = Environment.TickCount64 + 2000;
+        long end = Environment.TickCount64 + TestSize.Of(500, 2000);
         await Task.WhenAll(Enumerable.Range(0, threads).Select(thread => Task.Factory.StartNew(
             () => Count(thread), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
 

@@ -23,7 +23,7 @@ public sealed class OnMountAttribute : NUnitAttribute, IFixtureBuilder2
     public bool NeedsOwnVolume { get; init; }
 
     private bool CanRun => TestMount.IsThere && (!NeedsRoot || TestMount.IsRoot) &&
-        (!NeedsArchive || TestMount.HasArchive) && (!NeedsOwnVolume || TestMount.IsOwnVolume);
+        (!NeedsArchive || TestMount.Traits.HasArchive) && (!NeedsOwnVolume || TestMount.IsOwnVolume);
 
     public IEnumerable<TestSuite> BuildFrom(ITypeInfo typeInfo)
         => CanRun ? new TestFixtureAttribute().BuildFrom(typeInfo) : [];

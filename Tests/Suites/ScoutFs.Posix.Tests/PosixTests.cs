@@ -1,3 +1,4 @@
+using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
 
@@ -17,6 +18,9 @@ public abstract class PosixTests
 
     /// <summary>What the filesystem can do.</summary>
     protected static Traits Traits => TestMount.Traits;
+
+    [OneTimeSetUp]
+    public Task OpenMountAsync() => TestMount.OpenAsync();
 
     [SetUp]
     public void MakeFolder()

@@ -1,5 +1,4 @@
 using NUnit.Framework;
-using ScoutFs.Posix.Tests.Kernel;
 
 namespace ScoutFs.Posix.Tests;
 
@@ -11,6 +10,6 @@ public sealed class PrerequisiteTests
     {
         if (!TestMount.IsThere)
             Assert.Ignore("The POSIX tests need root and /dev/fuse.");
-        Assert.That(TestMount.Folder.Stat().Type, Is.EqualTo(FileType.Directory));
+        Assert.That(TestMount.Traits.Type, Is.Not.Empty, "SCOUTFS_TEST_DIR does not name a directory.");
     }
 }

@@ -12,20 +12,35 @@ public sealed class SynchronousWriteTests
 {
     private const int RwfDsync = 2;
 
+    // Two nodes keep running. Each test starts the third with its own options.
+    private TestCluster _cluster = null!;
+    private int _fileCount;
+
+    [OneTimeSetUp]
+    public async Task MountAsync() => _cluster = await TestCluster.MountAsync(count: 2);
+
+    [OneTimeTearDown]
+    public async Task UnmountAsync()
+    {
+        await _cluster.CheckAsync();
+        await _cluster.DisposeAsync();
+    }
+
     [TestCase("", O_WRONLY, RwfDsync)]
     [TestCase(",sync", O_WRONLY, 0)]
     [TestCase(",max_fuse_minor=38", O_SYNC | O_DIRECT, 0)]
     public async Task Write_InACluster_SurvivesACrash(string options, OpenFlags flags, int callFlags)
     {
-        await using var cluster = await TestCluster.MountAsync(options);
+        string name = $"file{++_fileCount}";
+        await _cluster.StartAsync(2, options);
         using var buffer = new PageBuffer(4096);
         buffer.Bytes.Fill(7);
-        using (var root = Folder.At(cluster.PlaceOf(2)))
-        using (var file = root.Open("file", O_CREAT | O_WRONLY | flags))
+        using (var root = Folder.At(_cluster.PlaceOf(2)))
+        using (var file = root.Open(name, O_CREAT | O_WRONLY | flags))
             file.WriteParts(0, buffer.Bytes, 1, callFlags).Ok();
-        await cluster.CrashAsync(2);
-        using var other = Folder.At(cluster.PlaceOf(0));
-        Assert.That(other.ReadBytes("file"), Is.EqualTo(buffer.Bytes.ToArray()));
+        await _cluster.CrashAsync(2);
+        using var other = Folder.At(_cluster.PlaceOf(0));
+        Assert.That(other.ReadBytes(name), Is.EqualTo(buffer.Bytes.ToArray()));
     }
 
     [Test]

@@ -23,15 +23,16 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("scoutfs-cluster-").FullName;
     private readonly NodeProcess?[] _nodes = new NodeProcess?[Nodes];
 
-    /// <summary>Makes a volume and mounts it on all nodes.</summary>
+    /// <summary>Makes a volume and mounts it.</summary>
     /// <param name="options">Further mount options, each with a comma before it.</param>
-    public static async Task<TestCluster> MountAsync(string options = "")
+    /// <param name="count">How many of the nodes start; at least a majority.</param>
+    public static async Task<TestCluster> MountAsync(string options = "", int count = Nodes)
     {
         var cluster = new TestCluster();
         try
         {
             await cluster.FormatAsync();
-            await Task.WhenAll(Enumerable.Range(0, Nodes).Select(node => cluster.StartAsync(node, options)));
+            await Task.WhenAll(Enumerable.Range(0, count).Select(node => cluster.StartAsync(node, options)));
             return cluster;
         }
         catch

@@ -11,17 +11,18 @@ namespace ScoutFs.Posix.Tests;
 
 /// <summary>
 /// Where the tests run: any directory of any mounted filesystem, named by the environment variable SCOUTFS_TEST_DIR, or
-/// else a volume that is made and mounted for them. Where that is not possible either, the tests are not there
-/// (<see cref="OnMountAttribute"/>).
+/// else a volume that is mounted when the first fixture needs it. Where that is not possible either, the tests are not
+/// listed (<see cref="OnMountAttribute"/>).
 /// </summary>
 [SetUpFixture]
 public sealed class TestMount
 {
     private static readonly string Wanted = Environment.GetEnvironmentVariable("SCOUTFS_TEST_DIR") ?? "";
 
+#pragma warning disable NUnit1032 // The analyzer takes OpenAsync for a test. CloseAsync disposes of both.
     private static Folder? _folder;
-
-    private TestVolume? _volume;
+    private static TestVolume? _volume;
+#pragma warning restore NUnit1032
 
     /// <summary>Whether the tests may become other users.</summary>
     public static bool IsRoot { get; } = OperatingSystem.IsLinux() && Libc.Geteuid() == 0;
@@ -32,28 +33,30 @@ public sealed class TestMount
     /// <summary>Whether the tests make their volume themselves, and may make others.</summary>
     public static bool IsOwnVolume { get; } = IsThere && Wanted.Length == 0;
 
-    /// <summary>Whether the filesystem knows the calls of archive agents.</summary>
-    public static bool HasArchive { get; } = IsOwnVolume || (IsRoot && IsThere && Directory.Exists(Wanted) &&
-        new Traits(TypeOf(Wanted)).ArchiveCalls == Errno.OK);
+    /// <summary>What the filesystem can do. Known before any test is set up.</summary>
+    public static Traits Traits { get; } =
+        new(IsOwnVolume ? "fuse.scoutfs" : IsThere && Directory.Exists(Wanted) ? TypeOf(Wanted) : "");
 
     /// <summary>The directory that everything happens below.</summary>
     public static Folder Folder => _folder ?? throw new InvalidOperationException("No filesystem is mounted.");
 
-    /// <summary>What the filesystem can do.</summary>
-    public static Traits Traits { get; private set; } = new("");
-
-    [OneTimeSetUp]
-    public async Task OpenAsync()
+    /// <summary>Opens <see cref="Folder"/>, unless an earlier fixture has.</summary>
+    internal static async Task OpenAsync()
     {
-        if (!IsThere)
+        if (_folder is not null)
             return;
-        _ = Libc.Umask(Octal.Bits(22));
         if (Wanted.Length == 0)
             _volume = await TestVolume.MountAsync();
         string path = _volume?.MountPoint ?? Path.GetFullPath(Wanted);
         _folder = Open(path);
-        Traits = new Traits(TypeOf(path));
         await TestContext.Progress.WriteLineAsync($"Testing {path}, a filesystem of type {Traits.Type}");
+    }
+
+    [OneTimeSetUp]
+    public void SetUmask()
+    {
+        if (IsThere)
+            _ = Libc.Umask(Octal.Bits(22));
     }
 
     [OneTimeTearDown]

@@ -36,8 +36,8 @@ public sealed record Traits(string Type)
     /// <summary>What asking for the extents of a file gives; FUSE has no such request.</summary>
     public Errno Fiemap => IsExt || IsXfs ? Errno.OK : Errno.EOPNOTSUPP;
 
-    /// <summary>What calls of archive agents give.</summary>
-    public Errno ArchiveCalls => IsScoutFs ? Errno.OK : Errno.ENOTTY;
+    /// <summary>Whether the filesystem knows the calls of archive agents.</summary>
+    public bool HasArchive => IsScoutFs;
 
     /// <summary>Longest value of an extended attribute; ext4 keeps all of an inode in one block.</summary>
     public int MaxXattrBytes => IsExt ? 3000 : 65535;

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
@@ -11,15 +12,16 @@ public sealed class XattrTests : PosixTests
 {
     private const int Create = 1, Replace = 2;
 
+    private static IEnumerable<int> Lengths =>
+        new[] { 0, 1, 100, 887, 888, 896, 897, 1783, 1784, 2000, 4096, 65_535 }
+            .Where(static length => length <= Traits.MaxXattrBytes);
+
     [SetUp]
     public void MakeFile() => Dir.Write("file", "text");
 
     [Test]
-    public void Value_OfEveryLength_IsKept(
-        [Values(0, 1, 100, 887, 888, 896, 897, 1783, 1784, 2000, 4096, 65_535)] int length)
+    public void Value_OfEveryLength_IsKept([ValueSource(nameof(Lengths))] int length)
     {
-        if (length > Traits.MaxXattrBytes)
-            return;
         byte[] value = new byte[length];
         new Random(length).NextBytes(value);
         Dir.SetXattr("file", "user.value", value).Ok();

@@ -1,4 +1,7 @@
 using System;
+using System.Globalization;
+using System.IO;
+using System.Linq;
 using System.Text;
 using ScoutFs.Testing.Syscalls;
 
@@ -38,6 +41,13 @@ public sealed unsafe class Mapping : IDisposable
             _ = Libc.Munmap(address, (nuint)sizeBytes);
         return result;
     }
+
+    /// <summary>The bytes whose pages are in this process's page tables.</summary>
+    public long CountResidentBytes() => 1024 * long.Parse(
+        File.ReadLines("/proc/self/smaps")
+            .SkipWhile(line => !line.StartsWith($"{_address:x}-", StringComparison.Ordinal))
+            .First(static line => line.StartsWith("Rss:", StringComparison.Ordinal))["Rss:".Length..^"kB".Length],
+        CultureInfo.InvariantCulture);
 
     public void Dispose()
     {
