@@ -45,14 +45,14 @@ public static class CSharpRules
     {
         if (UnsafeFolders.Any(file.IsBelow))
             yield break;
-        foreach (SyntaxToken token in file.Root.DescendantTokens())
+        foreach (SyntaxToken token in file.NodesWith<SyntaxNode>("unsafe").SelectMany(node => node.ChildTokens()))
         {
             if (token.IsKind(SyntaxKind.UnsafeKeyword))
                 yield return file.At(token, "unsafe code outside Primitives, Blocks, Devices and the front ends");
         }
 
         foreach (MemberAccessExpressionSyntax access in
-                 file.Root.DescendantNodes().OfType<MemberAccessExpressionSyntax>())
+                 file.NodesWith<MemberAccessExpressionSyntax>("Unsafe", "MemoryMarshal"))
         {
             string call = $"{access.Expression}.{access.Name.Identifier.Text}";
             if (call.StartsWith("Unsafe.As", StringComparison.Ordinal) ||
@@ -64,7 +64,7 @@ public static class CSharpRules
 
     /// <summary>The product opens existing devices for writing only through <c>DeviceGuard</c>.</summary>
     public static IEnumerable<Violation> GuardedWrites(SourceFile file)
-        => from name in file.Root.DescendantNodes().OfType<MemberAccessExpressionSyntax>()
+        => from name in file.NodesWith<MemberAccessExpressionSyntax>("ForWriting", "ReadWrite")
            where ProjectRules.IsProduct(file) && !file.IsBelow("Volume/ScoutFs.Devices/")
                && file.Path != "Cluster/ScoutFs.Cluster.Grpc/Liveness/DeviceGuard.cs"
            let type = name.Expression.ToString().Split('.')[^1]
@@ -73,7 +73,7 @@ public static class CSharpRules
 
     /// <summary>Tests use <c>FakeTimeProvider</c> or a clock of <c>Tests/Libraries</c>, and declare none.</summary>
     public static IEnumerable<Violation> TestClocks(SourceFile file)
-        => from type in file.Root.DescendantNodes().OfType<BaseTypeSyntax>()
+        => from type in file.NodesWith<BaseTypeSyntax>("TimeProvider")
            where file.IsBelow("Tests/") && !file.IsBelow("Tests/Libraries/")
            where type.Type.GetLastToken().Text is "TimeProvider" or "FakeTimeProvider"
            select file.At(type, "a clock of its own: use FakeTimeProvider, SimTime or a clock of ScoutFs.Testing.Time");
@@ -81,7 +81,7 @@ public static class CSharpRules
     /// <summary>Whoever silences the compiler says why: on the pragma's line, or in the attribute.</summary>
     public static IEnumerable<Violation> Suppressions(SourceFile file)
     {
-        foreach (SyntaxTrivia trivia in file.Root.DescendantTrivia(descendIntoTrivia: true))
+        foreach (SyntaxTrivia trivia in file.Root.DescendantTrivia(node => node.ContainsDirectives))
         {
             if (trivia.GetStructure() is PragmaWarningDirectiveTriviaSyntax pragma &&
                 pragma.DisableOrRestoreKeyword.IsKind(SyntaxKind.DisableKeyword) &&
@@ -92,7 +92,7 @@ public static class CSharpRules
                 yield return file.At(nullable, "#nullable: null checks are on everywhere");
         }
 
-        foreach (AttributeSyntax attribute in file.Root.DescendantNodes().OfType<AttributeSyntax>())
+        foreach (AttributeSyntax attribute in file.NodesWith<AttributeSyntax>("SuppressMessage"))
         {
             if (attribute.Name.ToString() is "SuppressMessage" or "UnconditionalSuppressMessage" &&
                 !attribute.ToString().Contains("Justification", StringComparison.Ordinal))
@@ -134,8 +134,7 @@ public static class CSharpRules
         string folder = file.Path[..(file.Path.LastIndexOf('/') + 1)];
         string below = folder[projectFolder.Length..].TrimEnd('/').Replace('/', '.');
         string expected = below.Length == 0 ? project : project + "." + below;
-        foreach (BaseNamespaceDeclarationSyntax space in
-                 file.Root.DescendantNodes().OfType<BaseNamespaceDeclarationSyntax>())
+        foreach (BaseNamespaceDeclarationSyntax space in file.Declarations.OfType<BaseNamespaceDeclarationSyntax>())
         {
             if (space.Name.ToString() != expected)
                 yield return file.At(space, $"namespace {space.Name}, the folder asks for {expected}");
@@ -149,7 +148,7 @@ public static class CSharpRules
         .GroupBy(part => $"{(part.Type.Parent as BaseNamespaceDeclarationSyntax)?.Name}.{IdentifierOf(part.Type)}")
         .ToDictionary(
             parts => parts.Key,
-            parts => (parts.Sum(part => part.Type.ToString().Count('\n') + 1), parts.First().File));
+            parts => (parts.Sum(part => LinesOf(part.File, part.Type)), parts.First().File));
 
     /// <summary>A long file or type must be split, unless the table gives the type a higher limit.</summary>
     public static IEnumerable<Violation> Length(
@@ -166,7 +165,7 @@ public static class CSharpRules
     /// </summary>
     public static IEnumerable<Violation> Documentation(SourceFile file)
     {
-        foreach (MemberDeclarationSyntax member in file.Root.DescendantNodes().OfType<MemberDeclarationSyntax>())
+        foreach (MemberDeclarationSyntax member in file.Declarations)
         {
             if (member is BaseNamespaceDeclarationSyntax || !IsVisible(member))
                 continue;
@@ -180,12 +179,8 @@ public static class CSharpRules
     /// <summary>Fixtures are named after their type, tests are <c>Subject_Condition_Result</c>.</summary>
     public static IEnumerable<Violation> TestNames(SourceFile file)
     {
-        foreach (MethodDeclarationSyntax method in file.Root.DescendantNodes().OfType<MethodDeclarationSyntax>())
+        foreach (MethodDeclarationSyntax method in file.Declarations.OfType<MethodDeclarationSyntax>().Where(IsTest))
         {
-            bool isTest = method.AttributeLists.SelectMany(list => list.Attributes).Any(
-                attribute => attribute.Name.ToString() is "Test" or "TestCase" or "TestCaseSource" or "Theory");
-            if (!isTest)
-                continue;
             string[] parts = method.Identifier.Text.Split('_');
             if (parts.Length != 3 || parts.Any(part => part.Length == 0 || !char.IsAsciiLetterUpper(part[0])))
                 yield return file.At(
@@ -196,6 +191,13 @@ public static class CSharpRules
                     fixture.Identifier, $"fixture {fixture.Identifier.Text}: name it after its type + Tests");
         }
     }
+
+    /// <summary>A test does not return because of its host, which would count as a pass.</summary>
+    public static IEnumerable<Violation> EarlyReturns(SourceFile file)
+        => from guard in file.NodesWith<IfStatementSyntax>("OperatingSystem.Is", "Environment.IsPrivilegedProcess")
+           where guard.Statement is ReturnStatementSyntax { Expression: null }
+           where guard.Parent?.Parent is MethodDeclarationSyntax method && IsTest(method)
+           select file.At(guard, "the test passes without testing: leave it out of the cases on such a host");
 
     /// <summary>Types declared directly in the file, not inside other types.</summary>
     public static IEnumerable<MemberDeclarationSyntax> DeclaredTypes(CompilationUnitSyntax root)
@@ -210,6 +212,13 @@ public static class CSharpRules
         DelegateDeclarationSyntax declaration => declaration.Identifier,
         _ => throw new ArgumentException("not a type", nameof(type)),
     };
+
+    private static bool IsTest(MethodDeclarationSyntax method)
+        => method.AttributeLists.SelectMany(list => list.Attributes).Any(
+            attribute => attribute.Name.ToString() is "Test" or "TestCase" or "TestCaseSource" or "Theory");
+
+    private static int LinesOf(SourceFile file, SyntaxNode node)
+        => file.Text.AsSpan(node.SpanStart, node.Span.Length).Count('\n') + 1;
 
     private static bool IsVisible(MemberDeclarationSyntax member)
     {

@@ -65,6 +65,15 @@ public sealed class CSharpRulesTests
     }
 
     [Test]
+    public void EarlyReturns_Repository_Hold() => Report.None(SourceTree.CSharp.SelectMany(CSharpRules.EarlyReturns));
+
+    [TestCase("[Test] void F() { if (!OperatingSystem.IsWindows()) return; }", 1)]
+    [TestCase("[TestCase(1)] void F(int a) { if (a > 0 && !Environment.IsPrivilegedProcess) return; }", 1)]
+    [TestCase("[TearDown] void F() { if (!OperatingSystem.IsWindows()) return; }", 0)]
+    public void EarlyReturns_BecauseOfTheHost_AreFoundInTests(string method, int count)
+        => Assert.That(Report.Of(CSharpRules.EarlyReturns, $"class A {{ {method} }}"), Has.Count.EqualTo(count));
+
+    [Test]
     public void Suppressions_Repository_Hold() => Report.None(SourceTree.CSharp.SelectMany(CSharpRules.Suppressions));
 
     [TestCase("#pragma warning disable CA1000\nclass A;")]

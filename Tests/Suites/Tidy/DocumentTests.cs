@@ -144,7 +144,7 @@ public sealed partial class DocumentTests
     [Test]
     public void Glossary_Types_Exist()
     {
-        HashSet<string> names = [.. SourceTree.CSharp.SelectMany(file => Names(file.Root))];
+        HashSet<string> names = [.. SourceTree.CSharp.SelectMany(Names)];
         SourceFile glossary = SourceTree.Find("docs/reference/glossary.md")!;
         Report.None(
             from line in Numbered(glossary)
@@ -161,7 +161,7 @@ public sealed partial class DocumentTests
     {
         HashSet<string> names = [.. SourceTree.CSharp
             .Where(file => file.Path.StartsWith("Tests/", StringComparison.Ordinal))
-            .SelectMany(file => Names(file.Root))];
+            .SelectMany(Names)];
         SourceFile acceptance = SourceTree.Find("docs/internals/acceptance.md")!;
         Assert.That(Test().Matches(acceptance.Text), Is.Not.Empty);
         Report.None(
@@ -181,9 +181,9 @@ public sealed partial class DocumentTests
     }
 
     /// <summary>Every type as <c>Type</c>, and its members as <c>Type.Member</c>.</summary>
-    private static IEnumerable<string> Names(SyntaxNode root)
+    private static IEnumerable<string> Names(SourceFile file)
     {
-        foreach (BaseTypeDeclarationSyntax type in root.DescendantNodes().OfType<BaseTypeDeclarationSyntax>())
+        foreach (BaseTypeDeclarationSyntax type in file.Declarations.OfType<BaseTypeDeclarationSyntax>())
         {
             string name = type.Identifier.Text;
             yield return name;

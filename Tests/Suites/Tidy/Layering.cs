@@ -13,7 +13,8 @@ namespace ScoutFs.Tidy;
 /// <summary>Order of the layers inside ScoutFs.Volume: a folder uses only what is to its left.</summary>
 /// <remarks>
 /// The sources are compiled once more here, so that a dependency is found however it is written: by a using, a
-/// qualified name, an alias or a bare name. Documentation comments may point anywhere.
+/// qualified name or an alias. Without global usings, a source must spell the name of a layer to use it, so only those
+/// names are bound. Documentation comments may point anywhere.
 /// </remarks>
 public static class Layering
 {
@@ -67,8 +68,10 @@ public static class Layering
 
     private static IEnumerable<Violation> CheckFile(SourceFile file, SemanticModel model)
     {
+        foreach (UsingDirectiveSyntax directive in file.Root.Usings.Where(one => one.GlobalKeyword != default))
+            yield return file.At(directive, "a global using hides which layers a source uses");
         string? user = LayerOf(
-            file.Root.DescendantNodes().OfType<BaseNamespaceDeclarationSyntax>().FirstOrDefault()?.Name.ToString());
+            file.Declarations.OfType<BaseNamespaceDeclarationSyntax>().FirstOrDefault()?.Name.ToString());
         if (user is null)
         {
             yield return file.At(0, $"belongs to no layer: its namespace must be {RootNamespace}.<folder>");
@@ -81,7 +84,9 @@ public static class Layering
             yield break;
         }
 
-        foreach (SimpleNameSyntax name in file.Root.DescendantNodes().OfType<SimpleNameSyntax>())
+        string[] forbidden = [.. Rows.SelectMany(row => row).Where(layer => !MayUse(user, layer))];
+        foreach (SimpleNameSyntax name in
+                 file.NodesWith<SimpleNameSyntax>(forbidden).Where(name => forbidden.Contains(name.Identifier.Text)))
         {
             string? used = LayerOf(SpaceOf(model.GetSymbolInfo(name, CancellationToken.None).Symbol));
             if (used is not null && !MayUse(user, used))

@@ -20,7 +20,8 @@ public sealed class LayeringTests
     [TestCase("namespace ScoutFs.Volume.Format { class A { int F => Blocks.Pool.Size; } }")]
     [TestCase("using P = ScoutFs.Volume.Blocks.Pool; namespace ScoutFs.Volume.Format { class A { int F => P.Size; } }")]
     [TestCase("using static ScoutFs.Volume.Blocks.Pool; namespace ScoutFs.Volume.Format { class A { int F = Size; } }")]
-    public void Layers_FormatUsesBlocks_IsFound(string text) => Assert.That(Check(text), Is.Not.Empty);
+    [TestCase("global using ScoutFs.Volume.Blocks; namespace ScoutFs.Volume.Btrees { class A { } }")]
+    public void Layers_FormatCanUseBlocks_IsFound(string text) => Assert.That(Check(text), Is.Not.Empty);
 
     [TestCase("using ScoutFs.Volume.Blocks; namespace ScoutFs.Volume.Btrees { class A { int F => Pool.Size; } }")]
     [TestCase("namespace ScoutFs.Volume.Format { class A { int Blocks => 1; int F => Blocks; } }")]

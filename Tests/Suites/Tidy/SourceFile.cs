@@ -1,4 +1,6 @@
 using System;
+using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -46,6 +48,29 @@ public sealed class SourceFile
 
     /// <summary>Root node of <see cref="Tree"/>.</summary>
     public CompilationUnitSyntax Root => Tree.GetCompilationUnitRoot(CancellationToken.None);
+
+    /// <summary>The namespaces, types and members. The walk leaves out their bodies, which are most of a tree.
+    /// </summary>
+    public IEnumerable<MemberDeclarationSyntax> Declarations => Root
+        .DescendantNodes(
+            node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or BaseTypeDeclarationSyntax)
+        .OfType<MemberDeclarationSyntax>();
+
+    /// <summary>The nodes of a type that contain any of some words. Only those parts of the tree are walked.</summary>
+    public IEnumerable<T> NodesWith<T>(params string[] words)
+        where T : SyntaxNode
+    {
+        List<int> offsets = [];
+        foreach (string word in words)
+        {
+            for (int at = 0; (at = Text.IndexOf(word, at, StringComparison.Ordinal)) >= 0; at++)
+                offsets.Add(at);
+        }
+
+        return offsets.Count == 0 ? [] : Root.DescendantNodes(HasWord).OfType<T>().Where(HasWord);
+
+        bool HasWord(SyntaxNode node) => offsets.Exists(node.FullSpan.Contains);
+    }
 
     /// <summary>True when the file lies below a folder.</summary>
     /// <param name="folder">Folder with a trailing slash.</param>
