@@ -22,7 +22,7 @@ internal sealed class ContentsTests
         using var copy = new MemoryStream();
         await using (var source = volume.OpenContents(state.Version))
             await source.CopyToAsync(copy, cancellationToken);
-        Assert.That(copy.ToArray(), Is.EqualTo(contents));
+        Assert.That(copy.ToArray().AsSpan().SequenceEqual(contents), "The copy differs");
 
         await volume.ReleaseAsync(state.Version, cancellationToken);
         var released = await volume.GetFileAsync(ino, cancellationToken);
@@ -49,7 +49,7 @@ internal sealed class ContentsTests
         long staged = await volume.StageAsync(
             state.Version, copy, staged: progress, cancellationToken: cancellationToken);
         Assert.That((staged, sent), Is.EqualTo(((long)contents.Length, (long)contents.Length)));
-        Assert.That(await reading, Is.EqualTo(contents));
+        Assert.That((await reading).AsSpan().SequenceEqual(contents), "The recalled file differs");
     }
 
     [Test]

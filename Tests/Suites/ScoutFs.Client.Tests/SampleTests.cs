@@ -36,7 +36,7 @@ internal sealed class SampleTests
             string? line = await agent.StandardOutput.ReadLineAsync(cancellationToken);
             Assert.That(line, Is.EqualTo($"Serving {volume.MountPoint}"));
             var reading = Task.Run(() => File.ReadAllBytes(path), cancellationToken);
-            Assert.That(await reading, Is.EqualTo(contents));
+            Assert.That((await reading).AsSpan().SequenceEqual(contents), "The recalled file differs");
             Assert.That(await agent.StandardOutput.ReadLineAsync(cancellationToken), Does.StartWith($"{ino}."));
 
             // A copy that is lost.
