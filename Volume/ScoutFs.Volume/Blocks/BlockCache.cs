@@ -37,12 +37,14 @@ public sealed class BlockCache : IDisposable
     private readonly IBlockDevice _device;
     private readonly BlockShapeVerifier _verifyShape;
     private readonly BlockPool _pool;
-    private readonly CachedBlock[] _slots;
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
-    private readonly Dictionary<ulong, CachedBlock> _byBlkno;
+    private readonly Dictionary<ulong, CachedBlock> _byBlkno = [];
     private readonly Dictionary<ulong, (ulong Seq, BlockMagic Magic, Task<BlockReadResult> Done)> _loads = [];
+
+    // The slots that were ever used; the rest of the capacity is still in the pool.
+    private readonly List<CachedBlock> _slots = [];
 
     // Slots that Evict has emptied. They are used first, while their memory is still in the CPU's caches.
     private readonly Stack<CachedBlock> _emptied = [];
@@ -85,14 +87,6 @@ public sealed class BlockCache : IDisposable
         Fsid = fsid;
         TotalMetaBlocks = Math.Min(totalMetaBlocks, (ulong)device.SizeBytes / FormatConstants.LargeBlockBytes);
         _pool = new BlockPool(capacityBlocks);
-        _byBlkno = new Dictionary<ulong, CachedBlock>(capacityBlocks);
-        _slots = new CachedBlock[capacityBlocks];
-        for (int i = 0; i < capacityBlocks; i++)
-        {
-            var block = _pool.TryRent();
-            Invariant.Require(block is not null);
-            _slots[i] = new CachedBlock(this, block);
-        }
     }
 
     /// <summary>Counters of the node that the cache belongs to.</summary>
@@ -105,7 +99,7 @@ public sealed class BlockCache : IDisposable
     public ulong TotalMetaBlocks { get; private set; }
 
     /// <summary>Blocks the cache can hold.</summary>
-    public int CapacityBlocks => _slots.Length;
+    public int CapacityBlocks => _pool.CapacityBlocks;
 
     /// <summary>Blocks read from the device so far.</summary>
     public long BlocksRead { get; private set; }
@@ -115,10 +109,13 @@ public sealed class BlockCache : IDisposable
     {
         get
         {
-            int count = 0;
-            foreach (var slot in _slots)
-                count += Volatile.Read(ref slot.LeaseCount);
-            return count;
+            lock (_mutex)
+            {
+                int count = 0;
+                foreach (var slot in _slots)
+                    count += Volatile.Read(ref slot.LeaseCount);
+                return count;
+            }
         }
     }
 
@@ -197,7 +194,7 @@ public sealed class BlockCache : IDisposable
                 _ = Interlocked.Exchange(ref _slotFreed, slotFreed);
             }
 
-            if (HasFreeSlots(_loads.Count == 0 ? 1 : _slots.Length / 4))
+            if (HasFreeSlots(_loads.Count == 0 ? 1 : CapacityBlocks / 4))
                 return FsError.None;
             waiting = slotFreed.Task;
         }
@@ -214,7 +211,7 @@ public sealed class BlockCache : IDisposable
         lock (_mutex)
         {
             // Loading blocks cannot be evicted, so readahead must leave slots for demand reads.
-            if (_byBlkno.ContainsKey(blkno) || _loads.ContainsKey(blkno) || _loads.Count >= _slots.Length / 2)
+            if (_byBlkno.ContainsKey(blkno) || _loads.ContainsKey(blkno) || _loads.Count >= CapacityBlocks / 2)
                 return;
         }
 
@@ -330,6 +327,9 @@ public sealed class BlockCache : IDisposable
 
     private bool HasFreeSlots(int count)
     {
+        count -= CapacityBlocks - _slots.Count;
+        if (count <= 0)
+            return true;
         foreach (var slot in _slots)
         {
             if (!slot.IsLoading && Volatile.Read(ref slot.LeaseCount) == 0 && --count == 0)
@@ -513,10 +513,16 @@ public sealed class BlockCache : IDisposable
     {
         if (_emptied.TryPop(out var emptied))
             return emptied;
-        for (int step = 0; step < 2 * _slots.Length; step++)
+        if (_slots.Count < CapacityBlocks)
+        {
+            _slots.Add(new CachedBlock(this, _pool.TryRent()!));
+            return _slots[^1];
+        }
+
+        for (int step = 0; step < 2 * _slots.Count; step++)
         {
             var slot = _slots[_clockHand];
-            _clockHand = (_clockHand + 1) % _slots.Length;
+            _clockHand = (_clockHand + 1) % _slots.Count;
             if (slot.IsLoading || Volatile.Read(ref slot.LeaseCount) != 0)
             {
                 Counters.Add(Counter.BlockCacheIsolateSkip);

@@ -22,8 +22,11 @@ public sealed unsafe class BlockPool : IDisposable
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
-    private readonly Stack<PooledBlock> _free;
+    private readonly Stack<PooledBlock> _free = [];
     private byte* _slab;
+
+    // Blocks at the start of the slab that were ever rented. Most pools use only a few of their thousands.
+    private int _usedBlocks;
 
     /// <summary>Allocates the pool.</summary>
     /// <param name="capacityBlocks">Number of blocks, at least 1; reserves 64 KiB of address space each.</param>
@@ -34,9 +37,6 @@ public sealed unsafe class BlockPool : IDisposable
         CapacityBlocks = capacityBlocks;
         _slab = (byte*)NativeMemory.AlignedAlloc(checked((nuint)capacityBlocks * BlockBytes), AlignmentBytes);
         advise?.Invoke((nint)_slab, (long)capacityBlocks * BlockBytes);
-        _free = new Stack<PooledBlock>(capacityBlocks);
-        for (int i = capacityBlocks - 1; i >= 0; i--)
-            _free.Push(new PooledBlock(this, _slab + ((nint)i * BlockBytes)));
     }
 
     /// <summary>Frees the slab if the pool was not disposed.</summary>
@@ -51,7 +51,7 @@ public sealed unsafe class BlockPool : IDisposable
         get
         {
             lock (_mutex)
-                return CapacityBlocks - _free.Count;
+                return _usedBlocks - _free.Count;
         }
     }
 
@@ -61,7 +61,12 @@ public sealed unsafe class BlockPool : IDisposable
         lock (_mutex)
         {
             if (!_free.TryPop(out var block))
-                return null;
+            {
+                if (_usedBlocks == CapacityBlocks)
+                    return null;
+                block = new PooledBlock(this, _slab + ((nint)_usedBlocks++ * BlockBytes));
+            }
+
             block.IsRented = true;
             return block;
         }

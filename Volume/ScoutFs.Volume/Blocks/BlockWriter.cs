@@ -30,7 +30,7 @@ public sealed class BlockWriter : IDisposable
     private readonly Prng _prng;
 
     // Accessed only by the writer's owner.
-    private readonly Dictionary<ulong, CachedBlock> _dirty;
+    private readonly Dictionary<ulong, CachedBlock> _dirty = [];
     private readonly List<ulong> _order = [];
     private readonly List<ReadOnlyMemory<byte>> _lastVector = [];
     private readonly Queue<Task<FsError>> _inFlight = [];
@@ -51,7 +51,6 @@ public sealed class BlockWriter : IDisposable
         _pool = new BlockPool(capacityBlocks);
         _fsid = fsid;
         _prng = prng;
-        _dirty = new Dictionary<ulong, CachedBlock>(capacityBlocks);
     }
 
     /// <summary>Blocks that can still be made dirty.</summary>

@@ -333,12 +333,16 @@ public sealed class VolumeChecker : ICheckPasses
             _report.AddNotChecked("Whether each data block has exactly one owner: some structures were unreadable.");
     }
 
-    private void CountKinds(long[] counts)
+    private void CountKinds(long[]?[] zones)
     {
-        for (int i = 0; i < counts.Length; i++)
+        for (int zone = 0; zone < zones.Length; zone++)
         {
-            if (counts[i] != 0)
-                _report.SetStatistic($"items of {ItemKinds.NameOf((byte)(i / 256), (byte)(i % 256))}", counts[i]);
+            long[] counts = zones[zone] ?? [];
+            for (int type = 0; type < counts.Length; type++)
+            {
+                if (counts[type] != 0)
+                    _report.SetStatistic($"items of {ItemKinds.NameOf((byte)zone, (byte)type)}", counts[type]);
+            }
         }
     }
 

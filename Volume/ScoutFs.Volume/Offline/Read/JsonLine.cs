@@ -148,6 +148,15 @@ public sealed class JsonLine
     private void Quote(string text)
     {
         Put((byte)'"');
+        if (text.AsSpan().ContainsAnyExceptInRange(' ', '~') || text.AsSpan().ContainsAny('"', '\\'))
+            Escape(text);
+        else
+            _bytes.Advance(Encoding.ASCII.GetBytes(text, _bytes.GetSpan(text.Length)));
+        Put((byte)'"');
+    }
+
+    private void Escape(string text)
+    {
         foreach (char unit in text)
         {
             switch (unit)
@@ -181,8 +190,6 @@ public sealed class JsonLine
                     break;
             }
         }
-
-        Put((byte)'"');
     }
 
     private void Put(byte value)

@@ -48,8 +48,8 @@ internal sealed class ItemPass : IDisposable
         _heap = new SourceHeap(_sources.Count);
     }
 
-    /// <summary>Live items of each zone and type.</summary>
-    public long[] CountByKind { get; } = new long[256 * 256];
+    /// <summary>Number of items by zone and then type; null for a zone without items.</summary>
+    public long[]?[] CountByKind { get; } = new long[256][];
 
     /// <summary>Runs the whole pass.</summary>
     /// <returns>True when every item of every tree was delivered.</returns>
@@ -148,7 +148,7 @@ internal sealed class ItemPass : IDisposable
 
     private void Deliver(in ItemKey key, ulong seq, ReadOnlySpan<byte> value)
     {
-        CountByKind[(key.Zone * 256) + key.Type]++;
+        (CountByKind[key.Zone] ??= new long[256])[key.Type]++;
         _context.Items++;
         _sink.OnItem(key, seq, value);
     }
