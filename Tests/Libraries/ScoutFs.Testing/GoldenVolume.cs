@@ -13,6 +13,10 @@ namespace ScoutFs.Testing;
 /// <remarks>The files lie beside the test program (Golden/), also when it was published and runs elsewhere.</remarks>
 public sealed class GoldenVolume
 {
+    // Held while a volume is unpacked, so that it is unpacked once.
+    private static readonly SemaphoreSlim Unpacking = new(1);
+    private static readonly Dictionary<string, GoldenVolume> Unpacked = [];
+
     private GoldenVolume(string name, MemoryBlockDevice meta, MemoryBlockDevice data)
     {
         Name = name;
@@ -33,15 +37,20 @@ public sealed class GoldenVolume
     /// <summary>The data device, the caller's to change.</summary>
     public MemoryBlockDevice DataDevice { get; }
 
-    /// <summary>Unpacks a volume; takes up to 50 MB of memory, but g8 100 MB, g3 200, g2 800 and g5 1150.</summary>
+    /// <summary>Returns a copy of a volume. The first call unpacks the volume, which then stays in memory.</summary>
     public static async Task<GoldenVolume> LoadAsync(string name, CancellationToken cancellationToken = default)
     {
-        await using var from = File.OpenRead(PathOf(name, ".packed"));
-        var sizes = await PackedVolume.ReadHeaderAsync(from, cancellationToken);
-        var meta = new MemoryBlockDevice(name + "/meta", sizes.MetaBytes);
-        var data = new MemoryBlockDevice(name + "/data", sizes.DataBytes);
-        await PackedVolume.UnpackAsync(from, sizes, meta, data, progress: null, cancellationToken);
-        return new GoldenVolume(name, meta, data);
+        await Unpacking.WaitAsync(cancellationToken);
+        try
+        {
+            if (!Unpacked.TryGetValue(name, out var volume))
+                Unpacked.Add(name, volume = await UnpackAsync(name, cancellationToken));
+            return new GoldenVolume(name, volume.Meta.Fork(), volume.DataDevice.Fork());
+        }
+        finally
+        {
+            _ = Unpacking.Release();
+        }
     }
 
     /// <summary>The manifest: one JSON object a path, sorted bytewise by path.</summary>
@@ -65,5 +74,15 @@ public sealed class GoldenVolume
         if (!Names.Contains(name))
             throw new ArgumentException($"There is no golden volume {name}.", nameof(name));
         return Path.Combine(AppContext.BaseDirectory, "Golden", name + suffix);
+    }
+
+    private static async Task<GoldenVolume> UnpackAsync(string name, CancellationToken cancellationToken)
+    {
+        await using var from = File.OpenRead(PathOf(name, ".packed"));
+        var sizes = await PackedVolume.ReadHeaderAsync(from, cancellationToken);
+        var meta = new MemoryBlockDevice(name + "/meta", sizes.MetaBytes) { DistinctPages = [] };
+        var data = new MemoryBlockDevice(name + "/data", sizes.DataBytes) { DistinctPages = [] };
+        await PackedVolume.UnpackAsync(from, sizes, meta, data, progress: null, cancellationToken);
+        return new GoldenVolume(name, meta, data);
     }
 }

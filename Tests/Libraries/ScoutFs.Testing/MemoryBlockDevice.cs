@@ -8,15 +8,16 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Testing;
 
-/// <summary>A sparse device in memory: chunks that were never written read as zeros and take no memory.</summary>
+/// <summary>A sparse device in memory: pages of zeros take no memory, whether or not they were written.</summary>
 /// <remarks>Completes synchronously. Thread-safe (one lock).</remarks>
 public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
 {
     private const int ChunkBytes = 65536;
+    private const int PageBytes = 4096;
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
-    private readonly Dictionary<long, byte[]> _chunks = [];
+    private readonly Dictionary<long, Chunk> _chunks = [];
 
     /// <summary>Creates an all-zero device.</summary>
     /// <param name="name">Name for messages.</param>
@@ -48,6 +49,25 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
             lock (_mutex)
                 return _chunks.Count;
         }
+    }
+
+    /// <summary>If set, equal pages are stored once; it has them by checksum.</summary>
+    internal Dictionary<uint, byte[]>? DistinctPages { get; init; }
+
+    /// <summary>Makes a device with the same contents, which shares each page until one of the two writes it.</summary>
+    public MemoryBlockDevice Fork()
+    {
+        var fork = new MemoryBlockDevice(Name, SizeBytes);
+        lock (_mutex)
+        {
+            foreach (var (index, chunk) in _chunks)
+            {
+                chunk.OwnMask = 0;
+                fork._chunks.Add(index, new Chunk([.. chunk.Pages]));
+            }
+        }
+
+        return fork;
     }
 
     /// <inheritdoc/>
@@ -132,8 +152,8 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
                 int part = (int)Math.Min(end - offsetBytes, ChunkBytes - within);
                 if (part == ChunkBytes)
                     _ = _chunks.Remove(offsetBytes / ChunkBytes);
-                else if (_chunks.TryGetValue(offsetBytes / ChunkBytes, out byte[]? chunk))
-                    chunk.AsSpan(within, part).Clear();
+                else if (_chunks.TryGetValue(offsetBytes / ChunkBytes, out var chunk))
+                    Array.Clear(chunk.Pages, within / PageBytes, part / PageBytes);
                 offsetBytes += part;
             }
         }
@@ -185,16 +205,17 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
     {
         lock (_mutex)
         {
-            while (into.Length > 0)
+            for (; into.Length > 0; into = into[PageBytes..], offsetBytes += PageBytes)
             {
-                int within = (int)(offsetBytes % ChunkBytes);
-                int part = Math.Min(into.Length, ChunkBytes - within);
-                if (_chunks.TryGetValue(offsetBytes / ChunkBytes, out var chunk))
-                    chunk.AsSpan(within, part).CopyTo(into);
+                if (_chunks.TryGetValue(offsetBytes / ChunkBytes, out var chunk)
+                    && chunk.Pages[offsetBytes % ChunkBytes / PageBytes] is { } page)
+                {
+                    page.CopyTo(into);
+                }
                 else
-                    into[..part].Clear();
-                offsetBytes += part;
-                into = into[part..];
+                {
+                    into[..PageBytes].Clear();
+                }
             }
         }
     }
@@ -203,16 +224,45 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
     {
         lock (_mutex)
         {
-            while (from.Length > 0)
+            for (; from.Length > 0; from = from[PageBytes..], offsetBytes += PageBytes)
             {
-                int within = (int)(offsetBytes % ChunkBytes);
-                int part = Math.Min(from.Length, ChunkBytes - within);
                 if (!_chunks.TryGetValue(offsetBytes / ChunkBytes, out var chunk))
-                    _chunks.Add(offsetBytes / ChunkBytes, chunk = new byte[ChunkBytes]);
-                from[..part].CopyTo(chunk.AsSpan(within));
-                offsetBytes += part;
-                from = from[part..];
+                    _chunks.Add(offsetBytes / ChunkBytes, chunk = new Chunk(new byte[ChunkBytes / PageBytes][]));
+                StorePage(chunk, (int)(offsetBytes % ChunkBytes / PageBytes), from[..PageBytes]);
             }
         }
+    }
+
+    private void StorePage(Chunk chunk, int index, ReadOnlySpan<byte> bytes)
+    {
+        ref byte[]? page = ref chunk.Pages[index];
+        if (page is not null && (chunk.OwnMask & (1 << index)) != 0)
+        {
+            bytes.CopyTo(page);
+        }
+        else if (!bytes.ContainsAnyExcept((byte)0))
+        {
+            page = null;
+        }
+        else if (DistinctPages is null)
+        {
+            bytes.CopyTo(page = GC.AllocateUninitializedArray<byte>(PageBytes));
+            chunk.OwnMask |= 1 << index;
+        }
+        else
+        {
+            uint crc = Crc32C.Compute(bytes);
+            if (!DistinctPages.TryGetValue(crc, out page) || !bytes.SequenceEqual(page))
+                DistinctPages[crc] = page = bytes.ToArray();
+        }
+    }
+
+    private sealed class Chunk(byte[]?[] pages)
+    {
+        /// <summary>Null for a page of zeros.</summary>
+        public byte[]?[] Pages { get; } = pages;
+
+        /// <summary>Bit n is set if page n is not shared, and can be overwritten in place.</summary>
+        public int OwnMask { get; set; }
     }
 }

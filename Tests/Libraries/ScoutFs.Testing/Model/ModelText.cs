@@ -1,3 +1,4 @@
+using System;
 using System.Text;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
@@ -14,15 +15,14 @@ public static class ModelText
     public static byte[] ToBytes(string name) => Encoding.Latin1.GetBytes(name);
 
     /// <summary>The name of bytes.</summary>
-    public static string FromBytes(System.ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
+    public static string FromBytes(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
 
     /// <summary>Contents that a seed makes: random, without a byte that is 0.</summary>
     public static byte[] Contents(ulong seed, int lengthBytes)
     {
         byte[] bytes = new byte[lengthBytes];
         new Prng(seed).Fill(bytes);
-        for (int i = 0; i < bytes.Length; i++)
-            bytes[i] |= (byte)(bytes[i] == 0 ? 1 : 0);
+        bytes.AsSpan().Replace((byte)0, (byte)1);
         return bytes;
     }
 

@@ -15,7 +15,7 @@ namespace ScoutFs.Testing.Model;
 /// </remarks>
 public sealed class VolumeState
 {
-    private const int PieceBytes = 1 << 20;
+    private const int PieceBytes = 1 << 16;
 
     // Offline ranges may have any length, but are held block by block here.
     private const ulong MaxPieceBytes = 1UL << 30;

@@ -419,7 +419,9 @@ public sealed class FileSystemDriver
     private async Task<ImmutableSortedDictionary<ulong, ModelBlock>> ReadBlocksAsync(ulong ino, ulong size)
     {
         var blocks = ImmutableSortedDictionary.CreateBuilder<ulong, ModelBlock>();
-        byte[] bytes = new byte[1 << 20];
+
+        // Longer than a small file, so that a read past its end shows.
+        byte[] bytes = new byte[(Math.Min(size / BlockBytes, 255) + 1) * BlockBytes];
         for (ulong at = 0; at < size; at += (ulong)bytes.Length)
         {
             Array.Clear(bytes);

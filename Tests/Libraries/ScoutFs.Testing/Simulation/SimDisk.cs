@@ -62,8 +62,6 @@ public enum SimCache
 /// </remarks>
 public sealed class SimDisk
 {
-    private const int SegmentBytes = 65536;
-
     private static readonly SimPage Rubbish = new([.. Enumerable.Repeat((byte)0xdb, SimPage.SizeBytes)], 0);
 
     private readonly SimScheduler? _scheduler;
@@ -219,7 +217,7 @@ public sealed class SimDisk
         SimDiskView view, long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
     {
         bool fails = Faults.Begin(SimIoKinds.Write);
-        var write = new SimWrite(view, offsetBytes / SimPage.SizeBytes, Copy(buffers));
+        var write = new SimWrite(view, offsetBytes / SimPage.SizeBytes, Copy(offsetBytes, buffers));
         if (!fails)
             _pending.Add(write);
         _scheduler?.Trace(Name + " write", offsetBytes);
@@ -270,17 +268,22 @@ public sealed class SimDisk
         return true;
     }
 
-    private static List<byte[]> Copy(IReadOnlyList<ReadOnlyMemory<byte>> buffers)
+    // A page that does not change is shared, so that a write which is retried for minutes takes no memory.
+    private SimPage[] Copy(long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
     {
-        var segments = new List<byte[]>(buffers.Count);
-        for (int i = 0; i < buffers.Count; i++)
+        var pages = new SimPage[buffers.Sum(static buffer => buffer.Length / SimPage.SizeBytes)];
+        long first = offsetBytes / SimPage.SizeBytes;
+        for (int i = 0, next = 0; i < buffers.Count; i++)
         {
-            // In segments, so that one page that is left does not keep a long write in memory.
-            for (int at = 0; at < buffers[i].Length; at += SegmentBytes)
-                segments.Add(buffers[i].Slice(at, Math.Min(SegmentBytes, buffers[i].Length - at)).ToArray());
+            for (var rest = buffers[i].Span; rest.Length > 0; rest = rest[SimPage.SizeBytes..], next++)
+            {
+                var bytes = rest[..SimPage.SizeBytes];
+                bool isSame = _current.TryGet(first + next, out var old) && bytes.SequenceEqual(old.Span);
+                pages[next] = isSame ? old : SimPage.Of(bytes);
+            }
         }
 
-        return segments;
+        return pages;
     }
 
     // What is durable and what is read may differ from then on. Pages that were never written stay zeros.

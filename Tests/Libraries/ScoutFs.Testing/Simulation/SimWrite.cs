@@ -8,13 +8,13 @@ namespace ScoutFs.Testing.Simulation;
 internal sealed class SimWrite
 {
     private readonly long _firstPage;
-    private readonly List<byte[]> _segments;
+    private readonly SimPage[] _pages;
 
-    public SimWrite(SimDiskView view, long firstPage, List<byte[]> segments)
+    public SimWrite(SimDiskView view, long firstPage, SimPage[] pages)
     {
         View = view;
         _firstPage = firstPage;
-        _segments = segments;
+        _pages = pages;
     }
 
     /// <summary>Earlier completions first, then what is under way.</summary>
@@ -33,12 +33,8 @@ internal sealed class SimWrite
     /// <summary>Stores all of it.</summary>
     public void Apply(SparsePages pages)
     {
-        long page = _firstPage;
-        foreach (byte[] segment in _segments)
-        {
-            for (int at = 0; at < segment.Length; at += SimPage.SizeBytes)
-                pages.Set(page++, new SimPage(segment, at));
-        }
+        for (int i = 0; i < _pages.Length; i++)
+            pages.Set(_firstPage + i, _pages[i]);
     }
 
     /// <summary>A part of it, page by page, as tearing leaves it.</summary>
@@ -48,33 +44,42 @@ internal sealed class SimWrite
     /// <param name="below">What the pages hold where the write was lost.</param>
     public IEnumerable<SimWrite> Torn(Prng prng, int atomicBytes, long? wholePage, SparsePages below)
     {
-        int pieces = 0;
-        foreach (byte[] segment in _segments)
-            pieces += segment.Length / atomicBytes;
-        int front = prng.NextInt32(2) == 0 ? prng.NextInt32(pieces + 1) : -1;
-        int piece = 0;
-        long page = _firstPage;
-        foreach (byte[] segment in _segments)
+        int piecesOfPage = SimPage.SizeBytes / atomicBytes;
+        int front = prng.NextInt32(2) == 0 ? prng.NextInt32((_pages.Length * piecesOfPage) + 1) : -1;
+        for (int i = 0; i < _pages.Length; i++)
         {
-            for (int at = 0; at < segment.Length; at += SimPage.SizeBytes, page++)
+            long page = _firstPage + i;
+            int keptMask = 0;
+            bool? isWhole = null;
+            for (int piece = 0; piece < piecesOfPage; piece++)
             {
-                byte[]? torn = null;
-                bool? isWhole = null;
-                for (int within = 0; within < SimPage.SizeBytes; within += atomicBytes, piece++)
-                {
-                    bool isKept = front >= 0 ? piece < front : prng.NextInt32(2) == 0;
-                    if (page == wholePage)
-                        isKept = isWhole ??= isKept;
-                    if (!isKept)
-                        continue;
-                    torn ??= below.TryGet(page, out var old) ? old.Span.ToArray() : new byte[SimPage.SizeBytes];
-                    segment.AsSpan(at + within, atomicBytes).CopyTo(torn.AsSpan(within));
-                }
-
-                if (torn is not null)
-                    yield return new SimWrite(View, page, [torn]);
+                bool isKept = front >= 0 ? (i * piecesOfPage) + piece < front : prng.NextInt32(2) == 0;
+                if (page == wholePage)
+                    isKept = isWhole ??= isKept;
+                keptMask |= isKept ? 1 << piece : 0;
             }
+
+            if (keptMask == 0)
+                continue;
+            _ = below.TryGet(page, out var old);
+            bool isAllNew = keptMask == (1 << piecesOfPage) - 1 || old == _pages[i];
+            yield return new SimWrite(View, page, [isAllNew ? _pages[i] : Mix(old, _pages[i], keptMask, atomicBytes)]);
         }
+    }
+
+    // Bit n of the mask says that piece n comes from the new page. The default page is a hole.
+    private static SimPage Mix(SimPage old, SimPage written, int keptMask, int atomicBytes)
+    {
+        Span<byte> bytes = stackalloc byte[SimPage.SizeBytes];
+        if (old != default)
+            old.Span.CopyTo(bytes);
+        for (int at = 0; keptMask != 0; at += atomicBytes, keptMask >>= 1)
+        {
+            if ((keptMask & 1) != 0)
+                written.Span.Slice(at, atomicBytes).CopyTo(bytes[at..]);
+        }
+
+        return bytes.SequenceEqual(written.Span) ? written : SimPage.Of(bytes);
     }
 
     private static long SortOf(SimWrite write) => write.IsComplete ? write.Completion : long.MaxValue;

@@ -12,8 +12,21 @@ public readonly record struct SimPage(byte[] Bytes, int OffsetBytes)
     /// <summary>Bytes of a page, the unit of transfers of a device.</summary>
     public const int SizeBytes = 4096;
 
+    private static readonly SimPage Zeros = new(new byte[SizeBytes], 0);
+
     /// <summary>The bytes.</summary>
     public ReadOnlySpan<byte> Span => Bytes.AsSpan(OffsetBytes, SizeBytes);
+
+    /// <summary>Makes a page with a copy of some bytes. All pages of zeros, which fill most metadata blocks, share
+    /// their memory.</summary>
+    public static SimPage Of(ReadOnlySpan<byte> bytes)
+    {
+        if (!bytes.ContainsAnyExcept((byte)0))
+            return Zeros;
+        byte[] copy = GC.AllocateUninitializedArray<byte>(SizeBytes);
+        bytes.CopyTo(copy);
+        return new SimPage(copy, 0);
+    }
 }
 
 /// <summary>A sparse array of pages that is copied in no time: copies share what neither has changed since.</summary>
@@ -111,7 +124,7 @@ public sealed class SparsePages
                 }
             }
 
-            index = (index / span * span) + span;
+            index = (index & -span) + span;
         }
 
         return false;

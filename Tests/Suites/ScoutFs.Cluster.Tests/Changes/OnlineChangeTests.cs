@@ -9,6 +9,7 @@ using ScoutFs.Cluster.Sessions;
 using ScoutFs.Cluster.Tests.Clusters;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -217,7 +218,7 @@ internal sealed class OnlineChangeTests
     });
 
     [Test]
-    public void RemoveVoter_RightAfterItsNodeHasLed_WaitsForTheElection([Range(1, 12)] int seed)
+    public void RemoveVoter_RightAfterItsNodeHasLed_WaitsForTheElection([SampledRange(1, 12, Usual = 4)] int seed)
     {
         var cluster = new SimCluster((ulong)seed, slots: 5);
         cluster.Run(async () =>

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Testing;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -70,9 +71,9 @@ internal sealed class CanceledOperationTests
                     continue;
                 canceled++;
                 await Task.Delay(TimeSpan.FromSeconds(isFrozen ? 1.1 : 0.01), cluster.Time);
-                Assert.That(await ReadAsync(second, ino), Is.EqualTo(Filled(1)), $"after {steps} steps");
+                Assert.That(await ReadAsync(second, ino), Sequence.EqualTo(Filled(1)), $"after {steps} steps");
                 Assert.That(await second.WriteAsync(ino, 2), Is.EqualTo(FsError.None));
-                Assert.That(await ReadAsync(first, ino), Is.EqualTo(Filled(2)), $"after {steps} steps");
+                Assert.That(await ReadAsync(first, ino), Sequence.EqualTo(Filled(2)), $"after {steps} steps");
             }
 
             Assert.That(canceled, Is.GreaterThan(2));

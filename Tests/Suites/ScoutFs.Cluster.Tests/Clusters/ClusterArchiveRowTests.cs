@@ -4,7 +4,9 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Model;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -21,7 +23,7 @@ internal sealed class ClusterArchiveRowTests
 
     /// <summary>Row simple-inode-index: each file is in the feed once, at its last change, whoever made that.</summary>
     [Test]
-    public void InodeIndex_FilesTouchedByAllNodes_HasEachOnce([Range(1, 3)] int seed) => Run(seed, async nodes =>
+    public void InodeIndex_FilesTouchedByAllNodes_HasEachOnce([SampledRange(1, 3)] int seed) => Run(seed, async nodes =>
     {
         var files = new List<ulong>();
         for (int i = 0; i < 9; i++)
@@ -54,7 +56,7 @@ internal sealed class ClusterArchiveRowTests
     /// <summary>Row archive-light-cycle: one node writes, the next frees, a third waits until the first has brought the
     /// contents back; all of them at the same time, each with files of its own.</summary>
     [Test]
-    public void Cycle_OfFilesThatAllNodesUse_KeepsContents([Range(1, 3)] int seed) => Run(seed, async nodes =>
+    public void Cycle_OfFilesThatAllNodesUse_KeepsContents([SampledRange(1, 3)] int seed) => Run(seed, async nodes =>
     {
         for (int round = 0; round < 3; round++)
         {
@@ -72,7 +74,7 @@ internal sealed class ClusterArchiveRowTests
         ulong ino = await writer.CreateAsync(name);
         var (error, _) = await writer.Node.Fs.WriteAsync(ino, 0, contents, false, false, None);
         Assert.That(error, Is.EqualTo(FsError.None));
-        Assert.That(await ReadAsync(agent, ino), Is.EqualTo(contents));
+        Assert.That(await ReadAsync(agent, ino), Sequence.EqualTo(contents));
         for (int time = 0; time < 2; time++)
         {
             ulong version = (await GetAsync(agent, ino)).DataVersion;
@@ -88,7 +90,7 @@ internal sealed class ClusterArchiveRowTests
             Assert.That(error, Is.EqualTo(FsError.Stale));
             (error, int staged) = await writer.Node.Fs.StageAsync(ino, 0, contents, version, None);
             Assert.That((error, staged), Is.EqualTo((FsError.None, contents.Length)));
-            Assert.That(await reading, Is.EqualTo(contents));
+            Assert.That(await reading, Sequence.EqualTo(contents));
             Assert.That(await CountsAsync(agent, ino), Is.EqualTo(((ulong)Blocks, 0UL)));
             Assert.That(reader.Node.Fs.FindWaiting(ino, isAlone: false), Is.Zero);
         }

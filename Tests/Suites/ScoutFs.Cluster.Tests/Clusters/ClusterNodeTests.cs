@@ -8,6 +8,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -20,7 +21,7 @@ internal sealed class ClusterNodeTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Test]
-    public void Names_MadeOnOneNode_AreThereOnAllInTheNextCall([Range(1, 8)] int seed)
+    public void Names_MadeOnOneNode_AreThereOnAllInTheNextCall([SampledRange(1, 8, Usual = 2)] int seed)
     {
         var cluster = new SimCluster((ulong)seed);
         cluster.Run(async () =>
@@ -114,7 +115,7 @@ internal sealed class ClusterNodeTests
     }
 
     [Test]
-    public void Contents_WrittenByTurns_AreReadByTheOthers([Range(1, 8)] int seed)
+    public void Contents_WrittenByTurns_AreReadByTheOthers([SampledRange(1, 8, Usual = 2)] int seed)
     {
         var cluster = new SimCluster((ulong)seed);
         cluster.Run(async () =>
@@ -185,7 +186,7 @@ internal sealed class ClusterNodeTests
     }
 
     [Test]
-    public void Leader_ThatDies_IsFencedAndReplaced([Range(1, 8)] int seed)
+    public void Leader_ThatDies_IsFencedAndReplaced([SampledRange(1, 8, Usual = 3)] int seed)
     {
         var cluster = new SimCluster((ulong)seed);
         cluster.Run(async () =>
@@ -391,7 +392,7 @@ internal sealed class ClusterNodeTests
     }
 
     [Test]
-    public void Nodes_ThatStartTogetherAndHardlyHearEachOther_CutNobodyOff([Range(1, 8)] int seed)
+    public void Nodes_ThatStartTogetherAndHardlyHearEachOther_CutNobodyOff([SampledRange(1, 8, Usual = 3)] int seed)
     {
         var cluster = new SimCluster((ulong)seed) { Network = { LossPerMille = 700 } };
         cluster.Run(async () =>
@@ -406,7 +407,7 @@ internal sealed class ClusterNodeTests
 
     // Each elects itself. On a loaded host, the first connection between them takes seconds.
     [Test]
-    public void Nodes_OfTwoSlotsThatHearEachOtherLate_CutNobodyOff([Range(1, 8)] int seed)
+    public void Nodes_OfTwoSlotsThatHearEachOtherLate_CutNobodyOff([SampledRange(1, 8, Usual = 3)] int seed)
     {
         var cluster = new SimCluster((ulong)seed, slots: 2) { Network = { LossPerMille = 1000 } };
         cluster.Run(async () =>
@@ -541,7 +542,7 @@ internal sealed class ClusterNodeTests
 
     // Each overwrite needs a version that nobody else has seen, and both files share a lock.
     [Test]
-    public void Overwrites_OnTwoNodesAtOnce_BothEnd([Range(1, 4)] int seed)
+    public void Overwrites_OnTwoNodesAtOnce_BothEnd([SampledRange(1, 4, Usual = 2)] int seed)
     {
         var cluster = new SimCluster((ulong)seed) { Options = new() { Mount = new() { InoSpreadCount = 0 } } };
         cluster.Run(async () =>
@@ -566,7 +567,7 @@ internal sealed class ClusterNodeTests
 
     // Who sees a file that was deleted would free its blocks once more.
     [Test]
-    public void Unmount_WhileAnotherNodeAsks_ShowsItTheLastDeletion([Range(1, 8)] int seed)
+    public void Unmount_WhileAnotherNodeAsks_ShowsItTheLastDeletion([SampledRange(1, 8, Usual = 3)] int seed)
     {
         var cluster = new SimCluster((ulong)seed, slots: 1);
         cluster.Run(async () =>

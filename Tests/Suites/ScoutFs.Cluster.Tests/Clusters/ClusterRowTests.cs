@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Model;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -18,7 +19,8 @@ internal sealed class ClusterRowTests
 
     /// <summary>Row quota-invalidate-race: a node that makes files must not go on with rules that are gone.</summary>
     [Test]
-    public void QuotaRules_ChangedOnTwoNodesWhileBothMakeFiles_LeaveNothingBehind([Range(1, 4)] int seed)
+    public void QuotaRules_ChangedOnTwoNodesWhileBothMakeFiles_LeaveNothingBehind(
+        [SampledRange(1, 4, Usual = 2)] int seed)
     {
         const ulong Limit = 10;
         var cluster = new SimCluster((ulong)seed);

@@ -122,7 +122,7 @@ internal sealed class ClusterSpaceTests
     });
 
     [Test]
-    public void Data_WantedByAllNodesAtOnce_IsAllUsed([Range(1, 3)] int seed) => Run(
+    public void Data_WantedByAllNodesAtOnce_IsAllUsed([SampledRange(1, 3)] int seed) => Run(
         async (_, nodes) =>
         {
             ulong free = (await SpaceAsync(nodes[0])).FreeBlocks;

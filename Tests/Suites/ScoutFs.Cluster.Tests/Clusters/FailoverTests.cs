@@ -8,6 +8,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
@@ -25,7 +26,7 @@ internal sealed class FailoverTests
     }
 
     [Test]
-    public void Daemon_Killed_OthersContinueWithinThreeSeconds([Values] Victim kind, [Range(1, 4)] int seed) =>
+    public void Daemon_Killed_OthersContinueWithinThreeSeconds([Values] Victim kind, [SampledRange(1, 4)] int seed) =>
         Run(seed, kind, async (cluster, victim, others) =>
         {
             ulong term = others[0].Node.Term;
@@ -85,7 +86,7 @@ internal sealed class FailoverTests
 
     [Test]
     public void Firewall_RejectsAVoterInBothDirections_FencesNoNode(
-        [Values(Victim.Leader, Victim.Voter)] Victim kind, [Range(1, 3)] int seed) =>
+        [Values(Victim.Leader, Victim.Voter)] Victim kind, [SampledRange(1, 3)] int seed) =>
         Run(seed, kind, async (cluster, victim, others) =>
         {
             cluster.Network.Reject(victim.Network);
@@ -96,7 +97,8 @@ internal sealed class FailoverTests
 
     [Test]
     public void Firewall_RejectsOnlyPacketsToAVoter_FencesNoNode(
-        [Values(Victim.Leader, Victim.Voter)] Victim kind, [Values] bool passesDatagrams, [Range(1, 2)] int seed) =>
+        [Values(Victim.Leader, Victim.Voter)] Victim kind, [Values] bool passesDatagrams,
+        [SampledRange(1, 2)] int seed) =>
         Run(seed, kind, async (cluster, victim, others) =>
         {
             cluster.Network.RejectInbound(victim.Network, passesDatagrams);

@@ -267,7 +267,7 @@ internal sealed class LeaseTests
     }
 
     [Test]
-    public void Reads_WhileNodesAndNetworksFail_AreNeverStale([SampledRange(1, 6, Usual = 2)] int seed)
+    public void Reads_WhileNodesAndNetworksFail_AreNeverStale([SampledRange(1, 6)] int seed)
     {
         var options = new ClusterOptions
         {

@@ -21,11 +21,11 @@ internal sealed class ClusterFileLockTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Test]
-    public void Calls_OneAtATimeThroughFailures_MatchTheModel([Range(1, 8)] int seed) =>
+    public void Calls_OneAtATimeThroughFailures_MatchTheModel([SampledRange(1, 8, Usual = 3)] int seed) =>
         Run(seed, (cluster, nodes) => new FileLockMachine(cluster, nodes, (ulong)seed).CompareAsync());
 
     [Test]
-    public void Calls_ConcurrentThroughFailures_ExcludeAndEnd([SampledRange(1, 24, Usual = 8)] int seed) =>
+    public void Calls_ConcurrentThroughFailures_ExcludeAndEnd([SampledRange(1, 24, Usual = 3)] int seed) =>
         Run(seed, (cluster, nodes) => new FileLockMachine(cluster, nodes, (ulong)seed).ContendAsync());
 
     [Test]

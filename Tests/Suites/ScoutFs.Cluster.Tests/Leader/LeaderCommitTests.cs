@@ -6,6 +6,7 @@ using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -37,7 +38,7 @@ internal sealed class LeaderCommitTests
     }
 
     [Test]
-    public void Mounts_AtTheSameTime_LeaveACleanVolume([Values(1UL, 2UL, 3UL, 4UL)] ulong seed)
+    public void Mounts_AtTheSameTime_LeaveACleanVolume([SampledValues(1UL, 2UL, 3UL, 4UL, Usual = 2)] ulong seed)
     {
         var scheduler = new SimScheduler(new Prng(seed));
         scheduler.Run(async () =>

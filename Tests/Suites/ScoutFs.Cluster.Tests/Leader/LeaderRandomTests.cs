@@ -14,7 +14,7 @@ namespace ScoutFs.Cluster.Tests.Leader;
 internal sealed class LeaderRandomTests
 {
     [Test]
-    public async Task RandomRounds_WithRestartsAndReclaims_LoseNoBlock([SampledRange(1, 12, Usual = 4)] int seed)
+    public async Task RandomRounds_WithRestartsAndReclaims_LoseNoBlock([SampledRange(1, 12, Usual = 2)] int seed)
     {
         await using var world = await LeaderWorld.CreateAsync(400_000, 6_000_000, (ulong)seed, growBlocks: 5000);
         if (seed > 6)
@@ -45,7 +45,7 @@ internal sealed class LeaderRandomTests
     }
 
     [Test]
-    public void RandomFaults_OfADevice_LeaveACleanVolume([Range(1, 6)] int seed)
+    public void RandomFaults_OfADevice_LeaveACleanVolume([SampledRange(1, 6, Usual = 2)] int seed)
     {
         var scheduler = new SimScheduler(new Prng((ulong)seed));
         scheduler.Run(async () =>

@@ -18,7 +18,7 @@ namespace ScoutFs.Cluster.Tests.Leader;
 internal sealed class LogMergeCoordinatorTests
 {
     [Test]
-    public async Task Merge_OfSeveralMounts_KeepsEveryItemAndBlock([Values(1UL, 2UL)] ulong seed)
+    public async Task Merge_OfSeveralMounts_KeepsEveryItemAndBlock([SampledValues(1UL, 2UL)] ulong seed)
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, seed: seed);
         var mounts = await MountAsync(world, 3);

@@ -19,7 +19,7 @@ internal sealed class SrchCoordinatorTests
     private const int EntriesPerLog = 60_000;
 
     [Test]
-    public async Task Compactions_OfManyLogs_EndInOneClassAndLoseNoBlock([Values(1UL, 2UL)] ulong seed)
+    public async Task Compactions_OfManyLogs_EndInOneClassAndLoseNoBlock([SampledValues(1UL, 2UL)] ulong seed)
     {
         await using var world = await LeaderWorld.CreateAsync(600_000, seed: seed);
         var mounts = new List<TestMount> { await world.MountAsync(1), await world.MountAsync(2) };

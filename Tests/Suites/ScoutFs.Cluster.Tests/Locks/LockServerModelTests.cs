@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Cluster.Locks;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
@@ -18,7 +19,7 @@ internal sealed class LockServerModelTests
     private const int CountKeys = 4;
 
     [Test]
-    public void Schedule_AnySeed_KeepsLocksApartAndAnswersEverything([Range(1, 60)] int seed) =>
+    public void Schedule_AnySeed_KeepsLocksApartAndAnswersEverything([SampledRange(1, 60, Usual = 20)] int seed) =>
         new World((ulong)seed).Run(steps: 4000);
 
     private sealed class World : ILockServerPort

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -18,7 +19,8 @@ namespace ScoutFs.Cluster.Tests.Quorum;
 internal sealed class QuorumElectionTests
 {
     [Test]
-    public void Election_AnyFaults_HasOneLeaderATerm([Range(1, 100)] int seed) => new World((ulong)seed).Run();
+    public void Election_AnyFaults_HasOneLeaderATerm(
+        [SampledRange(1, 100, Usual = 40)] int seed) => new World((ulong)seed).Run();
 
     private sealed class World
     {

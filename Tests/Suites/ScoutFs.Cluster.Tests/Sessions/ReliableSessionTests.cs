@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using NUnit.Framework;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -244,7 +245,7 @@ internal sealed class ReliableSessionTests
     /// a term everything arrives once and in order; requests survive leaders.
     /// </summary>
     [Test]
-    public void Session_AnyFaults_DeliversOnceAndInOrder([Range(1, 40)] int seed)
+    public void Session_AnyFaults_DeliversOnceAndInOrder([SampledRange(1, 40, Usual = 15)] int seed)
     {
         var prng = new Prng((ulong)seed);
         var toLeader = new Queue<byte[]>();

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Tests.Clusters;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
@@ -95,7 +96,7 @@ internal sealed class ClusterShareTests
     });
 
     [Test]
-    public void Claims_WhileLinksBreakAndLeadersChange_NeverConflict([Range(1, 20)] int seed) =>
+    public void Claims_WhileLinksBreakAndLeadersChange_NeverConflict([SampledRange(1, 20, Usual = 6)] int seed) =>
         Run(seed, (cluster, nodes) => ContendAsync(cluster, nodes, new Prng((ulong)seed)));
 
     private static async Task ContendAsync(SimCluster cluster, SimMember[] nodes, Prng prng)

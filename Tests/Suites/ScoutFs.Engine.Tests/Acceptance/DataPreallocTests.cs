@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -72,7 +73,7 @@ internal sealed class DataPreallocTests : AcceptanceFixture
         {
             Assert.That(await ExtentsOnDiskAsync(ino), Has.Count.EqualTo(4));
             Assert.That(await CountsAsync(ino), Is.EqualTo((64UL, 0UL)));
-            Assert.That(await ReadAsync(ino, 0, 64 * (int)Block), Is.EqualTo(Random(64 * (int)Block)));
+            Assert.That(await ReadAsync(ino, 0, 64 * (int)Block), Sequence.EqualTo(Random(64 * (int)Block)));
         }
     }
 

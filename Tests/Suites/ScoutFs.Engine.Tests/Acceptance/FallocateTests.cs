@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -58,7 +59,7 @@ internal sealed class FallocateTests : AcceptanceFixture
         Assert.That((await ExtentsOnDiskAsync(ino)).All(extent => extent.IsOffline && extent.IsUnwritten), Is.True);
         Assert.That(await CountsAsync(ino), Is.EqualTo((0UL, 10UL)));
         await StageAsync(ino, 0, contents);
-        Assert.That(await ReadAsync(ino, 0, contents.Length), Is.EqualTo(contents));
+        Assert.That(await ReadAsync(ino, 0, contents.Length), Sequence.EqualTo(contents));
     }
 
     // No interleaving of these operations may deadlock.

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
 
@@ -21,11 +22,11 @@ internal sealed class InodeDeletionRowTests : AcceptanceFixture
         Fs.Open(ino);
         await UnlinkAsync("f");
         await SyncAsync();
-        Assert.That(await ReadAsync(ino, 0, 10_000), Is.EqualTo(contents));
+        Assert.That(await ReadAsync(ino, 0, 10_000), Sequence.EqualTo(contents));
         await WriteAsync(ino, 0, contents);
         Fs.Close(ino, hasNoLinks: true);
         await DrainAsync();
-        Assert.That(await ReadAsync(ino, 0, 10_000), Is.EqualTo(contents));
+        Assert.That(await ReadAsync(ino, 0, 10_000), Sequence.EqualTo(contents));
         Fs.Close(ino, hasNoLinks: true);
         await DrainAsync();
         Assert.That((await Fs.GetAttributesAsync(ino, None)).Error, Is.EqualTo(FsError.NotFound));

@@ -2,6 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
 
@@ -64,7 +65,7 @@ internal sealed class OfflineExtentWaitingTests : AcceptanceFixture
         // Staged, and all go on one after the other, in any order.
         await StageAsync(_ino, 0, _contents);
         Assert.That((await reading).Error, Is.EqualTo(FsError.None));
-        Assert.That(read, Is.EqualTo(_contents[..read.Length]));
+        Assert.That(read, Sequence.EqualTo(_contents[..read.Length]));
         Assert.That((await writing).Error, Is.EqualTo(FsError.None));
         Assert.That((await truncating).Error, Is.EqualTo(FsError.None));
     }
@@ -114,7 +115,7 @@ internal sealed class OfflineExtentWaitingTests : AcceptanceFixture
         }
 
         Assert.That(await reading, Is.EqualTo((FsError.None, _contents.Length)));
-        Assert.That(read, Is.EqualTo(_contents));
+        Assert.That(read, Sequence.EqualTo(_contents));
     }
 
     [Test]
@@ -155,7 +156,7 @@ internal sealed class OfflineExtentWaitingTests : AcceptanceFixture
         Assert.That(await WaitersAsync(1), Is.EqualTo(new[] { Waiting(Blocks - 1, DataWaitOp.Write) }));
         await StageAsync(_ino, (Blocks - 1) * Block, _contents[((Blocks - 1) * (int)Block)..]);
         Assert.That(await writing, Is.EqualTo((FsError.None, 100)));
-        Assert.That(await ReadAsync(_ino, 100, _contents.Length), Is.EqualTo(_contents[100..]));
+        Assert.That(await ReadAsync(_ino, 100, _contents.Length), Sequence.EqualTo(_contents[100..]));
     }
 
     [Test]

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -79,7 +80,7 @@ internal sealed class SimpleStagingTests : AcceptanceFixture
         await ReleaseAsync(ino);
         await StageAsync(ino, 4096, contents[4096..]);
         Assert.That(await CountsAsync(ino), Is.EqualTo((1UL, 1UL)));
-        Assert.That(await ReadAsync(ino, 4096, 8000), Is.EqualTo(contents[4096..]));
+        Assert.That(await ReadAsync(ino, 4096, 8000), Sequence.EqualTo(contents[4096..]));
     }
 
     [Test]

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
@@ -30,7 +31,7 @@ internal sealed class ContentVersionTests : MountedFixture
         await CrashAndMountAsync();
 
         Assert.That(await VersionAsync(ino), Is.EqualTo(version + 1));
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(old));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(old));
     }
 
     // As many as Linux counts.
@@ -54,7 +55,7 @@ internal sealed class ContentVersionTests : MountedFixture
         await CrashAndMountAsync();
 
         Assert.That(await VersionAsync(ino), Is.EqualTo(version));
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(copy));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(copy));
     }
 
     [Test]
@@ -77,7 +78,7 @@ internal sealed class ContentVersionTests : MountedFixture
         Assert.That(after.Version.Value, Is.GreaterThan(before.Version.Value));
         Assert.That((Commits, Device.CountFlushes), Is.EqualTo((commits, flushes + 10)));
         await CrashAndMountAsync();
-        Assert.That(await ReadAsync(ino, 100, 5000), Is.EqualTo(Random(5000, 16)));
+        Assert.That(await ReadAsync(ino, 100, 5000), Sequence.EqualTo(Random(5000, 16)));
     }
 
     [Test]
@@ -95,8 +96,8 @@ internal sealed class ContentVersionTests : MountedFixture
         await SyncDataAsync(other);
         Assert.That(Commits, Is.EqualTo(commits));
         await CrashAndMountAsync();
-        Assert.That(await ContentsAsync(cut), Is.EqualTo(contents));
-        Assert.That(await ReadAsync(other, 0, 4096), Is.EqualTo(Random(4096, 7)));
+        Assert.That(await ContentsAsync(cut), Sequence.EqualTo(contents));
+        Assert.That(await ReadAsync(other, 0, 4096), Sequence.EqualTo(Random(4096, 7)));
     }
 
     [Test]
@@ -139,7 +140,7 @@ internal sealed class ContentVersionTests : MountedFixture
         _ = await TruncateAsync(ino, 100);
         await CrashAndMountAsync();
         Assert.That(await VersionAsync(ino), Is.EqualTo(version + 1));
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(old));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(old));
     }
 
     [Test]
@@ -154,7 +155,7 @@ internal sealed class ContentVersionTests : MountedFixture
         _ = await TruncateAsync(ino, 100);
         Assert.That(Commits, Is.EqualTo(commits));
         _ = await TruncateAsync(ino, 200);
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(old[..100].Concat(new byte[100])));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(old[..100].Concat(new byte[100])));
     }
 
     [Test]
@@ -166,7 +167,7 @@ internal sealed class ContentVersionTests : MountedFixture
         ulong commits = Commits;
         Assert.That(await Fs.FallocateAsync(ino, 0, 3 * Block, false, None), Is.EqualTo(FsError.None));
         Assert.That(Commits, Is.EqualTo(commits));
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(old.Concat(new byte[(3 * 4096) - 100])));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(old.Concat(new byte[(3 * 4096) - 100])));
         await SyncDataAsync(ino);
         Assert.That(Commits, Is.EqualTo(commits + 1));
         Assert.That(await VersionAsync(ino), Is.GreaterThan(version));
@@ -187,7 +188,7 @@ internal sealed class ContentVersionTests : MountedFixture
         await SyncDataAsync(to);
         await CrashAndMountAsync();
         Assert.That(await VersionAsync(from), Is.GreaterThan(version));
-        Assert.That(await ReadAsync(to, 0, 4096), Is.EqualTo(Random(4096, 6)));
+        Assert.That(await ReadAsync(to, 0, 4096), Sequence.EqualTo(Random(4096, 6)));
     }
 
     [Test]
@@ -245,7 +246,7 @@ internal sealed class ContentVersionTests : MountedFixture
         await CrashAndMountAsync();
 
         Assert.That(await VersionAsync(ino), Is.EqualTo(item.DataVersion.Value));
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(claimed));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(claimed));
     }
 
     [Test]
@@ -303,7 +304,7 @@ internal sealed class ContentVersionTests : MountedFixture
 
         await stop.CancelAsync();
         await agent;
-        Assert.That(await ReadAsync(ino, 100, 3000), Is.EqualTo(Random(3000, 29)));
+        Assert.That(await ReadAsync(ino, 100, 3000), Sequence.EqualTo(Random(3000, 29)));
     }
 
     [Test]
@@ -343,7 +344,7 @@ internal sealed class ContentVersionTests : MountedFixture
         Assert.That((await writing).Error, Is.EqualTo(FsError.Cancelled));
         Device.Release();
         _ = await claiming;
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(old));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(old));
         Assert.That(Node.Mount.Locks.CountUsers(), Is.Zero);
     }
 

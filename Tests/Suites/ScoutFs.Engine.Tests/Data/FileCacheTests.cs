@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
@@ -59,9 +60,9 @@ internal sealed class FileCacheTests : MountedFixture
         byte[] contents = Random((3 * Piece) + 1000);
         ulong ino = await MakeFileAsync("f", contents);
         await RemountAsync(Caching);
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
         Device.Reads.Clear();
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
         Assert.That(Device.Reads, Is.Empty);
 
         for (int i = 0; i < 4; i++)
@@ -70,13 +71,13 @@ internal sealed class FileCacheTests : MountedFixture
             await WriteAsync(ino, (ulong)(i * Piece), [contents[i * Piece]]);
             if (i % 2 == 0)
                 await SyncAsync();
-            Assert.That(await ContentsAsync(ino), Is.EqualTo(contents), $"write {i}");
+            Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents), $"write {i}");
             Assert.That(await ReadAsync(ino, (ulong)(i * Piece), 9), Is.EqualTo(contents.Skip(i * Piece).Take(9)));
         }
 
         Assert.That(await Fs.PunchAsync(ino, 0, Piece, None), Is.EqualTo(FsError.None));
         contents.AsSpan(0, Piece).Clear();
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
         Assert.That((await Fs.TruncateAsync(ino, 10, None)).Error, Is.EqualTo(FsError.None));
         Assert.That((await Fs.TruncateAsync(ino, Piece, None)).Error, Is.EqualTo(FsError.None));
         Assert.That(await ContentsAsync(ino), Is.All.Zero);

@@ -2,6 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
@@ -163,7 +164,7 @@ internal sealed class FileReadTests : MountedFixture
         Assert.That((error, read), Is.EqualTo((FsError.Io, 0)));
         Assert.That(Device.UnderWay, Is.Zero);
         Device.Error = FsError.None;
-        Assert.That(await ReadAsync(ino, 0, 4096), Is.EqualTo(Random(4096, 0)));
+        Assert.That(await ReadAsync(ino, 0, 4096), Sequence.EqualTo(Random(4096, 0)));
     }
 
     [Test]

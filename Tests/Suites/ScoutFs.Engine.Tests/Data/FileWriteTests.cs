@@ -1,6 +1,7 @@
 using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Mounting;
@@ -29,9 +30,9 @@ internal sealed class FileWriteTests : MountedFixture
         byte[] contents = Random(Blocks * 4096);
         for (int i = 0; i < 8; i++)
             await WriteAsync(ino, 0, contents);
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
         Assert.That(await Fs.SyncAsync(None), Is.EqualTo(FsError.None));
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
     }
 
     [Test]

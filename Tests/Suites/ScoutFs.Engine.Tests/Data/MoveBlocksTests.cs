@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -20,8 +21,8 @@ internal sealed class MoveBlocksTests : MountedFixture
         ulong to = await CreateAsync("to");
         var before = await InodeAsync(from);
         Assert.That(await MoveAsync(from, 0, 10_000, to, 0), Is.EqualTo(FsError.None));
-        Assert.That(await ContentsAsync(to), Is.EqualTo(contents));
-        Assert.That(await ContentsAsync(from), Is.EqualTo(new byte[10_000]));
+        Assert.That(await ContentsAsync(to), Sequence.EqualTo(contents));
+        Assert.That(await ContentsAsync(from), Sequence.EqualTo(new byte[10_000]));
         var source = await InodeAsync(from);
         var target = await InodeAsync(to);
         Assert.That((source.OnlineBlocks.Value, target.OnlineBlocks.Value), Is.EqualTo((0UL, 3UL)));
@@ -29,7 +30,7 @@ internal sealed class MoveBlocksTests : MountedFixture
         Assert.That(source.Version.Value, Is.GreaterThan(before.Version.Value));
         Assert.That((target.DataVersion.Value, target.Size.Value), Is.EqualTo((1UL, 10_000UL)));
         await SyncAsync();
-        Assert.That(await ContentsAsync(to), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(to), Sequence.EqualTo(contents));
     }
 
     [Test]
@@ -53,7 +54,7 @@ internal sealed class MoveBlocksTests : MountedFixture
         Assert.That(await MoveAsync(from, 0, Block, 1_000_000, 0), Is.EqualTo(FsError.NotFound));
         Assert.That(await MoveAsync(from, 0, Block, to, 1UL << 63), Is.EqualTo(FsError.FileTooLarge));
         Assert.That((await InodeAsync(to)).Size.Value, Is.Zero);
-        Assert.That(await ContentsAsync(from), Is.EqualTo(Random(10_000)));
+        Assert.That(await ContentsAsync(from), Sequence.EqualTo(Random(10_000)));
     }
 
     [Test]
@@ -71,7 +72,7 @@ internal sealed class MoveBlocksTests : MountedFixture
         Assert.That((await InodeAsync(from)).OnlineBlocks.Value, Is.EqualTo(3));
         Assert.That(await MoveAsync(hole, 0, 4 * Block, to, 0), Is.EqualTo(FsError.Invalid));
         Assert.That((await InodeAsync(hole)).OnlineBlocks.Value, Is.EqualTo(2));
-        Assert.That((await ContentsAsync(to))[..4096], Is.EqualTo(Random(4096)));
+        Assert.That((await ContentsAsync(to))[..4096], Sequence.EqualTo(Random(4096)));
     }
 
     [Test]
@@ -96,7 +97,7 @@ internal sealed class MoveBlocksTests : MountedFixture
             Assert.That(await MoveAsync(from, block * Block, Block, to, block * Block), Is.EqualTo(FsError.None));
         Assert.That(await ExtentsAsync(to), Is.EqualTo("0-3u 3-4"));
         Assert.That((await InodeAsync(to)).OnlineBlocks.Value, Is.EqualTo(1));
-        Assert.That(await ContentsAsync(to), Is.EqualTo(new byte[3 * 4096].Concat(Random(4096))));
+        Assert.That(await ContentsAsync(to), Sequence.EqualTo(new byte[3 * 4096].Concat(Random(4096))));
         Assert.That(await ExtentsAsync(from), Is.Empty);
     }
 
@@ -126,7 +127,7 @@ internal sealed class MoveBlocksTests : MountedFixture
                 await MoveAsync(piece, 0, 8192, to, (ulong)i * 8192), Is.EqualTo(FsError.None));
         }
 
-        Assert.That(await ContentsAsync(to), Is.EqualTo(whole));
+        Assert.That(await ContentsAsync(to), Sequence.EqualTo(whole));
     }
 
     [Test]
@@ -195,7 +196,7 @@ internal sealed class MoveBlocksTests : MountedFixture
         Assert.That(await Fs.FallocateAsync(to, 0, 2 * Block, true, None), Is.EqualTo(FsError.None));
         ulong piece = await MakeFileAsync("piece", Random(8192));
         Assert.That(await StageMoveAsync(piece, 8192, to, 0, version), Is.EqualTo(FsError.None));
-        Assert.That(await ContentsAsync(to), Is.EqualTo(Random(8192)));
+        Assert.That(await ContentsAsync(to), Sequence.EqualTo(Random(8192)));
     }
 
     [Test]
@@ -211,7 +212,7 @@ internal sealed class MoveBlocksTests : MountedFixture
         Assert.That(await MoveAsync(other, 0, 8192, kept, 0), Is.EqualTo(FsError.NotPermitted));
         Assert.That(await StageMoveAsync(other, 8192, kept, 0, version), Is.EqualTo(FsError.None));
         Assert.That(await MoveAsync(kept, 0, 8192, other, 8192), Is.EqualTo(FsError.NotPermitted));
-        Assert.That(await ContentsAsync(kept), Is.EqualTo(Random(8192)));
+        Assert.That(await ContentsAsync(kept), Sequence.EqualTo(Random(8192)));
         Assert.That(Node.Mount.Locks.CountUsers(), Is.Zero);
     }
 

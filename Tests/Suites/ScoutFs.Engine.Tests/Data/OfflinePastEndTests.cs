@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -48,10 +49,10 @@ internal sealed class OfflinePastEndTests : MountedFixture
         Assert.That((await InodeAsync(ino)).OfflineBlocks.Value, Is.Zero);
         Assert.That(await ExtentsAsync(ino), Does.Not.Contain("o"));
         byte[] contents = await ContentsAsync(ino);
-        Assert.That(contents[..Bytes], Is.EqualTo(Random(Bytes)));
+        Assert.That(contents[..Bytes], Sequence.EqualTo(Random(Bytes)));
         int written = growth is Growth.Truncate or Growth.Fallocate ? contents.Length : contents.Length - 4096;
         Assert.That(contents[Bytes..written], Is.All.Zero);
-        Assert.That(contents[written..], Is.EqualTo(Random(contents.Length - written, 7)));
+        Assert.That(contents[written..], Sequence.EqualTo(Random(contents.Length - written, 7)));
         await UnlinkAsync("f");
         await DrainAsync();
         await SyncAsync();
@@ -63,7 +64,7 @@ internal sealed class OfflinePastEndTests : MountedFixture
     {
         ulong ino = await MakeAsync("f", isReserved);
         await WithoutArchiveAsync(Fs.WriteAsync(ino, 0, Random(Bytes, 3), false, false, None).AsTask());
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(Random(Bytes, 3)));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(Random(Bytes, 3)));
         Assert.That(await CountsAsync(ino), Is.EqualTo((3UL, 0UL)));
     }
 
@@ -85,7 +86,7 @@ internal sealed class OfflinePastEndTests : MountedFixture
         var move = new BlockMove(from, 0, Bytes, to, 6 * Block, false, 0);
         Assert.That(await Fs.MoveBlocksAsync(move, None), Is.EqualTo(FsError.None));
         byte[] contents = await ContentsAsync(to);
-        Assert.That(contents[(6 * (int)Block)..], Is.EqualTo(Random(Bytes)));
+        Assert.That(contents[(6 * (int)Block)..], Sequence.EqualTo(Random(Bytes)));
         Assert.That(contents[Bytes..(6 * (int)Block)], Is.All.Zero);
     }
 
@@ -175,7 +176,7 @@ internal sealed class OfflinePastEndTests : MountedFixture
             await Fs.StageAsync(ino, Block, Random(Bytes).AsMemory(4096, 4096), version, None),
             Is.EqualTo((FsError.None, 4096)));
         Assert.That(await reading, Is.EqualTo((FsError.None, Bytes)));
-        Assert.That(read, Is.EqualTo(Random(Bytes)));
+        Assert.That(read, Sequence.EqualTo(Random(Bytes)));
     }
 
     // Whoever removes the blocks first has to tell him.

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
@@ -30,11 +31,11 @@ internal sealed class PunchTests : MountedFixture
         Assert.That(await Fs.PunchAsync(ino, (ulong)offset, (ulong)length, None), Is.EqualTo(FsError.None));
         int from = Math.Min(offset, contents.Length);
         contents.AsSpan(from, Math.Min(length, contents.Length - from)).Clear();
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
         Assert.That(await ExtentsAsync(ino), Is.EqualTo(extents));
         Assert.That(await VersionAsync(ino), Is.EqualTo(version + 1));
         await RemountAsync();
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
     }
 
     [Test]
@@ -58,7 +59,7 @@ internal sealed class PunchTests : MountedFixture
         Assert.That(await ExtentsAsync(ino), Is.EqualTo("0-1 1-5u"));
         Assert.That((await InodeAsync(ino)).Size.Value, Is.EqualTo(3 * Block));
         Assert.That(await Fs.ZeroAsync(ino, 4096, 4 * Block, keepsSize: false, None), Is.EqualTo(FsError.None));
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(Random(4096).Concat(new byte[4 * 4096])));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(Random(4096).Concat(new byte[4 * 4096])));
     }
 
     [Test]
@@ -87,6 +88,6 @@ internal sealed class PunchTests : MountedFixture
         Assert.That(Fs.ListWaiting(0, 0, 10).Single().Op, Is.EqualTo(DataWaitOp.Write));
         Assert.That((await Fs.StageAsync(ino, 0, contents, version, None)).Error, Is.EqualTo(FsError.None));
         Assert.That(await punching, Is.EqualTo(FsError.None));
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(new byte[4096].Concat(contents[4096..])));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(new byte[4096].Concat(contents[4096..])));
     }
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
@@ -68,7 +69,7 @@ internal sealed class ReleaseExtentsTests : MountedFixture
             Assert.That(
                 await Fs.StageAsync(ino, 0, Random(5 * 4096), version, None), Is.EqualTo((FsError.None, 5 * 4096)));
             Assert.That(await VersionAsync(ino), Is.EqualTo(version));
-            Assert.That(await ContentsAsync(ino), Is.EqualTo(Random(5 * 4096)));
+            Assert.That(await ContentsAsync(ino), Sequence.EqualTo(Random(5 * 4096)));
         }
     }
 
@@ -86,7 +87,7 @@ internal sealed class ReleaseExtentsTests : MountedFixture
         Assert.That(await StageAsync(ino, 2 * Block, 1808, version), Is.EqualTo((FsError.None, 1808)));
         Assert.That(await CountsAsync(ino), Is.EqualTo((3UL, 0UL)));
         await WriteAsync(ino, 4 * Block, Random(4096));
-        Assert.That(await ReadAsync(ino, 4 * Block, 4096), Is.EqualTo(Random(4096)));
+        Assert.That(await ReadAsync(ino, 4 * Block, 4096), Sequence.EqualTo(Random(4096)));
     }
 
     [Test]

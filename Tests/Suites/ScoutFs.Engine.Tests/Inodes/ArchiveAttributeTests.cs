@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -70,7 +71,7 @@ internal sealed class ArchiveAttributeTests : MountedFixture
         Assert.That(await Fs.FallocateAsync(empty, 0, Block, true, None), Is.EqualTo(FsError.None));
         await RefuseAsync(empty, sparse with { IsOffline = true });
         Assert.That((await Fs.RestoreAsync(empty, sparse, None)).Error, Is.EqualTo(FsError.None));
-        Assert.That(await ContentsAsync(empty), Is.EqualTo(new byte[10007]));
+        Assert.That(await ContentsAsync(empty), Sequence.EqualTo(new byte[10007]));
         await RefuseAsync(empty, sparse);
     }
 
@@ -165,7 +166,7 @@ internal sealed class ArchiveAttributeTests : MountedFixture
         Assert.That((await Fs.OpenByHandleAsync(ino, None)).Error, Is.EqualTo(FsError.None));
         await UnlinkAsync("f");
         await DrainAsync();
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(Random(5000)));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(Random(5000)));
         Assert.That((await Fs.OpenByHandleAsync(ino, None)).Error, Is.EqualTo(FsError.NotFound));
         Fs.Close(ino, hasNoLinks: true);
         await DrainAsync();

@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -21,7 +22,7 @@ internal sealed class SmallCacheTests
     private static readonly byte[] Name = [.. "user.a"u8];
 
     [Test]
-    public void Operations_ManyAtOnce_WaitForRoom([Values(1UL, 2UL, 3UL)] ulong seed)
+    public void Operations_ManyAtOnce_WaitForRoom([SampledValues(1UL, 2UL, 3UL)] ulong seed)
     {
         var options = new MountOptions { BlockCacheBytes = 4 << 20, ItemCacheBytes = 1 << 20 };
         var world = new SimNode(seed, options, SimLatency.Usual);

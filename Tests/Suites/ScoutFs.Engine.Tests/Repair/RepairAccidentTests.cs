@@ -70,7 +70,7 @@ public sealed class RepairAccidentTests
 
         Assert.That(run.Lines, Is.Empty);
         Assert.That((run.Report.Gaps.Count, run.Report.HasLosses), Is.EqualTo((1, true)));
-        Assert.That(await RepairRun.ManifestAsync(run.Target, _volume.Data), Is.EqualTo(_manifest));
+        Assert.That(await RepairRun.ManifestAsync(run.Target, _volume.Data), Sequence.EqualTo(_manifest));
     }
 
     [Test]
@@ -98,7 +98,7 @@ public sealed class RepairAccidentTests
         var run = await RepairAsync(Forced with { Fsid = Fsid });
 
         Assert.That(run.Lines, Is.Empty);
-        Assert.That(await RepairRun.ManifestAsync(run.Target, _volume.Data), Is.EqualTo(_manifest));
+        Assert.That(await RepairRun.ManifestAsync(run.Target, _volume.Data), Sequence.EqualTo(_manifest));
     }
 
     [Test]
@@ -212,7 +212,7 @@ public sealed class RepairAccidentTests
         var run = await RepairAsync(RepairRun.Options);
 
         Assert.That(run.Report.HasLosses, Is.False);
-        Assert.That(await RepairRun.ManifestAsync(run.Target, _volume.Data), Is.EqualTo(_manifest));
+        Assert.That(await RepairRun.ManifestAsync(run.Target, _volume.Data), Sequence.EqualTo(_manifest));
     }
 
     [Test]
@@ -229,7 +229,7 @@ public sealed class RepairAccidentTests
         var run = await RepairAsync(Forced with { BadRanges = [new(0, HeadBytes)] });
 
         Assert.That(run.Lines, Is.Empty);
-        Assert.That(await RepairRun.ManifestAsync(run.Target, _volume.Data), Is.EqualTo(_manifest));
+        Assert.That(await RepairRun.ManifestAsync(run.Target, _volume.Data), Sequence.EqualTo(_manifest));
         Assert.That(
             QuorumSlot.Of((await EditAsync(run)).Super.QuorumConfig),
             Is.EqualTo(QuorumSlot.Of(_sound.Super.QuorumConfig)));

@@ -68,7 +68,7 @@ public sealed class RepairHistoryTests : MountedFixture
 
         Assert.That(run.DamageOf(old), Is.EqualTo(FileDamage.Unverified | FileDamage.DataLost));
         Assert.That((await ContentsAsync(run, volume, old)).AsSpan().ContainsAnyExcept((byte)0), Is.False);
-        Assert.That(await ContentsAsync(run, volume, kept), Is.EqualTo(Random(40_000, 3)));
+        Assert.That(await ContentsAsync(run, volume, kept), Sequence.EqualTo(Random(40_000, 3)));
     }
 
     [Test]
@@ -159,7 +159,7 @@ public sealed class RepairHistoryTests : MountedFixture
             volume.Meta, volume.Data, RepairRun.Options with { KeepUnproven = true });
 
         Assert.That(run.DamageOf(ino), Is.EqualTo(FileDamage.Unverified));
-        Assert.That(await ContentsAsync(run, volume, ino), Is.EqualTo(Random(40_000, 2)));
+        Assert.That(await ContentsAsync(run, volume, ino), Sequence.EqualTo(Random(40_000, 2)));
     }
 
     [Test]
@@ -209,7 +209,7 @@ public sealed class RepairHistoryTests : MountedFixture
         var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
 
         Assert.That(run.Report.AreRootsGuessed, Is.True);
-        Assert.That(await ContentsAsync(run, volume, last), Is.EqualTo(Random(5000, 2)));
+        Assert.That(await ContentsAsync(run, volume, last), Sequence.EqualTo(Random(5000, 2)));
     }
 
     [Test]
@@ -230,7 +230,7 @@ public sealed class RepairHistoryTests : MountedFixture
         var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
 
         Assert.That(run.Report.AreRootsGuessed, Is.True);
-        Assert.That(await ContentsAsync(run, volume, last), Is.EqualTo(Random(5000, 2)));
+        Assert.That(await ContentsAsync(run, volume, last), Sequence.EqualTo(Random(5000, 2)));
     }
 
     // All versions of the log trees item then have the same transaction seq.
@@ -256,7 +256,7 @@ public sealed class RepairHistoryTests : MountedFixture
 
         var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
 
-        Assert.That(await ContentsAsync(run, volume, ino), Is.EqualTo(await ContentsAsync(ino)));
+        Assert.That(await ContentsAsync(run, volume, ino), Sequence.EqualTo(await ContentsAsync(ino)));
     }
 
     [Test]

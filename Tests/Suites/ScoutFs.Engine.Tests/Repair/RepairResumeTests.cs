@@ -115,7 +115,7 @@ public sealed class RepairResumeTests
             Is.EqualTo((expected.Report.Items, expected.Report.DamagedBlocks, expected.Report.NewestChange)));
         Assert.That(
             await RepairRun.ManifestAsync(target, volume.Data),
-            Is.EqualTo(await RepairRun.ManifestAsync(expected.Target, copy.Data)));
+            Sequence.EqualTo(await RepairRun.ManifestAsync(expected.Target, copy.Data)));
         return run;
     }
 }

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
@@ -40,7 +41,7 @@ public sealed class VolumeRepairTests
 
         Assert.That(run.Lines, Is.Empty);
         Assert.That(run.Report.WasScanned, Is.False);
-        Assert.That(await RepairRun.ManifestAsync(run.Target, golden.DataDevice), Is.EqualTo(before));
+        Assert.That(await RepairRun.ManifestAsync(run.Target, golden.DataDevice), Sequence.EqualTo(before));
         var node = await TestNode.StartAsync(run.Target, golden.DataDevice);
         var creator = new Volume.Inodes.Creator(4242, 4242, node.Fs.Now, 0);
         var (error, ino, _) = await node.Fs.CreateAsync(Root, "new"u8.ToArray(), 0x81a4, 0, default, creator, None);
@@ -64,7 +65,7 @@ public sealed class VolumeRepairTests
 
         Assert.That(run.Report.AreRootsGuessed, Is.True);
         Assert.That(run.Lines, Is.Empty);
-        Assert.That(await RepairRun.ManifestAsync(run.Target, golden.DataDevice), Is.EqualTo(before));
+        Assert.That(await RepairRun.ManifestAsync(run.Target, golden.DataDevice), Sequence.EqualTo(before));
     }
 
     [Test]
@@ -157,7 +158,7 @@ public sealed class VolumeRepairTests
         var (run, repaired) = await RepairAsync(volume.Fork());
 
         Assert.That(run.Lines, Is.Empty);
-        Assert.That(ItemsOf(repaired), Is.EqualTo(ItemsOf(volume)));
+        Assert.That(ItemsOf(repaired), Sequence.EqualTo(ItemsOf(volume)));
         var super = repaired.Super;
         Assert.That(Disk.Bytes(in super.QuorumConfig).SequenceEqual(Disk.Bytes(in old.QuorumConfig)), Is.True);
         Assert.That(Disk.Bytes(in super.VolumeOptions).SequenceEqual(Disk.Bytes(in old.VolumeOptions)), Is.True);
@@ -183,7 +184,7 @@ public sealed class VolumeRepairTests
         var (run, repaired) = await RepairAsync(volume);
 
         Assert.That(run.Lines, Is.Empty);
-        Assert.That(ItemsOf(repaired), Is.EqualTo(items));
+        Assert.That(ItemsOf(repaired), Sequence.EqualTo(items));
     }
 
     [Test]
@@ -201,7 +202,7 @@ public sealed class VolumeRepairTests
 
         Assert.That(run.Report.FilesByDamage.Keys, Is.EqualTo(new[] { FileDamage.Recovered }));
         Assert.That(run.Report.DamagedBlocks, Is.EqualTo(3));
-        Assert.That(ItemsOf(repaired), Is.EqualTo(items));
+        Assert.That(ItemsOf(repaired), Sequence.EqualTo(items));
     }
 
     [Test]
@@ -244,7 +245,7 @@ public sealed class VolumeRepairTests
         var (run, repaired) = await RepairAsync(volume);
 
         Assert.That(run.Lines, Is.Empty);
-        Assert.That(ItemsOf(repaired), Is.EqualTo(items));
+        Assert.That(ItemsOf(repaired), Sequence.EqualTo(items));
     }
 
     [Test]
@@ -280,7 +281,8 @@ public sealed class VolumeRepairTests
     public async Task Run_RandomlyEditedItems_GivesAConsistentVolume()
     {
         int repaired = 0;
-        for (ulong seed = 1; seed <= 150; seed++)
+        int seeds = TestSize.Of(48, 150);
+        for (ulong seed = 1; seed <= (ulong)seeds; seed++)
         {
             var volume = (seed % 3 == 0 ? SampleVolume.Busy : SampleVolume.Tiny).Edit();
             var mutator = new VolumeEditorMutator(volume, new Prng(seed));
@@ -298,7 +300,7 @@ public sealed class VolumeRepairTests
             }
         }
 
-        Assert.That(repaired, Is.GreaterThan(120));
+        Assert.That(repaired, Is.GreaterThan(seeds * 4 / 5));
     }
 
     [Test]
@@ -327,7 +329,7 @@ public sealed class VolumeRepairTests
             bool isSwitched = await FitsAsync(run.Target, volume.Data);
             Assert.That(await FitsAsync(volume.Meta, volume.Data), Is.Not.EqualTo(isSwitched));
             _ = await run.RunAsync(volume.Meta, volume.Data, RepairRun.Options with { Seed = 2 });
-            Assert.That(ItemsOf(await EditAsync(run, volume)), Is.EqualTo(items));
+            Assert.That(ItemsOf(await EditAsync(run, volume)), Sequence.EqualTo(items));
             Assert.That(await FitsAsync(volume.Meta, volume.Data), Is.False);
             Assert.That(volume.Meta.ChangedOffsets(), Is.Empty);
             Assert.That(volume.Data.ChangedOffsets(), Is.EqualTo(new[] { SuperOffset }));
@@ -365,7 +367,7 @@ public sealed class VolumeRepairTests
 
         var second = await new RepairRun().RunAsync(volume.Meta, volume.Data, options);
 
-        Assert.That(ItemsOf(await EditAsync(second, volume)), Is.EqualTo(items));
+        Assert.That(ItemsOf(await EditAsync(second, volume)), Sequence.EqualTo(items));
         Assert.That(await FitsAsync(first.Target, volume.Data), Is.False);
         await RefusedAsync("no longer", first.Target, volume.Data, RepairRun.NewTarget(), options);
     }

@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
@@ -38,11 +39,11 @@ internal sealed class CheckpointTests : MountedFixture
 
         ulong later = await MakeFileAsync("later", Random(100_000, 6));
         await WriteAsync(synced, 5000, Random(5000, 7));
-        Assert.That(await ContentsAsync(later), Is.EqualTo(Random(100_000, 6)));
+        Assert.That(await ContentsAsync(later), Sequence.EqualTo(Random(100_000, 6)));
         await FinishAsync(sync);
         await CrashAndMountAsync();
 
-        Assert.That(await ContentsAsync(synced), Is.EqualTo(Random(5000)));
+        Assert.That(await ContentsAsync(synced), Sequence.EqualTo(Random(5000)));
         Assert.That((await Fs.GetAttributesAsync(later, None)).Error, Is.EqualTo(FsError.NotFound));
     }
 
@@ -59,7 +60,7 @@ internal sealed class CheckpointTests : MountedFixture
         Assert.That(await second, Is.EqualTo(FsError.None));
         await CrashAndMountAsync();
 
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(Random(5000)));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(Random(5000)));
     }
 
     // The agent gets the version when the checkpoint ends, and a crash then leaves exactly that version.
@@ -76,7 +77,7 @@ internal sealed class CheckpointTests : MountedFixture
 
         var write = WriteAsync(ino, 8192, Random(4096, 7));
         Assert.That(write.IsCompleted, Is.False);
-        Assert.That(await ReadAsync(ino, 8192, 4096), Is.EqualTo(Random(4096, 6)));
+        Assert.That(await ReadAsync(ino, 8192, 4096), Sequence.EqualTo(Random(4096, 6)));
         await FinishAsync(sync);
         await write;
         await CrashAndMountAsync();
@@ -115,7 +116,7 @@ internal sealed class CheckpointTests : MountedFixture
         Assert.That((await sync, (await truncate).Error), Is.EqualTo((FsError.None, FsError.None)));
         await CrashAndMountAsync();
 
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(Random(4000)));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(Random(4000)));
     }
 
     [Test]
@@ -130,7 +131,7 @@ internal sealed class CheckpointTests : MountedFixture
         await FinishAsync(sync);
         await CrashAndMountAsync();
 
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(Random(50_000)));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(Random(50_000)));
     }
 
     [Test]

@@ -24,7 +24,7 @@ internal sealed class FailedFlushTests : MountedFixture
         await SyncAsync();
         Assert.That(Device.FailsNextFlush, Is.False);
         await RemountAsync();
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
     }
 
     [Test]
@@ -37,7 +37,7 @@ internal sealed class FailedFlushTests : MountedFixture
         Assert.That(await Fs.SyncDataAsync(ino, None), Is.EqualTo(FsError.None));
         Assert.That(Device.FailsNextFlush, Is.False);
         await CrashAndMountAsync();
-        Assert.That(await ReadAsync(ino, 100, 5000), Is.EqualTo(Random(5000, 6)));
+        Assert.That(await ReadAsync(ino, 100, 5000), Sequence.EqualTo(Random(5000, 6)));
     }
 
     [Test]
@@ -67,7 +67,7 @@ internal sealed class FailedFlushTests : MountedFixture
         await SyncAsync();
         Assert.That(left, Is.Zero);
         await CrashAndMountAsync();
-        Assert.That(await ContentsAsync(ino), Is.EqualTo(contents));
+        Assert.That(await ContentsAsync(ino), Sequence.EqualTo(contents));
 
         void FailNext() => MetaDevice.FailBesideNextFlush(() =>
         {

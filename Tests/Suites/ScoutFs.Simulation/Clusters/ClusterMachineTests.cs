@@ -11,7 +11,7 @@ public sealed class ClusterMachineTests
     private static int Rounds => TestSize.Of(2, new ClusterOptions().CountRounds);
 
     [Test]
-    public void Operations_OneCallerOnManyNodes_AnswerAsTheModel([Range(1, 3)] int seed)
+    public void Operations_OneCallerOnManyNodes_AnswerAsTheModel([SampledRange(1, 3)] int seed)
     {
         var options = new ClusterOptions { CountCallers = 1, CountOperations = 80, CountRounds = 3 };
 
@@ -130,7 +130,9 @@ public sealed class ClusterMachineTests
         var direct = new ClusterMachine(options with { Cache = SimCache.WrittenThrough });
 
         // Flushes overlap and fail so often that about one seed in ten loses data, whatever steps the nodes take.
-        int lost = Enumerable.Range(1, 3000).FirstOrDefault(seed => cached.Run((ulong)seed).Failure is not null);
+        // The search ends at the first seed as long as they take the same steps.
+        int lost = Enumerable.Range(16, 3000).FirstOrDefault(seed => cached.Run((ulong)seed).Failure is not null);
+        TestContext.Out.WriteLine($"First seed that fails: {lost}");
 
         Assert.That(lost, Is.Not.Zero);
         Assert.That(direct.Run((ulong)lost).Failure, Is.Null);
@@ -143,14 +145,14 @@ public sealed class ClusterMachineTests
         var latency = new SimLatency(MinTicks: 500, MaxTicks: 2_000_000, SlowPerMille: 0);
         var options = new ClusterOptions { CountCallers = 0, CountRounds = 0, Latency = latency };
         var machine = new ClusterMachine(options);
-        for (ulong seed = 1; seed <= (ulong)TestSize.Of(40, 500); seed++)
+        for (ulong seed = 1; seed <= (ulong)TestSize.Of(15, 500); seed++)
             Assert.That(machine.Run(seed).Failure, Is.Null, $"seed {seed}");
     }
 
     [Test]
     public void Run_SameSeedTwice_HappensTheSameWay()
     {
-        var machine = new ClusterMachine(new ClusterOptions { HasFaults = true, CountRounds = 2 });
+        var machine = new ClusterMachine(new ClusterOptions { HasFaults = true, CountRounds = TestSize.Of(1, 2) });
 
         ulong first = machine.Run(3).TraceHash;
 

@@ -7,6 +7,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
@@ -22,7 +23,7 @@ public sealed class TakeoverTests
     public void Leader_ThatDies_IsReplacedOnceItIsSilentAndFenced()
     {
         var waits = new List<TimeSpan>();
-        for (ulong seed = 1; seed <= 20; seed++)
+        for (ulong seed = 1; seed <= (ulong)TestSize.Of(5, 20); seed++)
         {
             var world = new ClusterWorld(seed, slots: 3, SimLatency.Usual, new ClusterNodeOptions { Timing = Timing });
             waits.Add(world.Scheduler.Run(() => KillLeaderAsync(world)) - Timing.Heartbeat);
@@ -31,8 +32,9 @@ public sealed class TakeoverTests
 
         // Half of it is the fence of the simulated world, which takes up to a second.
         waits.Sort();
-        TestContext.Out.WriteLine($"Beside the heartbeat timeout: median {waits[10]}, longest {waits[^1]}");
-        Assert.That(waits[10], Is.LessThan(TimeSpan.FromSeconds(1.2)));
+        var median = waits[waits.Count / 2];
+        TestContext.Out.WriteLine($"Beside the heartbeat timeout: median {median}, longest {waits[^1]}");
+        Assert.That(median, Is.LessThan(TimeSpan.FromSeconds(1.2)));
         Assert.That(waits[^1], Is.LessThan(TimeSpan.FromSeconds(2)));
     }
 

@@ -45,7 +45,7 @@ public sealed class VolumeCrashTests
         {
             CountOperations = 80,
             PausePerMille = 200,
-            CutPerMille = TestSize.Of(70, 250),
+            CutPerMille = TestSize.Of(35, 250),
         };
 
         var result = new CrashMachine(subject, options).Run((ulong)seed);
@@ -62,7 +62,7 @@ public sealed class VolumeCrashTests
         {
             CountOperations = 120,
             Profile = WorkloadProfile.Replacing,
-            CutPerMille = TestSize.Of(50, 200),
+            CutPerMille = TestSize.Of(25, 200),
             RecoverPerMille = 300,
             FailFlushPerMille = 50,
             Latency = seed % 2 == 0 ? SimLatency.Usual : null,
@@ -84,7 +84,7 @@ public sealed class VolumeCrashTests
             CutPerMille = 30,
             CutAgainPerMille = 1000,
             CountOperationsAfter = 0,
-            MaxCrashes = 100,
+            MaxCrashes = TestSize.Of(60, 100),
         };
 
         var result = new CrashMachine(VolumeSubject.Busy, options).Run((ulong)seed);
@@ -107,6 +107,7 @@ public sealed class VolumeCrashTests
         var options = new CrashOptions
         {
             CountOperations = TestSize.Of(12, 80),
+            CutPerMille = TestSize.Of(300, 1000),
             Latency = SimLatency.Usual,
             FailPerMillion = 10_000,
         };

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
@@ -17,7 +18,8 @@ public sealed class AllocatorModelTests
     private const int MetaBlocks = 20_000;
 
     [Test]
-    public async Task ExtentTrees_RandomChangesOverManyTransactions_AgreeWithASet([Values(1UL, 2UL, 3UL)] ulong seed)
+    public async Task ExtentTrees_RandomChangesOverManyTransactions_AgreeWithASet(
+        [SampledValues(1UL, 2UL, 3UL)] ulong seed)
     {
         using var world = new World(seed);
         for (int transaction = 0; transaction < 60; transaction++)

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
@@ -18,7 +19,7 @@ public sealed class ListTransferModelTests
     private const int MetaBlocks = 60_000;
 
     [Test]
-    public async Task RandomMoves_OverManyTransactions_LoseNoBlock([Values(1UL, 2UL, 3UL)] ulong seed)
+    public async Task RandomMoves_OverManyTransactions_LoseNoBlock([SampledValues(1UL, 2UL, 3UL)] ulong seed)
     {
         using var world = new World(seed);
         for (int transaction = 0; transaction < 40; transaction++)

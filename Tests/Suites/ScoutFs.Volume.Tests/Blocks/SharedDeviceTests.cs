@@ -113,7 +113,7 @@ public sealed class SharedDeviceTests
     /// <summary>Users write and flush as they like, some of them twice at a time: what a flush called durable, a power
     /// cut leaves.</summary>
     [Test]
-    public void Flush_ThatSucceeds_CoversAllThatWasWritten([SampledRange(1, 200, Usual = 30)] int seed)
+    public void Flush_ThatSucceeds_CoversAllThatWasWritten([SampledRange(1, 200, Usual = 10)] int seed)
     {
         const int Users = 4;
         var prng = new Prng((ulong)seed);

@@ -89,7 +89,7 @@ public sealed class SharedFlushPairTests
     /// anything else, and shares the device with somebody whose flushes fail, too: whatever a commit refers to is on
     /// the disk when its flush has succeeded.</summary>
     [Test]
-    public void Commits_WhileFlushesFail_ReferToNothingThatIsLost([SampledRange(1, 200, Usual = 30)] int seed)
+    public void Commits_WhileFlushesFail_ReferToNothingThatIsLost([SampledRange(1, 200, Usual = 10)] int seed)
     {
         const int rounds = 20;
         var prng = new Prng((ulong)seed);

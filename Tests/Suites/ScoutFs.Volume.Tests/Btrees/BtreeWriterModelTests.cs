@@ -221,9 +221,8 @@ public sealed class BtreeWriterModelTests
             var status = await cursor.SeekAsync(ItemKey.Min, CancellationToken.None);
             foreach (var (key, value) in _model)
             {
-                Assert.That(status, Is.EqualTo(BtreeStatus.Found), $"{cursor.Fault}");
-                Assert.That(cursor.Key, Is.EqualTo(key));
-                Assert.That(cursor.Value.SequenceEqual(value), Is.True);
+                if (status != BtreeStatus.Found || cursor.Key != key || !cursor.Value.SequenceEqual(value))
+                    Assert.Fail($"{key} is missing or differs: {status} {cursor.Fault}");
                 status = await cursor.MoveNextAsync(CancellationToken.None);
             }
 
@@ -245,7 +244,7 @@ public sealed class BtreeWriterModelTests
             var value = new byte[valueBytes];
             _prng.Fill(value);
             (var error, _root) = await _trees.ForceAsync(_root, key, 7, 0, value, CancellationToken.None);
-            Assert.That(error, Is.EqualTo(FsError.None), $"{_trees.Fault}");
+            Expect(error, FsError.None);
             _model[key] = value;
         }
 
@@ -263,7 +262,14 @@ public sealed class BtreeWriterModelTests
         private async Task RemoveAsync(ItemKey key)
         {
             (var error, _root) = await _trees.RemoveAsync(_root, key, CancellationToken.None);
-            Assert.That(error, Is.EqualTo(_model.Remove(key) ? FsError.None : FsError.NotFound), $"{_trees.Fault}");
+            Expect(error, _model.Remove(key) ? FsError.None : FsError.NotFound);
+        }
+
+        // A constraint would cost more than the change that it checks.
+        private void Expect(FsError error, FsError expected)
+        {
+            if (error != expected)
+                Assert.Fail($"{error} instead of {expected}: {_trees.Fault}");
         }
 
         private async Task CommitAsync()
@@ -301,11 +307,11 @@ public sealed class BtreeWriterModelTests
                 lowestValue = item.ValLen > 0 ? Math.Min(lowestValue, item.ValOff) : lowestValue;
                 int left = item.Node.Left == 0 ? 0 : block.Item(item.Node.Left + 32).Node.Height;
                 int right = item.Node.Right == 0 ? 0 : block.Item(item.Node.Right + 32).Node.Height;
-                Assert.That((int)item.Node.Height, Is.EqualTo(1 + Math.Max(left, right)));
-                Assert.That(Math.Abs(left - right), Is.LessThanOrEqualTo(1));
-                if (level == 0)
-                    Assert.That(block.FindInLeaf(item.Key), Is.EqualTo(offset));
-                else
+                if (item.Node.Height != 1 + Math.Max(left, right) || Math.Abs(left - right) > 1)
+                    Assert.Fail($"{item.Key} has height {item.Node.Height}, and children of {left} and {right}.");
+                if (level == 0 && block.FindInLeaf(item.Key) != offset)
+                    Assert.Fail($"The hash table does not lead to {item.Key}.");
+                if (level > 0)
                     children.Add((Disk.Ref<BlockRef>(block.Value(item)), block.Next(offset) == 0));
             }
 

@@ -194,16 +194,19 @@ public sealed class LogMergeWorkerTests
         public async Task CheckAsync()
         {
             var found = await _world.ReadTreeAsync(_fsRoot);
-            Assert.That(found.Select(item => item.Key), Is.EqualTo(_model.Keys));
+            Assert.That(found.Select(item => item.Key), Sequence.EqualTo(_model.Keys));
             foreach (var item in found)
             {
                 var expected = _model[item.Key];
 
                 // Deltas that cancel each other leave a total's seq alone.
-                if (item.Key.Zone != KeyZone.XattrTotal)
-                    Assert.That(item.Seq, Is.EqualTo(expected.Seq), $"{item.Key}");
-                Assert.That(item.Flags, Is.Zero);
-                Assert.That(item.Value, Is.EqualTo(expected.Value), $"{item.Key}");
+                bool hasSeq = item.Seq == expected.Seq || item.Key.Zone == KeyZone.XattrTotal;
+                if (!hasSeq || item.Flags != 0 || !item.Value.AsSpan().SequenceEqual(expected.Value))
+                {
+                    Assert.Fail(
+                        $"{item} has {Convert.ToHexString(item.Value)}; "
+                        + $"expected {expected} with {Convert.ToHexString(expected.Value)}");
+                }
             }
 
             var places = _world.NewPlaces();

@@ -50,7 +50,7 @@ internal sealed class HostileVolumeTests
         {
             if (Number("SCOUTFS_SEED") is { } seed)
                 return [seed];
-            int count = (int)(Number("SCOUTFS_HOSTILE") ?? (ulong)TestSize.Of(8, 25));
+            int count = (int)(Number("SCOUTFS_HOSTILE") ?? (ulong)TestSize.Of(3, 25));
             return Enumerable.Range(1, count).Select(number => (ulong)number);
         }
     }

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using NUnit.Framework;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Items;
 using ScoutFs.Volume.Primitives;
@@ -14,7 +15,7 @@ public sealed class ItemCacheModelTests
     private const int Inodes = 3000;
 
     [Test]
-    public void Items_UnderRandomAndAscendingChanges_EqualTheModel([Range(1, 4)] int seed)
+    public void Items_UnderRandomAndAscendingChanges_EqualTheModel([SampledRange(1, 4)] int seed)
     {
         var random = new Prng((ulong)seed);
         var cache = new ItemCache(new Counters());

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading;
@@ -53,7 +54,7 @@ public sealed class GoldenVolumeTests
             count++;
             string? actualLine = await lines.ReadLineAsync();
             Assert.That(actualLine, Is.Not.Null, $"line {count}");
-            if (!string.Equals(actualLine, expectedLine, StringComparison.Ordinal))
+            if (!HasSameText(expectedLine, actualLine!))
                 AssertComparable(Parse(expectedLine), Parse(actualLine!));
         }
 
@@ -64,6 +65,16 @@ public sealed class GoldenVolumeTests
     private static void Fail(VolumeException problem) => Assert.Fail(problem.Message);
 
     private static JsonObject Parse(string line) => JsonNode.Parse(line)!.AsObject();
+
+    // True if every expected field is there with the same spelling, as in most lines.
+    private static bool HasSameText(string expectedLine, string actualLine)
+    {
+        using var expected = JsonDocument.Parse(expectedLine);
+        using var actual = JsonDocument.Parse(actualLine);
+        return expected.RootElement.EnumerateObject().All(field =>
+            actual.RootElement.TryGetProperty(JsonMarshal.GetRawUtf8PropertyName(field), out var value)
+            && JsonMarshal.GetRawUtf8Value(value).SequenceEqual(JsonMarshal.GetRawUtf8Value(field.Value)));
+    }
 
     // Every field that the shipped manifest has, with the exceptions that Tests/Golden/README.md names.
     private static void AssertComparable(JsonObject expected, JsonObject actual)

@@ -31,8 +31,8 @@ public sealed class PackedVolumeTests
             : await PackAsync(new OpaqueDevice(meta), new OpaqueDevice(data));
         var (newMeta, newData) = await UnpackAsync(packed);
 
-        Assert.That(await ReadAllAsync(newMeta), Is.EqualTo(await ReadAllAsync(meta)));
-        Assert.That(await ReadAllAsync(newData), Is.EqualTo(await ReadAllAsync(data)));
+        Assert.That(await ReadAllAsync(newMeta), Sequence.EqualTo(await ReadAllAsync(meta)));
+        Assert.That(await ReadAllAsync(newData), Sequence.EqualTo(await ReadAllAsync(data)));
     }
 
     [Test]
@@ -105,7 +105,7 @@ public sealed class PackedVolumeTests
 
         var (newMeta, _) = await UnpackAsync(new OneByteStream(packed));
 
-        Assert.That(await ReadAllAsync(newMeta), Is.EqualTo(await ReadAllAsync(meta)));
+        Assert.That(await ReadAllAsync(newMeta), Sequence.EqualTo(await ReadAllAsync(meta)));
     }
 
     [Test]
@@ -252,8 +252,8 @@ public sealed class PackedVolumeTests
 
         var (meta, data) = await UnpackAsync(Craft(16 * 4096, 16 * 4096, body));
 
-        Assert.That(await ReadAllAsync(meta), Is.EqualTo(Expected(2, 3, 4)));
-        Assert.That(await ReadAllAsync(data), Is.EqualTo(Expected(15)));
+        Assert.That(await ReadAllAsync(meta), Sequence.EqualTo(Expected(2, 3, 4)));
+        Assert.That(await ReadAllAsync(data), Sequence.EqualTo(Expected(15)));
     }
 
     [TestCase("g0-empty", 16, 16, 1)]

@@ -2,6 +2,8 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -13,7 +15,7 @@ namespace ScoutFs.Volume.Tests.Srch;
 public sealed class SrchLogTests
 {
     [Test]
-    public async Task Append_OverManyTransactions_KeepsEveryEntryAndBlock([Values(1UL, 2UL)] ulong seed)
+    public async Task Append_OverManyTransactions_KeepsEveryEntryAndBlock([SampledValues(1UL, 2UL)] ulong seed)
     {
         using var world = new MetaWorld(seed);
         var file = default(SrchFile);
@@ -38,7 +40,7 @@ public sealed class SrchLogTests
 
         Assert.That(file.Height, Is.EqualTo(2));
         Assert.That(file.Entries.Value, Is.EqualTo((ulong)expected.Count));
-        Assert.That(await SrchFiles.ReadAsync(world, file), Is.EqualTo(expected));
+        Assert.That(await SrchFiles.ReadAsync(world, file), Sequence.EqualTo(expected));
         var places = world.NewPlaces();
         await places.AddSrchAsync(file);
         Assert.That(world.Allocated.SetEquals(places.Places), Is.True, "no block is lost");

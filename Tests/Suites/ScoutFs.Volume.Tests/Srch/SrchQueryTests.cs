@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing;
 using ScoutFs.Testing.Sizes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -38,7 +39,7 @@ public sealed class SrchQueryTests
                 found.AddRange(part);
             }
 
-            Assert.That(found, Is.EqualTo(expected));
+            Assert.That(found, Sequence.EqualTo(expected));
         }
     }
 
