@@ -59,6 +59,18 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         }
     }
 
+    /// <summary>The part of a freeze that continues after <see cref="RunAsync"/> is canceled.</summary>
+    /// <remarks>A caller that has given up takes no snapshot, and would leave the volume frozen until the timeout.
+    /// </remarks>
+    public async Task<string> FreezeAsync(CancellationToken cancellationToken)
+    {
+        string notice = await AskUntilAnsweredAsync(ForLeader(), cancellationToken);
+        if (cancellationToken.IsCancellationRequested && !change.IsDryRun)
+            await node.Changes.EndFreezeAsync();
+        cancellationToken.ThrowIfCancellationRequested();
+        return notice;
+    }
+
     private static ulong EndpointOf(string text)
     {
         string[] parts = text.Split(':', 2);
@@ -97,16 +109,6 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
             await Task.WhenAll((await ClusterView.ListSessionsAsync(Member, cancellationToken)).Sessions
                 .Select(session => AskAsync(request with { First = session.Rid }, cancellationToken))),
             static text => text.Length > 0);
-
-    // A caller that has given up takes no snapshot, and would leave the volume frozen until the timeout.
-    private async Task<string> FreezeAsync(CancellationToken cancellationToken)
-    {
-        string notice = await AskUntilAnsweredAsync(ForLeader(), cancellationToken);
-        if (cancellationToken.IsCancellationRequested && !change.IsDryRun)
-            await node.Changes.EndFreezeAsync();
-        cancellationToken.ThrowIfCancellationRequested();
-        return notice;
-    }
 
     private async Task<string> SetFenceAsync(CancellationToken cancellationToken)
     {

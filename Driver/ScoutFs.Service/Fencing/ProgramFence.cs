@@ -30,6 +30,9 @@ internal sealed class ProgramFence(
         OnOutput = line => log.FenceProgramSays(path, line),
     };
 
+    /// <summary>Lists the addresses at which other hosts reach this one.</summary>
+    public Func<IReadOnlySet<string>> ListOwnAddresses { get; init; } = HostAddresses.Others;
+
     /// <inheritdoc/>
     public string Name => "program";
 
@@ -47,7 +50,7 @@ internal sealed class ProgramFence(
     {
         // Otherwise this host would power itself off after every boot.
         string address = request.AddressText;
-        if (HostAddresses.Others().Contains(address))
+        if (ListOwnAddresses().Contains(address))
             return new FenceResult(false, $"{address} is this host, so {_program.FilePath} is not run against it.");
         string? failure = await _program.FenceAsync(request, cancellationToken);
         return new FenceResult(failure is null, failure ?? $"{_program.FilePath} has confirmed it.");

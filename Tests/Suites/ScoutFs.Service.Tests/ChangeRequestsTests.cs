@@ -5,6 +5,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Hosting;
 using ScoutFs.Service.Changes;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Primitives;
@@ -46,23 +47,17 @@ internal sealed class ChangeRequestsTests
             meta, data, new() { Settle = TimeSpan.Zero }, TimeProvider.System, new Prng(1), end)).Node!;
         var freeze = new ChangeRequests(node, meta, new() { Kind = ChangeKind.Freeze, TimeoutS = 180 });
         Assert.That((await node.Changes.RequestAsync(new(AdminKind.Grow) { IsDry = true }, end)).IsDone);
-        int checks = 0;
+        Task<string>? abandoned = null;
         node.Changes.FindFreezeObstacle = () =>
         {
-            // The first check is that of the dry run, during which the leader refuses other changes.
-            if (Interlocked.Increment(ref checks) == 1)
-            {
-                Assert.That(freeze.RunAsync(new(canceled: true)).IsCanceled);
-                Thread.Sleep(200);
-            }
-
+            // The leader refuses other changes during the dry run, and a retry would be granted after it.
+            abandoned ??= freeze.FreezeAsync(new(canceled: true));
             return null;
         };
 
         Assert.That((await node.Changes.RequestAsync(new(AdminKind.Freeze, 1) { IsDry = true }, end)).IsDone);
 
-        // Two retry intervals.
-        await Task.Delay(TimeSpan.FromSeconds(1), end);
-        Assert.That(checks, Is.EqualTo(1));
+        _ = await Assert.ThrowsAsync<NodeException>(() => abandoned!.WaitAsync(end));
+        Assert.That(node.Mount.IsFrozen, Is.False);
     }
 }

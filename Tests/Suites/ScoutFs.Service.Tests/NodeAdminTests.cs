@@ -23,8 +23,20 @@ namespace ScoutFs.Service.Tests;
 
 [Platform("Linux", Reason = "Sockets have names in the tree of files.")]
 [CancelAfter(60_000)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class NodeAdminTests
 {
+    // The timers of ShutdownSequence and StallMonitor.
+    private const int PollSeconds = 1;
+    private const int EndSeconds = 3;
+    private const int DetachSeconds = 5;
+    private const int CommitSeconds = 10;
+
+    // A test adds a timeout once the work that it limits hangs for good. Until then, a slow host has the real time.
+    private volatile int[] _skippedSeconds = [];
+
+    private ScaledTime Time => new(Shorten);
+
     [Test]
     public async Task GetStatus_Mounted_TellsVolumeAndOptions(CancellationToken cancellationToken)
     {
@@ -122,9 +134,9 @@ public sealed class NodeAdminTests
     [Test]
     public async Task Status_DeviceSilent_NamesTheDevice(CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(time: new ScaledTime(0.01));
-        _ = await WriteToASilentDeviceAsync(service, cancellationToken);
-        _ = service.FrontEnd.Fs.SyncAsync(CancellationToken.None).AsTask();
+        await using var service = await TestService.ListenAsync(time: Time);
+        await HangCommitAsync(service, await WriteToASilentDeviceAsync(service, cancellationToken), cancellationToken);
+        _skippedSeconds = [PollSeconds, CommitSeconds];
 
         string message;
         do
@@ -141,12 +153,13 @@ public sealed class NodeAdminTests
     [Test]
     public async Task Unmount_DeviceSilent_SaysWhatItWaitsForAndForcedEnds(CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(time: new ScaledTime(ShortenAllButTheStop));
+        await using var service = await TestService.ListenAsync(time: Time);
         _ = await WriteToASilentDeviceAsync(service, cancellationToken);
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
         await AwaitFinalCommitAsync(service, cancellationToken);
         Assert.That(unmounting.IsCompleted, Is.False);
 
+        _skippedSeconds = [CommitSeconds];
         var failure = await Assert.ThrowsAsync<NodeAdminException>(
             () => service.Client.UnmountAsync(isForced: true, cancellationToken));
         Assert.That(
@@ -158,8 +171,9 @@ public sealed class NodeAdminTests
     [Test]
     public async Task Signal_DeviceSilent_EndsAfterTheUnmountTimeout(CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(200), new ScaledTime(0.01));
-        _ = await WriteToASilentDeviceAsync(service, cancellationToken);
+        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(2), Time);
+        await HangCommitAsync(service, await WriteToASilentDeviceAsync(service, cancellationToken), cancellationToken);
+        _skippedSeconds = [EndSeconds, CommitSeconds];
         service.Signal();
         Assert.That(await service.ExitCode.WaitAsync(cancellationToken), Is.EqualTo(ExitCodes.NotClean));
         Assert.That(await service.Node.Ended, Does.Contain("data has not completed its I/O"));
@@ -170,33 +184,38 @@ public sealed class NodeAdminTests
         CancellationToken cancellationToken)
     {
         using var flushed = new ManualResetEventSlim();
-        var time = new ScaledTime(static delay => delay.TotalSeconds switch
-        {
-            5 => TimeSpan.Zero,
-            >= 80 => TimeSpan.FromHours(1),
-            _ => delay,
-        });
+        var flushing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var time = new ScaledTime(delay => delay.TotalSeconds >= 80 ? TimeSpan.FromHours(1) : Shorten(delay));
         await using var service = await TestService.ListenAsync(TimeSpan.Zero, time);
         _ = await WriteToASilentDeviceAsync(service, cancellationToken);
         service.FrontEnd.User = "an application";
-        service.FrontEnd.Unmounting = () => flushed.Wait(cancellationToken);
+        service.FrontEnd.Unmounting = () =>
+        {
+            flushing.SetResult();
+            flushed.Wait(cancellationToken);
+        };
+        _skippedSeconds = [DetachSeconds];
         service.ShutDownHost();
+        await flushing.Task.WaitAsync(cancellationToken);
+
+        // Nothing shows that the timeout has expired, so a node that stopped waiting gets time to close the front end.
         await Task.Delay(200, cancellationToken);
         Assert.That(service.FrontEnd.Completion.IsCompleted, Is.False);
         flushed.Set();
         await AwaitFinalCommitAsync(service, cancellationToken);
         Assert.That((service.FrontEnd.WasForced, service.ExitCode.IsCompleted), Is.EqualTo((true, false)));
 
-        // The mount that is isolated ends its commit.
-        service.Node.Mount!.Isolate("The test ends.");
+        // The forced unmount at the end of the test gives up on the commit.
+        _skippedSeconds = [EndSeconds, CommitSeconds];
     }
 
     [Test]
     public async Task Unmount_CallOfTheOsHangs_ForcedEnds([Values] bool isSignal, CancellationToken cancellationToken)
     {
         using var returns = new ManualResetEventSlim();
-        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(200), new ScaledTime(0.01));
+        await using var service = await TestService.ListenAsync(TimeSpan.FromMilliseconds(2), Time);
         await service.MountAsync();
+        _skippedSeconds = [DetachSeconds];
         service.FrontEnd.Unmounting = () => returns.Wait(cancellationToken);
         if (isSignal)
             service.Signal();
@@ -209,14 +228,14 @@ public sealed class NodeAdminTests
     [Test]
     public async Task Unmount_StuckAfterACommitTimedOut_NamesTheCommit(CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(time: new ScaledTime(ShortenAllButTheStop));
+        await using var service = await TestService.ListenAsync(time: Time);
         var device = await WriteToASilentDeviceAsync(service, cancellationToken);
         service.Node.Mount!.AddLoop(static _ => new TaskCompletionSource().Task);
-        _ = service.FrontEnd.Fs.SyncAsync(CancellationToken.None).AsTask();
-        await device.Hung.WaitAsync(cancellationToken);
+        await HangCommitAsync(service, device, cancellationToken);
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
         await AwaitFinalCommitAsync(service, cancellationToken);
 
+        _skippedSeconds = [EndSeconds, CommitSeconds];
         var failure = await Assert.ThrowsAsync<NodeAdminException>(
             () => service.Client.UnmountAsync(isForced: true, cancellationToken));
 
@@ -228,12 +247,12 @@ public sealed class NodeAdminTests
     public async Task Node_ThatEndsWithAWriteUnderWay_IsNotTakenForDead(
         [Values] bool isUnmountStuck, CancellationToken cancellationToken)
     {
-        await using var service = await TestService.ListenAsync(time: new ScaledTime(0.01));
+        await using var service = await TestService.ListenAsync(time: Time);
         var device = await WriteToASilentDeviceAsync(service, cancellationToken);
         if (isUnmountStuck)
             service.Node.Mount!.AddLoop(static _ => new TaskCompletionSource().Task);
-        _ = service.FrontEnd.Fs.SyncAsync(CancellationToken.None).AsTask();
-        await device.Hung.WaitAsync(cancellationToken);
+        await HangCommitAsync(service, device, cancellationToken);
+        _skippedSeconds = [EndSeconds, CommitSeconds];
         ulong rid = (await service.Client.GetStatusAsync(cancellationToken)).Rid;
         _ = await Assert.ThrowsAsync<NodeAdminException>(
             () => service.Client.UnmountAsync(isForced: true, cancellationToken));
@@ -251,9 +270,8 @@ public sealed class NodeAdminTests
         service.FrontEnd.RemainingUser = "backup (process 7)";
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
         string message;
-        do
-            message = (await service.Client.GetStatusAsync(cancellationToken)).Message;
-        while (message.Length == 0);
+        while ((message = (await service.Client.GetStatusAsync(cancellationToken)).Message).Length == 0)
+            await Task.Delay(50, cancellationToken);
         Assert.That(message, Does.Contain("backup (process 7)"));
         Assert.That(unmounting.IsCompleted, Is.False);
 
@@ -526,10 +544,9 @@ public sealed class NodeAdminTests
 
     private static async Task AwaitFinalCommitAsync(TestService service, CancellationToken cancellationToken)
     {
-        string message;
-        do
-            message = (await service.Client.GetStatusAsync(cancellationToken)).Message;
-        while (!message.Contains("Changes are being committed.", StringComparison.Ordinal));
+        while (!(await service.Client.GetStatusAsync(cancellationToken)).Message
+            .Contains("Changes are being committed.", StringComparison.Ordinal))
+            await Task.Delay(50, cancellationToken);
     }
 
     private static async Task<SilentDevice> WriteToASilentDeviceAsync(
@@ -545,7 +562,12 @@ public sealed class NodeAdminTests
         return device;
     }
 
-    // The isolated mount gets its real time to stop.
-    private static TimeSpan ShortenAllButTheStop(TimeSpan delay) =>
-        delay == TimeSpan.FromSeconds(3) ? delay : delay / 100;
+    private TimeSpan Shorten(TimeSpan delay) =>
+        _skippedSeconds.Any(seconds => seconds == delay.TotalSeconds) ? delay / 1000 : delay;
+
+    private static Task HangCommitAsync(TestService service, SilentDevice device, CancellationToken cancellationToken)
+    {
+        _ = service.FrontEnd.Fs.SyncAsync(CancellationToken.None).AsTask();
+        return device.Hung.WaitAsync(cancellationToken);
+    }
 }

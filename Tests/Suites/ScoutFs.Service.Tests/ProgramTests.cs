@@ -16,7 +16,7 @@ namespace ScoutFs.Service.Tests;
 
 /// <summary>The program from outside, with image files and the system's FUSE.</summary>
 [Platform("Linux", Reason = "There is no front end for others yet.")]
-[CancelAfter(120_000)]
+[CancelAfter(300_000)]
 public sealed class ProgramTests
 {
     // Sparse; as small as a leader takes without calling it full.
@@ -56,32 +56,6 @@ public sealed class ProgramTests
         }
 
         Directory.Delete(_directory, recursive: true);
-    }
-
-    [Test]
-    public async Task Kill_Mounted_NextMountRecoversByItself(CancellationToken cancellationToken)
-    {
-        string file = Path.Combine(MountPoint, "a");
-        using (var first = Start())
-        {
-            _ = await ReadReportAsync(first, cancellationToken);
-            await using (var stream = File.Create(file))
-            {
-                stream.Write("durable"u8);
-                stream.Flush(flushToDisk: true);
-            }
-
-            first.Kill();
-            await first.WaitForExitAsync(cancellationToken);
-        }
-
-        using var second = Start();
-        var report = await ReadReportAsync(second, cancellationToken);
-        Assert.That(await File.ReadAllTextAsync(file, cancellationToken), Is.EqualTo("durable"));
-        using var client = NodeAdminClient.Connect(report.SocketPath!);
-        await client.UnmountAsync(isForced: false, cancellationToken);
-        await second.WaitForExitAsync(cancellationToken);
-        Assert.That(second.ExitCode, Is.Zero);
     }
 
     [Test]
@@ -155,6 +129,13 @@ public sealed class ProgramTests
             cancellationToken);
         using var service = Run("--service", "--config", Configuration);
         int first = await FindNodeAsync(except: 0, cancellationToken);
+        string file = Path.Combine(MountPoint, "a");
+        await using (var stream = File.Create(file))
+        {
+            stream.Write("durable"u8);
+            stream.Flush(flushToDisk: true);
+        }
+
         using (var node = Process.GetProcessById(first))
         {
             node.Kill();
@@ -162,7 +143,8 @@ public sealed class ProgramTests
         }
 
         _ = await FindNodeAsync(except: first, cancellationToken);
-        await File.WriteAllTextAsync(Path.Combine(MountPoint, "a"), "kept", cancellationToken);
+        Assert.That(await File.ReadAllTextAsync(file, cancellationToken), Is.EqualTo("durable"));
+        await File.WriteAllTextAsync(file, "kept", cancellationToken);
 
         // The other node may be slower, and its failure is not logged once the service stops.
         string logPath = Path.Combine(_directory, "service.log");

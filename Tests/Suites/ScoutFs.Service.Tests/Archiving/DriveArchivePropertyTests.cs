@@ -19,7 +19,7 @@ internal sealed class DriveArchivePropertyTests
     private const int RoundsOfVolume = 3;
 
     [Test]
-    public async Task Drive_WithAnArchiver_ShowsTheSameAsOneWithout([SampledRange(1, 100, Usual = 2)] int seed)
+    public async Task Drive_WithAnArchiver_ShowsTheSameAsOneWithout([SampledRange(1, 100)] int seed)
     {
         await using var plain = await ServedDrive.MountAsync(seed: 1);
         await using var drive = await ArchivedDrive.CreateAsync([Kept]);
@@ -85,7 +85,9 @@ internal sealed class DriveArchivePropertyTests
         // A file that was recalled in the second of its previous use counts as used in the next one.
         if (!expected.TrueForAll(IsOffline))
         {
-            await Task.Delay(TimeSpan.FromSeconds(1.1));
+            long second = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+            while (DateTimeOffset.UtcNow.ToUnixTimeSeconds() <= second)
+                await Task.Delay(20);
             await drive.RunOnceAsync();
         }
 

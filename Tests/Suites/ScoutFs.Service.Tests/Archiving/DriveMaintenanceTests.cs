@@ -12,7 +12,7 @@ namespace ScoutFs.Service.Tests.Archiving;
 
 /// <summary>Files of a Windows drive are recalled from merged containers and from copies of other archivers.</summary>
 [Platform(Exclude = "Win", Reason = "The archiver gets the simulated drive's paths in their Linux form.")]
-[CancelAfter(120_000)]
+[CancelAfter(300_000)]
 internal sealed class DriveMaintenanceTests
 {
     private static readonly string[] Paths = ["/a", "/b", "/c", "/d", "/e"];

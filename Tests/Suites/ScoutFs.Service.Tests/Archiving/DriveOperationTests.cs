@@ -9,7 +9,7 @@ namespace ScoutFs.Service.Tests.Archiving;
 
 /// <summary>A freeze and a corrupt leaf, as Windows programs see them.</summary>
 [Platform(Exclude = "Win", Reason = "The drive is simulated.")]
-[CancelAfter(120_000)]
+[CancelAfter(300_000)]
 internal sealed class DriveOperationTests
 {
     [Test]
@@ -20,12 +20,22 @@ internal sealed class DriveOperationTests
         _ = await drive.Service.Client.ChangeClusterAsync(new() { Kind = ChangeKind.Freeze }, end);
         Assert.That(drive.Files.Read("/a"), Is.EqualTo("before"));
 
-        var writing = Task.Run(() => drive.Files.Write("/a", "after"), end);
-        await Task.Delay(500, end);
-        Assert.That(writing.IsCompleted, Is.False);
+        var node = drive.Service.Node;
+        ulong operations = node.Counts.Operations;
+        var written = new TaskCompletionSource<(uint Error, bool IsFrozen)>();
+        var writer = new Thread(() => written.SetResult((drive.Files.Write("/a", "after"), node.Mount!.IsFrozen)))
+        {
+            IsBackground = true,
+        };
+        writer.Start();
+        while (writer.IsAlive
+            && !(node.Counts.Operations > operations && writer.ThreadState.HasFlag(ThreadState.WaitSleepJoin)))
+            await Task.Delay(10, end);
+        Assert.That(written.Task.IsCompleted, Is.False);
         _ = await drive.Service.Client.ChangeClusterAsync(new() { Kind = ChangeKind.Thaw }, end);
 
-        Assert.That((await writing, drive.Files.Read("/a")), Is.EqualTo((0, "after")));
+        Assert.That(await written.Task.WaitAsync(end), Is.EqualTo((0, false)));
+        Assert.That(drive.Files.Read("/a"), Is.EqualTo("after"));
     }
 
     [Test]

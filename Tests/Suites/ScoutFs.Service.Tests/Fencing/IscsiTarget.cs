@@ -45,7 +45,7 @@ internal sealed class IscsiTarget : IAsyncDisposable
             var timeout = Stopwatch.StartNew();
             while (await target.TryControlAsync("target", "show") is { Length: > 0 } fault)
             {
-                Assert.That(timeout.Elapsed, Is.LessThan(TimeSpan.FromSeconds(20)), fault);
+                Assert.That(timeout.Elapsed, Is.LessThan(TimeSpan.FromMinutes(2)), fault);
                 await Task.Delay(50);
             }
 

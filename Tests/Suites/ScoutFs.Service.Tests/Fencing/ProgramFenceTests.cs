@@ -1,8 +1,6 @@
 using System;
-using System.Buffers.Binary;
+using System.Collections.Generic;
 using System.IO;
-using System.Linq;
-using System.Net;
 using System.Runtime.Versioning;
 using System.Text;
 using System.Threading;
@@ -10,7 +8,6 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Fencing;
-using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Hosting;
@@ -204,23 +201,29 @@ internal sealed class ProgramFenceTests
     [Test]
     public async Task Try_OwnAddress_SwitchesNothingOff()
     {
-        string? own = HostAddresses.Others().FirstOrDefault();
-        if (own is null)
-            return;
-        uint address = BinaryPrimitives.ReadUInt32BigEndian(IPAddress.Parse(own).GetAddressBytes());
-        var request = Request with { Address = new InetAddress { Family = 1, Addr = address } };
-        var answer = await Create("echo off").TryAsync(request, CancellationToken.None);
+        await using var fence = new ProgramFence(
+            WriteProgram("echo off"), Timeout.InfiniteTimeSpan, new FakeTimeProvider(), _log)
+        {
+            ListOwnAddresses = static () => new HashSet<string> { Request.AddressText },
+        };
+        var answer = await fence.TryAsync(Request, CancellationToken.None);
         Assert.That(answer.IsFenced, Is.False, "A clone of this host may have had the address.");
         Assert.That(answer.Text, Does.Contain("is not run against it"));
         Assert.That(_log.Lines, Is.Empty);
     }
 
-    // Without timeoutMs no timeout expires, however slow the machine is.
-    private ProgramFence Create(string script, int? timeoutMs = null)
+    private string WriteProgram(string script)
     {
         string path = Path.Combine(_folder.FullName, "fence");
         File.WriteAllText(path, "#!/bin/sh\n" + script + "\n");
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        return path;
+    }
+
+    // Without timeoutMs no timeout expires, however slow the machine is.
+    private ProgramFence Create(string script, int? timeoutMs = null)
+    {
+        string path = WriteProgram(script);
         return timeoutMs is { } timeout
             ? new ProgramFence(path, TimeSpan.FromMilliseconds(timeout), TimeProvider.System, _log)
             : new ProgramFence(path, Timeout.InfiniteTimeSpan, new FakeTimeProvider(), _log);

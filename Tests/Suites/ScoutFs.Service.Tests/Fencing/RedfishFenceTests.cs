@@ -20,6 +20,7 @@ using ScoutFs.Platform.Permissions;
 using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Fencing;
+using ScoutFs.Testing.Time;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Fencing;
@@ -108,20 +109,19 @@ internal sealed class RedfishFenceTests
     [Test]
     public async Task Try_RunningHostIsReportedOff_PowersItOffAndWaitsForThat()
     {
-        var time = new FakeTimeProvider();
+        var (time, blindWait) = (new SteppedTime(), TimeSpan.FromSeconds(10));
+        using var limit = new CancellationTokenSource(Limit);
         (_bmc.Host.IsReportedOff, _bmc.Host.TransitionReads) = (true, 0);
-        await using var fence = Create(time);
+        await using var fence = Create(time, pollMs: 0);
         var fencing = fence.TryAsync(Request, CancellationToken.None);
-        Assert.That(() => _bmc.Host.PowerState, Is.EqualTo("PoweringOff").After(60_000, 5));
-        var start = time.GetUtcNow();
-        while (_bmc.Host.PowerState != "Off" && !fencing.IsCompleted)
+        while (await time.WaitForTimerAsync(limit.Token) != blindWait)
         {
-            time.Advance(TimeSpan.FromMilliseconds(100));
-            await Task.Delay(20);
+            // Other timers are skipped.
         }
 
-        Assert.That(((await fencing).IsFenced, _bmc.Host.PowerState), Is.EqualTo((true, "Off")));
-        Assert.That(time.GetUtcNow() - start, Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(10)));
+        Assert.That((fencing.IsCompleted, _bmc.Host.PowerState), Is.EqualTo((false, "PoweringOff")));
+        time.Advance(blindWait);
+        Assert.That(((await fencing.WaitAsync(limit.Token)).IsFenced, _bmc.Host.PowerState), Is.EqualTo((true, "Off")));
     }
 
     [Test]

@@ -22,7 +22,9 @@ public sealed class SessionEndTests
         var handler = new Thread(() => end.HandleConsoleEvent(type)) { IsBackground = true };
         handler.Start();
         await unmounting.Task.WaitAsync(TimeSpan.FromMinutes(1));
-        Assert.That(handler.Join(TimeSpan.FromMilliseconds(20)), Is.False, "Windows would terminate the process now.");
+        while (handler.IsAlive && !handler.ThreadState.HasFlag(ThreadState.WaitSleepJoin))
+            await Task.Delay(1);
+        Assert.That(handler.IsAlive, "Windows would terminate the process now.");
         end.Dispose();
         Assert.That(handler.Join(TimeSpan.FromMinutes(1)), Is.True);
     }

@@ -96,9 +96,9 @@ internal sealed class GrpcNodeNetworkTests
         Assert.That((node.Disconnects, end.Disconnects), Is.EqualTo((0, 0)));
         end.Link!.Close();
         await TestPeer.UntilAsync(() => node.Disconnects > 0 && end.Disconnects > 0, "the end of both");
-        await Task.Delay(100);
-        Assert.That((node.Disconnects, end.Disconnects), Is.EqualTo((1, 1)));
         Assert.That(await node.Network.ConnectAsync(node.Mount, slots.All[0], None), Is.EqualTo(FsError.None));
+        await TestPeer.UntilAsync(() => !leader.Accepted.Last().Frames.IsEmpty, "the second greeting");
+        Assert.That((node.Disconnects, end.Disconnects), Is.EqualTo((1, 1)));
         node.Network.Close();
         Assert.That(await node.Network.ConnectAsync(node.Mount, slots.All[0], None), Is.EqualTo(FsError.Io));
         await TestPeer.UntilAsync(() => node.Disconnects == 2 && leader.Accepted.Last().Disconnects == 1, "both again");

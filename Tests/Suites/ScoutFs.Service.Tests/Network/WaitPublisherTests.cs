@@ -44,7 +44,8 @@ internal sealed class WaitPublisherTests
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(token);
         var later = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(waits[0].SinceMs).AddMinutes(1));
-        var publishing = WaitPublisher.RunAsync(member.Node, new ScaledTime(0.002) { Calendar = later }, ending.Token);
+        var time = new SteppedTime { Calendar = later };
+        var publishing = WaitPublisher.RunAsync(member.Node, time, ending.Token);
         await AwaitRemovalAsync(stale);
         Assert.That(
             Encoding.ASCII.GetString((await other.GetXattrAsync(Root, own, token)).Value),
@@ -57,10 +58,7 @@ internal sealed class WaitPublisherTests
         await publishing;
         await cluster.UnmountAsync();
 
-        async Task AwaitRemovalAsync(byte[] name)
-        {
-            while ((await other.GetXattrAsync(Root, name, token)).Error != FsError.NoXattr)
-                await Task.Delay(10, token);
-        }
+        Task AwaitRemovalAsync(byte[] name) => time.StepUntilAsync(
+            async () => (await other.GetXattrAsync(Root, name, token)).Error == FsError.NoXattr, token);
     }
 }
