@@ -75,27 +75,29 @@ internal sealed class ClusterTests
         Assert.That(failure.Exception.Message, Does.Contain("no quorum slot 9"));
     }
 
+    // Last, because it unmounts the cluster.
     [Test]
+    [DependsOnTest(nameof(TestCluster_OfMountedNodes_FindsThemWell), AllowFailure = true)]
     public async Task Dismount_ThatWaits_SaysSoMeanwhile()
     {
         using var own = new Shell();
-        await using var cluster = await TestCluster.CreateAsync(own, nodes: 3);
-        _ = own.Run("Dismount-ScoutFsVolume $mount0");
+        _ = _shell.Run("Dismount-ScoutFsVolume $mount0");
 
         // Two are left, and the last one needs the vote of the other to leave.
-        using var shell = own.Start("Dismount-ScoutFsVolume $mount1");
+        using var shell = own.Start($"Dismount-ScoutFsVolume '{_cluster.MountPoints[1]}'");
         var warned = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         shell.Streams.Warning.DataAdded += (_, added) =>
             warned.TrySetResult(shell.Streams.Warning[added.Index].Message);
         var leaving = shell.InvokeAsync();
         Assert.That(await warned.Task.WaitAsync(WaitTimeout), Does.Contain("is being unmounted"));
         Assert.That(leaving.IsCompleted, Is.False);
-        _ = _shell.Run($"Dismount-ScoutFsVolume '{cluster.MountPoints[2]}'");
+        _ = _shell.Run("Dismount-ScoutFsVolume $mount2");
         _ = await leaving.WaitAsync(WaitTimeout);
         Assert.That(shell.Streams.Error, Is.Empty);
     }
 
     [Test]
+    [DependsOnTest(nameof(MoveLeader_OfThree_LeavesProgramsAtWork), AllowFailure = true)]
     public void TestCluster_OfMountedNodes_FindsThemWell()
     {
         string report = Path.Combine(_cluster.Folder, "report.html");
