@@ -9,8 +9,7 @@ using ScoutFs.Archiver.Stores;
 namespace ScoutFs.Archiver.Tests.Stores;
 
 /// <summary>What the archiver relies on holds for each kind of store.</summary>
-[TestFixture("directory")]
-internal class ObjectStoreTests(string kind)
+internal abstract class ObjectStoreTests(string kind)
 {
     private const string Bucket = "archive";
 
