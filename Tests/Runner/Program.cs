@@ -28,18 +28,24 @@ internal static class Program
             Directory.Delete(folder, recursive: true);
         var suites = arguments[1..end].SelectMany(Suite.Find).OrderBy(suite => suite.Rank).ToList();
         var options = TestOptions.Parse(arguments[(end + 1)..]);
-
-        // One program more than cores, because some suites mostly wait for their daemons.
-        int concurrency = Environment.ProcessorCount + 1;
         string size = TestOptions.IsFullSize ? "" : "&Category!=Large";
+        bool isFiltered = options.Filter is not null;
+        var withDaemons = suites.Where(suite => suite.UsesRealTime).ToList();
+
+        // A suite that computes gets a core. One that starts daemons mostly waits for them, so two share a core.
+        int cores = Environment.ProcessorCount;
+        var computing = RunAsync(
+            [.. suites.Except(withDaemons)], folder, options, "Category!=RealTime" + size, cores, isFiltered);
         var results = await RunAsync(
-            suites, folder, options.With("Category!=RealTime" + size), concurrency, options.Filter is not null);
+            isFiltered ? withDaemons : [.. withDaemons.SelectMany(suite => suite.Split())],
+            folder,
+            options,
+            "Category!=RealTime" + size,
+            2 * cores,
+            isFiltered);
+        results.AddRange(await computing);
         results.AddRange(await RunAsync(
-            [.. suites.Where(suite => suite.UsesRealTime)],
-            Path.Combine(folder, "real-time"),
-            options.With("Category=RealTime"),
-            concurrency: 1,
-            mayBeEmpty: true));
+            withDaemons, Path.Combine(folder, "real-time"), options, "Category=RealTime", 1, mayBeEmpty: true));
 
         string times = Path.Combine(folder, "fixtures.txt");
         await File.WriteAllLinesAsync(times, TestReport.FixtureTimes(results));
@@ -50,7 +56,7 @@ internal static class Program
     }
 
     private static async Task<List<SuiteResult>> RunAsync(
-        List<Suite> suites, string folder, string[] options, int concurrency, bool mayBeEmpty)
+        List<Suite> suites, string folder, TestOptions options, string condition, int concurrency, bool mayBeEmpty)
     {
         ConcurrentQueue<SuiteResult> results = [];
         ConcurrentDictionary<string, bool> running = [];
@@ -64,7 +70,8 @@ internal static class Program
         await Parallel.ForEachAsync(suites, parallel, async (suite, _) =>
         {
             running[suite.Name] = true;
-            var result = await suite.RunAsync(folder, options, mayBeEmpty);
+            string filter = suite.Shard is null ? condition : $"{suite.Shard}&{condition}";
+            var result = await suite.RunAsync(folder, options.With(filter), mayBeEmpty);
             running.TryRemove(suite.Name, out bool _);
             results.Enqueue(result);
             if (result.Tests.Count > 0)

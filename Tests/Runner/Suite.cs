@@ -19,20 +19,39 @@ internal sealed record Suite(string Name, string Project, string Folder)
     /// <summary>A program that prints nothing for this long is taken to hang. Each test prints a line.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(TestOptions.IsFullSize ? 120 : 15);
 
-    /// <summary>The suites that start daemons or servers, longest first. Only they have real-time tests.</summary>
-    private static readonly string[] WithDaemons =
-    [
-        "ScoutFs.Integration.Tests", "ScoutFs.Posix.Tests", "ScoutFs.Service.Tests", "ScoutFs.PowerShell.Tests",
-    ];
+    /// <summary>The suites that start daemons or servers, longest first, and the number of processes for each. Only
+    /// they have real-time tests.</summary>
+    private static readonly OrderedDictionary<string, int> WithDaemons = new()
+    {
+        ["ScoutFs.Integration.Tests"] = 4,
+        ["ScoutFs.Posix.Tests"] = 4,
+        ["ScoutFs.Service.Tests"] = 2,
+        ["ScoutFs.PowerShell.Tests"] = 3,
+    };
+
+    /// <summary>Whether a test program can have its own mounts, node sockets and loopback interface.</summary>
+    private static readonly Lazy<bool> CanIsolateNetwork = new(() =>
+    {
+        if (!OperatingSystem.IsLinux())
+            return false;
+        string[] arguments = ["Tests/isolate", "--net", "true"];
+        var start = new ProcessStartInfo("/bin/sh", arguments) { RedirectStandardError = true };
+        using var process = Process.Start(start)!;
+        process.WaitForExit();
+        return process.ExitCode == 0;
+    });
 
     /// <summary>The starting order: long suites first, so that the short ones fill the gaps at the end.</summary>
     private static readonly string[] Order =
     [
-        .. WithDaemons, "ScoutFs.Volume.Tests", "ScoutFs.Simulation", "ScoutFs.Engine.Tests", "ScoutFs.Cluster.Tests",
-        "ScoutFs.Archiver.Tests", "ScoutFs.Client.Tests", "ScoutFs.Driver.Tests", "ScoutFs.Tidy",
+        .. WithDaemons.Keys, "ScoutFs.Archiver.Tests", "ScoutFs.Cluster.Tests", "ScoutFs.Volume.Tests",
+        "ScoutFs.Engine.Tests", "ScoutFs.Simulation", "ScoutFs.Client.Tests", "ScoutFs.Driver.Tests", "ScoutFs.Tidy",
     ];
 
-    public bool UsesRealTime => WithDaemons.Contains(Project);
+    /// <summary>The filter for this process's share of the fixtures; null for all.</summary>
+    public string? Shard { get; private init; }
+
+    public bool UsesRealTime => WithDaemons.ContainsKey(Project);
 
     public int Rank => Order.TakeWhile(name => name != Project).Count();
 
@@ -48,12 +67,27 @@ internal sealed record Suite(string Name, string Project, string Folder)
             : frameworks.Select(framework => new Suite($"{project}.{framework}", project, $"{folder}_{framework}"));
     }
 
+    /// <summary>Divides a suite that mostly waits for its daemons among processes, if they can be isolated.</summary>
+    public IEnumerable<Suite> Split()
+    {
+        if (!UsesRealTime || !CanIsolateNetwork.Value)
+            return [this];
+        var fixtures = Directory.GetFiles($"Tests/Suites/{Project}", "*Tests.cs", SearchOption.AllDirectories)
+            .Select(file => Path.GetFileNameWithoutExtension(file));
+        return Shards.Filters(fixtures, WithDaemons[Project])
+            .Select((filter, index) => this with { Name = $"{Name}.{index + 1}", Shard = filter });
+    }
+
     /// <summary>Runs the program. A program that crashes, hangs or finds no tests counts as a failed test.</summary>
     public async Task<SuiteResult> RunAsync(string resultsFolder, string[] options, bool mayBeEmpty)
     {
         string results = Directory.CreateDirectory(Path.Combine(resultsFolder, Name)).FullName;
         string settings = Path.Combine(results, "test.runsettings");
-        new XElement("RunSettings", new XElement("NUnit", new XElement("TestOutputXml", results))).Save(settings);
+
+        // NUnit's adapter ignores a filter that selects more tests than this limit, 2000 by default, and runs them all.
+        var limit = new XElement("AssemblySelectLimit", int.MaxValue);
+        var nunit = new XElement("NUnit", new XElement("TestOutputXml", results), limit);
+        new XElement("RunSettings", nunit).Save(settings);
         string program = Path.Combine(Folder, OperatingSystem.IsWindows() ? Project + ".exe" : Project);
         if (!File.Exists(program))
             return SuiteResult.Failure(Name, $"{program} is missing. Run the tests without --no-build.");
@@ -62,6 +96,7 @@ internal sealed record Suite(string Name, string Project, string Folder)
         string[] command =
         [
             .. OperatingSystem.IsLinux() ? ["/bin/sh", Path.GetFullPath("Tests/isolate")] : Array.Empty<string>(),
+            .. Shard is null ? Array.Empty<string>() : ["--net"],
             program, "--no-ansi", "--progress", "off", "--settings", settings, .. options,
             .. options.Contains("--output") ? Array.Empty<string>() : ["--output", "Detailed"],
         ];

@@ -57,6 +57,11 @@ public sealed class TestReportTests
     public string With_UserOptions_KeepsBothFilters(string options)
         => string.Join(' ', TestOptions.Parse(options.Split(' ')).With("C"));
 
+    [Test]
+    public void Filters_ThreeShards_SelectEachFixtureOnceAndLeaveTheRestToTheLast() => Assert.That(
+        Shards.Filters(["D", "B", "A", "C", "B"], 3).Select(filter => filter.Replace("FullyQualifiedName", "")),
+        Is.EqualTo(["(~.A|~.D)", "(~.B)", "!~.A&!~.D&!~.B"]));
+
     private static SuiteResult Parse(string xml)
         => SuiteResult.Parse("Suite", XDocument.Parse($"<test-run>{xml}</test-run>"), TimeSpan.Zero);
 }
