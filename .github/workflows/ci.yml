@@ -5,13 +5,15 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 env:
@@ -19,9 +21,33 @@ env:
   DOTNET_CLI_TELEMETRY_OPTOUT: 1
 
 jobs:
-  linux:
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.plan.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      # A nightly or manual run has no base commit, and neither has the first push.
+      - id: plan
+        shell: bash
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: |
+          if git cat-file -e "$BASE^{commit}" 2>/dev/null; then tier=(--changed "$BASE"); else tier=(--all); fi
+          parts=$(.ci/run --plan "${tier[@]}" | jq -Rnc '[inputs]')
+          echo "parts=$parts" >>"$GITHUB_OUTPUT"
+
+  linux:
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.plan.outputs.parts) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
     # .ci/run needs Debian and root, with FUSE, loop devices and network namespaces.
     container:
       image: debian:13
@@ -36,11 +62,11 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: linux-logs
+          name: linux-${{ matrix.part }}
           path: |
             artifacts/ci
             artifacts/results
@@ -91,7 +117,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
-      - run: dotnet test --solution ScoutFs.Windows.sln -c Release
+      - run: dotnet run build.cs test
+      - run: dotnet run build.cs test-system
+        if: ${{ !cancelled() }}
 
   windows:
     needs: [package-wix, package-wixl]

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Defects;
+using ScoutFs.Testing.Sizes;
 using ScoutFs.Testing.Synthetic;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Offline.Check;
@@ -15,6 +16,7 @@ namespace ScoutFs.Integration.Tests;
 /// <summary>Our checker beside an independent one, volcheck.py: both must say the same.</summary>
 /// <remarks>These are skipped on Windows, and without python3.</remarks>
 [TestFixture]
+[Category(TestCategories.Large)]
 internal sealed class CrossCheckTests
 {
     private CrossCheckSession? _session;
