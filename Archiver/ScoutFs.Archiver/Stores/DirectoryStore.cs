@@ -453,6 +453,9 @@ internal sealed class DirectoryStore : IObjectStore
             {
                 Mode = FileMode.CreateNew,
                 Access = FileAccess.Write,
+
+                // On Windows, a stalled writer would otherwise make every cleaning fail.
+                Share = FileShare.Read | FileShare.Delete,
                 Options = FileOptions.Asynchronous,
                 BufferSize = 0,
             };

@@ -81,10 +81,9 @@ internal abstract class ObjectStoreTests(string kind)
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddDays(-1), CancellationToken.None);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);
         Assert.That(await ListAsync("volumes/abc/"), Is.EqualTo(["volumes/abc/other"]));
+        Assert.That(async () => await writer.CompleteAsync(CancellationToken.None), Throws.Exception);
         if (kind == "directory")
             Assert.That(Directory.GetFiles(_directory, "*", SearchOption.AllDirectories), Has.Length.EqualTo(1));
-        else
-            Assert.That(async () => await writer.CompleteAsync(CancellationToken.None), Throws.Exception);
     }
 
     [Test]
