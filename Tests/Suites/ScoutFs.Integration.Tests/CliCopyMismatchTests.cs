@@ -8,6 +8,7 @@ using ScoutFs.Volume.Format;
 namespace ScoutFs.Integration.Tests;
 
 /// <summary>Offline commands on two devices that are not from the same copy and moment.</summary>
+[Platform("Linux", Reason = "cp(1) copies the sparse images.")]
 internal sealed class CliCopyMismatchTests
 {
     [Test]

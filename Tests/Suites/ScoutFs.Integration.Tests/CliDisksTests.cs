@@ -15,6 +15,7 @@ public sealed class CliDisksTests
     private const long SizeBytes = 16 << 20;
 
     [Test]
+    [Platform("Linux")]
     public async Task Disks_EmptyDisk_IsFree()
     {
         await using var disk = TestDisk.Create(DiskKind.Loop, SizeBytes);
@@ -28,6 +29,7 @@ public sealed class CliDisksTests
     }
 
     [Test]
+    [Platform("Linux")]
     public async Task Disks_DiskInUse_SaysByWhom()
     {
         await using var disk = TestDisk.Create(DiskKind.Loop, SizeBytes);

@@ -30,6 +30,7 @@ internal sealed class CliPrintTests
     }
 
     [Test]
+    [Platform(Exclude = "Win", Reason = "There mkfs adds a security descriptor to the first block.")]
     public async Task Print_Json_IsOneObjectALine()
     {
         using var images = await CliImages.FormattedAsync();

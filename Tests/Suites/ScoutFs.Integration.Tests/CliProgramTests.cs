@@ -140,7 +140,7 @@ internal sealed class CliProgramTests
     public async Task Suggest_StartOfCommand_NamesCommands()
     {
         var run = await CliRun.RunAsync("[suggest:10]", "scoutfs ch");
-        Assert.That(run.Expect(0).OutputLines, Is.EquivalentTo(
+        Assert.That(run.Expect(0).Output.TrimEnd().Split(Environment.NewLine), Is.EquivalentTo(
             new[]
             {
                 "change-format-version", "change-quorum-config", "check", "punch-offline", "search-xattrs",

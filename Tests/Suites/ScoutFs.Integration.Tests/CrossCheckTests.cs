@@ -14,9 +14,10 @@ using ScoutFs.Volume.Offline.Check;
 namespace ScoutFs.Integration.Tests;
 
 /// <summary>Our checker beside an independent one, volcheck.py: both must say the same.</summary>
-/// <remarks>These are skipped on Windows, and without python3.</remarks>
+/// <remarks>These are skipped without python3.</remarks>
 [TestFixture]
 [Category(TestCategories.Large)]
+[Platform("Linux")]
 internal sealed class CrossCheckTests
 {
     private CrossCheckSession? _session;

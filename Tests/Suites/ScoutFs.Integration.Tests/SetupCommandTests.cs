@@ -22,6 +22,7 @@ internal sealed class SetupCommandTests
     [TestCase("echo planted >m/c.json; chown 65534 m/c.json", "given")]
     [TestCase("echo planted >m/c.json; chown 65534 m", "given")]
     [TestCase("echo earlier >m/c.json", "earlier")]
+    [Platform("Linux")]
     public void Configuration_WhereOneExists_ReplacesOnlyAPlantedOne(string before, string expected)
     {
         if (!RootFolder.IsAvailable)

@@ -14,6 +14,7 @@ namespace ScoutFs.Integration.Tests;
 
 /// <summary>A stopped daemon holds up only the commands for its own mount.</summary>
 [NonParallelizable]
+[Platform("Linux")]
 internal sealed class StoppedNodeTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -46,7 +46,7 @@ internal sealed class VolumeCommandLine : IDisposable
     public static async Task<CommandResult> RunAsync(params string[] arguments)
     {
         using var output = new MemoryStream();
-        using var error = new StringWriter();
+        using var error = new StringWriter { NewLine = "\n" };
         var console = NewConsole(output, error);
         int exitCode = await Program.RunAsync(arguments, console, CancellationToken.None);
         return new CommandResult(exitCode, output.ToArray(), error.ToString());

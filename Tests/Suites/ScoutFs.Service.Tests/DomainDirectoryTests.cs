@@ -8,6 +8,7 @@ using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Tests;
 
+[Platform("Linux", Reason = "Starts slapd.")]
 public sealed class DomainDirectoryTests
 {
     [Test]

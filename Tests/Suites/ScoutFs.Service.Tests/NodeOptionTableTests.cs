@@ -12,6 +12,9 @@ namespace ScoutFs.Service.Tests;
 
 public sealed class NodeOptionTableTests
 {
+    // What makes a path that starts with a slash absolute on this OS.
+    private static string Drive => OperatingSystem.IsWindows() ? "C:" : "";
+
     [Test]
     public void Parse_OptionsOfReference_AreTaken()
     {
@@ -59,7 +62,8 @@ public sealed class NodeOptionTableTests
     [TestCase("cluster,kernel_cache=1", "leave out kernel_cache")]
     public void Parse_Impossible_SaysWhat(string list, string expected)
     {
-        var failure = Assert.Throws<NodeException>(() => NodeOptionTable.Parse([list]));
+        string absolute = list.Replace("=/", $"={Drive}/", StringComparison.Ordinal);
+        var failure = Assert.Throws<NodeException>(() => NodeOptionTable.Parse([absolute]));
         Assert.That(failure!.Message, Does.Contain(expected));
         Assert.That(failure.ExitCode, Is.EqualTo(ExitCodes.Usage));
     }
@@ -68,12 +72,12 @@ public sealed class NodeOptionTableTests
     [TestCase("fence=scsi")]
     public void Merge_FenceProgramAlone_NeedsAVolumeThatStoresTheMethod(string otherMethod)
     {
-        string[] own = ["cluster,fence_program=/bin/true"];
+        string[] own = [$"cluster,fence_program={Drive}/bin/true"];
         _ = NodeOptionTable.Parse(own);
-        var options = StoredOptions.Merge(ClusterSettings.Of(["fence=program"]), own, "/etc/scoutfs.json");
-        Assert.That((options.Fence, options.FenceProgram), Is.EqualTo((FenceKind.Program, "/bin/true")));
+        var options = StoredOptions.Merge(ClusterSettings.Of(["fence=program"]), own, $"{Drive}/etc/scoutfs.json");
+        Assert.That((options.Fence, options.FenceProgram), Is.EqualTo((FenceKind.Program, $"{Drive}/bin/true")));
         var failure = Assert.Throws<NodeException>(
-            () => StoredOptions.Merge(ClusterSettings.Of([otherMethod]), own, "/etc/scoutfs.json"));
+            () => StoredOptions.Merge(ClusterSettings.Of([otherMethod]), own, $"{Drive}/etc/scoutfs.json"));
         Assert.That(failure!.Message, Does.StartWith("fence=program and fence_program=PATH need each other"));
     }
 

@@ -1,8 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.IO.Pipes;
 using System.Linq;
-using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Threading;
@@ -125,15 +125,24 @@ internal sealed class VerbTests
     }
 
     [Test]
-    public async Task Tree_LargerThanARequest_IsCompleteAndFollowsNoLinks()
+    public async Task Tree_LargerThanARequest_IsComplete()
     {
         for (ulong ino = 100; ino < 100 + VerbRequest.MaxTickets; ino++)
             Write(ino, "top/below");
         Write(12, "");
-        _ = Directory.CreateSymbolicLink(Path.Combine(_folder, "top", "up"), _folder);
         var results = await RunAsync(Verb.Recall);
         Assert.That(results, Has.Count.EqualTo(VerbRequest.MaxTickets + 2).And.Not.ContainKey("12"));
         Assert.That(_answers, Has.Count.EqualTo(2));
+    }
+
+    [Test]
+    [Platform(Exclude = "Win", Reason = "Symbolic links need a privilege.")]
+    public async Task Tree_WithALinkToItsParent_FollowsNoLinks()
+    {
+        Write(12, "");
+        _ = Directory.CreateSymbolicLink(Path.Combine(_folder, "top", "up"), _folder);
+        var results = await RunAsync(Verb.Recall);
+        Assert.That(results, Has.Count.EqualTo(2).And.Not.ContainKey("12"));
     }
 
     [TestCase("nonsense")]
@@ -231,19 +240,18 @@ internal sealed class VerbTests
 
     private async Task<Stream> ConnectAsync(CancellationToken cancellationToken)
     {
-        var address = new UnixDomainSocketEndPoint(Path.Combine(_folder, $"socket{_answers.Count}"));
-        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        listener.Bind(address);
-        listener.Listen();
-        var client = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        await client.ConnectAsync(address, cancellationToken);
-        _answers.Add(AnswerAsync(await listener.AcceptAsync(cancellationToken)));
-        return new NetworkStream(client, ownsSocket: true);
+        string name = Path.GetRandomFileName();
+        var server = new NamedPipeServerStream(
+            name, PipeDirection.InOut, 1, PipeTransmissionMode.Byte, PipeOptions.Asynchronous);
+        var client = new NamedPipeClientStream(".", name, PipeDirection.InOut, PipeOptions.Asynchronous);
+        await Task.WhenAll(server.WaitForConnectionAsync(cancellationToken), client.ConnectAsync(cancellationToken));
+        _answers.Add(AnswerAsync());
+        return client;
 
-        async Task AnswerAsync(Socket socket)
+        async Task AnswerAsync()
         {
-            await using var stream = new NetworkStream(socket, ownsSocket: true);
-            await _service.AnswerAsync(stream, None);
+            await using (server)
+                await _service.AnswerAsync(server, None);
         }
     }
 

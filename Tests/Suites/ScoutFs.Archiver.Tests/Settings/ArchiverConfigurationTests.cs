@@ -12,10 +12,11 @@ namespace ScoutFs.Archiver.Tests.Settings;
 /// <summary>The configuration as people write and save it.</summary>
 internal sealed class ArchiverConfigurationTests
 {
-    private const string Good = """{ "Volume": "/mnt/v", "store": { "DIRECTORY": "/backup" }, "release": """
-        + """{ "minSize": "1M" }, "archive": { "exclude": ["*.tmp", "/scratch/*"] } }""";
-
     private const string Least = """ "volume": "/v", "store": { "directory": "/b" }, """;
+
+    private static readonly string Good = HostPaths.Adapt(
+        """{ "Volume": "/mnt/v", "store": { "DIRECTORY": "/backup" }, "release": """
+        + """{ "minSize": "1M" }, "archive": { "exclude": ["*.tmp", "/scratch/*"] } }""");
 
     private string _file = "";
 
@@ -31,7 +32,7 @@ internal sealed class ArchiverConfigurationTests
         File.WriteAllText(_file, Good.Replace(",", ",\r\n"), Encoding.GetEncoding(encoding));
         var settings = ArchiverConfiguration.Read(_file);
         Assert.That(settings.Volume, Is.EqualTo("/mnt/v"));
-        Assert.That(settings.Store.Directory, Is.EqualTo("/backup"));
+        Assert.That(settings.Store.Directory, Is.EqualTo(HostPaths.Drive + "/backup"));
         Assert.That(settings.Release.MinSize, Is.EqualTo(1 << 20));
         Assert.That(settings.Archive.Exclude, Is.EqualTo(["*.tmp", "/scratch/*"]));
         Assert.That(settings.Release.StartPercent, Is.EqualTo(90), "What is not said is as shipped");
@@ -88,7 +89,7 @@ internal sealed class ArchiverConfigurationTests
     [TestCase(Least + "\"release\": { \"startPercent\": 70 }", "\"70\"")]
     public void Mistake_IsNamed_WithWhatIsPossible(string contents, string hint)
     {
-        File.WriteAllText(_file, $"{{ {contents} }}");
+        File.WriteAllText(_file, HostPaths.Adapt($"{{ {contents} }}"));
         var exception = Assert.Throws<NodeException>(() => ArchiverConfiguration.Read(_file));
         Assert.That(exception.Message, Does.Contain(hint).IgnoreCase);
         Assert.That(exception.ExitCode, Is.EqualTo(ExitCodes.Usage));

@@ -46,7 +46,8 @@ internal sealed class StoreConfigurationTests
     private static ArchiverSettings Read(string more)
     {
         string file = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
-        File.WriteAllText(file, $"{{ 'volume': '/v', 'store': {{ 'directory': '/b' }}, {more} }}".Replace('\'', '"'));
+        string json = $"{{ 'volume': '/v', 'store': {{ 'directory': '/b' }}, {more} }}".Replace('\'', '"');
+        File.WriteAllText(file, HostPaths.Adapt(json));
         try
         {
             return ArchiverConfiguration.Read(file);

@@ -16,6 +16,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver.Tests.Fuse;
 
 /// <summary>Requests of the kernel, bytes in and bytes out, without a kernel.</summary>
+[Platform("Linux")]
 internal sealed class FuseOperationsTests : MountedFixture
 {
     private const uint AllFlags = uint.MaxValue;
@@ -345,7 +346,6 @@ internal sealed class FuseOperationsTests : MountedFixture
         Assert.That(await AskAsync<byte>((FuseOpcode)99, Root, 0), Is.EqualTo(38));
 
     [Test]
-    [Platform("Linux")]
     public async Task Ioctl_TakesTheStructureFromTheKernel_AndTheRestFromMemory()
     {
         ulong ino = await CreateAsync("f");

@@ -13,6 +13,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver.Tests.Fuse;
 
 /// <summary>What the kernel is told of files whose contents are partly in the archive alone.</summary>
+[Platform("Linux")]
 internal sealed class FuseWaitingTests : MountedFixture
 {
     private const uint WriteBack = FuseWriteIn.IsWriteBack;

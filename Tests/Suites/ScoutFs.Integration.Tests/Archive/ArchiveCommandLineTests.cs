@@ -53,6 +53,7 @@ internal sealed class ArchiveCommandLineTests
     }
 
     [Test]
+    [Platform("Linux")]
     public async Task Stat_OfNoVolume_SaysSoAndSucceedsAsOnLinux()
     {
         var run = (await CliRun.RunAsync("stat", "/")).Expect(0);

@@ -10,13 +10,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Integration.Tests.Devices;
 
 /// <summary>What <see cref="IBlockDevice"/> promises, asked of every kind of device.</summary>
-[TestFixture(DiskKind.Memory, false)]
-[TestFixture(DiskKind.Image, false)]
-[TestFixture(DiskKind.Image, true)]
-[TestFixture(DiskKind.ImageInMemory, false)]
-[TestFixture(DiskKind.ImageInMemory, true)]
-[TestFixture(DiskKind.Loop, false)]
-[TestFixture(DiskKind.Loop, true)]
+[TestFixtureSource(nameof(Kinds))]
 public sealed class BlockDeviceContractTests(DiskKind kind, bool isBlocking)
 {
     private const long SizeBytes = 32 << 20;
@@ -25,6 +19,14 @@ public sealed class BlockDeviceContractTests(DiskKind kind, bool isBlocking)
     private IBlockDevice _opened = null!;
     private IBlockDevice _device = null!;
     private AlignedBlocks _blocks = null!;
+
+    // Only Linux has tmpfs and loop devices.
+    private static IEnumerable<TestFixtureData> Kinds =>
+        from disk in Enum.GetValues<DiskKind>()
+        where disk is DiskKind.Memory or DiskKind.Image || OperatingSystem.IsLinux()
+        from blocks in (bool[])[false, true]
+        where disk != DiskKind.Memory || !blocks
+        select new TestFixtureData(disk, blocks);
 
     [SetUp]
     public void SetUp()

@@ -23,6 +23,7 @@ namespace ScoutFs.Service.Tests.Permissions;
 
 /// <summary>Root and real files; 65534 is the user nobody.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Platform("Linux")]
 internal sealed class TrustedPathsTests : IDisposable
 {
     private readonly RootFolder _folder = new();
