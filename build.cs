@@ -46,7 +46,6 @@ const string Help = """
       format-doc    regenerate the reference pages, the format tables and the cmdlet help
       bench         run benchmarks; arguments go to BenchmarkDotNet: bench --filter *Crc*
       soak          run a long crash, cluster or archive test; `-- soak --help` lists them
-      wine          run the Volume suite built for Windows; on Linux, under Wine
       pack          publish the programs for win-x64 and linux-x64 to artifacts/pack
       msi           build the Windows installer, artifacts/msi/ScoutFs.msi
       deb           build the Debian package, artifacts/deb/scoutfs.deb
@@ -69,7 +68,6 @@ try
         case "test-system": Test(SystemTests.Contains, rest); break;
         case "bench": Bench(rest); break;
         case "soak": Soak(rest); break;
-        case "wine": Wine(); break;
         case "pack": Pack(); break;
         case "msi": Msi(); break;
         case "deb": Deb(); break;
@@ -251,22 +249,8 @@ void CopyFiles(string from, string to)
         File.Copy(file, Path.Combine(to, Path.GetFileName(file)), overwrite: true);
 }
 
-void Wine()
-{
-    Publish("Tests/Suites/ScoutFs.Volume.Tests", "win-x64", "artifacts/wine/tests");
-    RunWindows(Path.GetFullPath("artifacts/wine/tests/ScoutFs.Volume.Tests.exe"));
-}
-
 void Publish(string project, string system, string folder, params string[] options)
     => Dotnet(["publish", project, "-c", "Release", "-r", system, "--self-contained", "-o", folder, .. options]);
-
-void RunWindows(string program)
-{
-    if (OperatingSystem.IsWindows())
-        Run(program);
-    else
-        Run("bash", "Tests/Labs/wine/run", program);
-}
 
 static void Dotnet(params string[] arguments) => Run("dotnet", arguments);
 

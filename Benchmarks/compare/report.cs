@@ -101,7 +101,7 @@ string[] earlierClusters = [.. earlier.Where(IsCluster)];
 string[] earlierMounts = [.. earlier.Except(earlierClusters)];
 Target[] targets = [.. Targets()];
 Target[] delayedTargets = [.. frontEnds.SelectMany(DelayedTargets)];
-string report = string.Join('\n', Markdown()) + "\n";
+string report = string.Join('\n', Markdown(isBrief: false)) + "\n";
 File.WriteAllText(Path.Combine(folder, "report.md"), report);
 File.WriteAllText(Path.Combine(folder, "report.json"), Json().ToJsonString(readable) + "\n");
 File.WriteAllLines(
@@ -121,7 +121,7 @@ int Publish(string path, string name)
         return 1;
     }
 
-    File.WriteAllLines(path, [.. lines[..(begin + 1)], "", report, .. lines[end..]]);
+    File.WriteAllLines(path, [.. lines[..(begin + 1)], "", .. Markdown(isBrief: true), "", .. lines[end..]]);
     return 0;
 }
 
@@ -223,7 +223,8 @@ IEnumerable<Target> Speeds(string subject, double wanted, string[] peers, string
     }
 }
 
-IEnumerable<string> Markdown()
+// The brief form, which is published, has only the host and the measured speeds.
+IEnumerable<string> Markdown(bool isBrief)
 {
     foreach (string line in Lines("machine"))
         yield return $"- {line}";
@@ -231,9 +232,12 @@ IEnumerable<string> Markdown()
         yield return $"- **{line}**";
     string[] tables =
     [
-        .. DelayedTables(),
+        .. DelayedTables(isBrief),
         .. SpeedTable(Ours, [.. earlierMounts, .. others]),
         .. SpeedTable(Cluster, [.. earlierClusters, .. clusterPeers]),
+    ];
+    string[] details =
+    [
         .. CpuTable(),
         .. Table(
             ["Target", "Met", "Missed"],
@@ -242,18 +246,21 @@ IEnumerable<string> Markdown()
             let missed = all.Where(one => one.Share < 1).Select(one => $"{one.Figure} {one.Reached}").ToArray()
             select (string[])[all.Key, $"{all.Count() - missed.Length} of {all.Count()}", string.Join(", ", missed)]),
     ];
-    foreach (string line in tables)
+    foreach (string line in isBrief ? tables : [.. tables, .. details])
         yield return line;
 }
 
-string[] DelayedTables()
+string[] DelayedTables(bool isBrief)
 {
     string[] peers = [Device, Xfs, .. frontEnds, .. earlier];
     string[] subjects = [.. frontEnds.Intersect(delayedTargets.Select(target => target.Subject))];
     string[] kinds = ["reads", "writes", "flushes"];
+    string[] values = PeerTable(["Line", "Workload"], "", Value);
+    if (isBrief)
+        return values;
     return
     [
-        .. PeerTable(["Line", "Workload"], "", Value),
+        .. values,
         .. Table(
             ["Line", "Target", .. subjects],
             from target in delayedTargets

@@ -1,6 +1,6 @@
 # A fence program for ScoutFS that turns off a Hyper-V virtual machine.
 # The file fence-hyperv.json beside scoutfs.json names the Hyper-V hosts and the VM of each node address; see
-# "Configure fencing" in the manual. It needs the Hyper-V module for PowerShell.
+# "Fence with a program" in the manual. It needs the Hyper-V module for PowerShell.
 # scoutfs-fence-check: 1
 $ErrorActionPreference = 'Stop'
 $pending = [Collections.Generic.List[object]]::new()

@@ -8,7 +8,7 @@ namespace ScoutFs.Cluster.Liveness;
 
 /// <summary>Reconciles claims that mounts are dead, from this node or others, with their signs of life.</summary>
 /// <remarks>Thread-safe. A node announces only its own claims, and repeats them until it withdraws them.
-/// docs/concepts/quorum-and-fencing.md explains why this is safe.</remarks>
+/// "Fence reports" in docs/internals/protocol.md explains why this is safe.</remarks>
 /// <param name="time">Clock.</param>
 public sealed class FenceLedger(TimeProvider time)
 {
