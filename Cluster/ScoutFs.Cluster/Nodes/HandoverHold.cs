@@ -19,6 +19,7 @@ namespace ScoutFs.Cluster.Nodes;
 /// <param name="context">The node.</param>
 internal sealed class HandoverHold(NodeContext context)
 {
+    private readonly long _createdAt = context.Time.GetTimestamp();
     private Handover? _open;
     private TimeSpan _openedAt;
     private TimeSpan _changedAt;
@@ -39,8 +40,8 @@ internal sealed class HandoverHold(NodeContext context)
     /// <summary>A clause that says why the handover of the last known leader has failed; empty if none has.</summary>
     public string LastFailure => FailureSince(_leaderTerm);
 
-    // An outage of the array does not count against the successor.
-    private TimeSpan Now => context.Storage.HealthyTime;
+    // This clock runs during storage faults too: the fault may be the successor's alone, and last for good.
+    private TimeSpan Now => context.Time.GetElapsedTime(_createdAt);
 
     /// <summary>A clause that says why a handover in this term or a later one has failed; empty if none has.</summary>
     public string FailureSince(ulong term) => _failure is { } failure && failure.Term >= term ? failure.Reason : "";

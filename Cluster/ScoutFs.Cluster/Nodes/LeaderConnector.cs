@@ -207,7 +207,14 @@ internal sealed class LeaderConnector : IDisposable
     private async ValueTask<string> FindObstacleAsync(QuorumSnapshot snapshot, CancellationToken cancellationToken)
     {
         if (!snapshot.TryFindLeader(out var leader))
-            return "The volume has no leader: an election needs nodes in a majority of its quorum slots.";
+        {
+            const string Majority = "an election needs nodes in a majority of its quorum slots.";
+            return snapshot.FindHandover() is { } handover
+                ? $"The volume has no leader: the last one has transferred leadership to quorum slot {handover.To}. "
+                    + $"The voters wait two heartbeat timeouts for that node. After that, {Majority}"
+                : $"The volume has no leader: {Majority}";
+        }
+
         if (leader.IsInCluster)
             return _disks.Differs(leader.Slot.Nr) ? "The volume has no leader that this node can use." : "";
         if (await IncompatibleLeader.MayLiveAsync(leader, _context, cancellationToken))

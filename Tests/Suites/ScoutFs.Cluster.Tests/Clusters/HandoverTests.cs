@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -81,6 +82,31 @@ internal sealed class HandoverTests
             successor.Kill();
             _ = await leader.CreateAsync("after");
         });
+
+    // The successor keeps reporting its fault, which stops the clocks that count only the time of healthy storage.
+    [Test]
+    public void HandOver_ToASuccessorWithoutStorage_EndsInTimeAndIsNamed([Values(2, 3)] int slots)
+    {
+        HashSet<string> reasons = [];
+        Run(1, slots, waiting: reason => reasons.Add(reason), test: async (cluster, all) =>
+        {
+            var (leader, successor) = (all[0], all[1]);
+            long start = cluster.Time.GetTimestamp();
+            var moving = await BeginAsync(cluster, leader, successor);
+            successor.Meta.HasNoPaths = successor.Data.HasNoPaths = true;
+
+            while (!Array.Exists(all, static one => one.Node.IsLeading))
+            {
+                Assert.That(cluster.Time.GetElapsedTime(start).TotalSeconds, Is.LessThan(23), Describe(all));
+                await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.Time);
+            }
+
+            Assert.That(reasons, Has.Some.Contains($"leadership to quorum slot {SlotOf(successor)}."));
+            successor.Meta.HasNoPaths = successor.Data.HasNoPaths = false;
+            Assert.That((await moving).Obstacle, Does.Contain($"the successor in slot {SlotOf(successor)} "));
+            _ = await leader.CreateAsync("after");
+        });
+    }
 
     [Test]
     public void HandOver_ToAnyNodeThatFails_DoesNotReportTheFormerLeaderAsASuccess() =>
@@ -215,9 +241,15 @@ internal sealed class HandoverTests
     }
 
     // The test receives the leader first, and then the other voters in slot order.
-    private static void Run(ulong seed, int slots, Func<SimCluster, SimMember[], Task> test, bool hasProbes = true)
+    private static void Run(
+        ulong seed,
+        int slots,
+        Func<SimCluster, SimMember[], Task> test,
+        bool hasProbes = true,
+        Action<string>? waiting = null)
     {
         var cluster = new SimCluster(seed, slots) { Network = { HasProbes = hasProbes } };
+        cluster.Options = cluster.Options with { Waiting = waiting ?? cluster.Options.Waiting };
         cluster.Run(async () =>
         {
             await cluster.FormatAsync();
