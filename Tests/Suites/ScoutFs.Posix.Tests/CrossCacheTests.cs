@@ -35,7 +35,7 @@ public sealed class CrossCacheTests : ClusterFixture
 
         // On a busy machine a timeout may pass between filling the caches and using them.
         bool isServed = false;
-        for (int attempt = 0; attempt < 10 && !isServed; attempt++)
+        for (var watch = Stopwatch.StartNew(); !isServed && watch.Elapsed < TimeSpan.FromMinutes(2);)
         {
             Use();
             Use();

@@ -37,7 +37,7 @@ internal static partial class ManualWalkthrough
             string searchPath = string.Join(':', programs.Select(Path.GetDirectoryName));
 
             // Every process and mount ends with the script.
-            new Programs().Follow(
+            new Programs { WaitTimeout = TimeSpan.FromMinutes(15) }.Follow(
                 Console.WriteLine,
                 "unshare",
                 "--mount", "--net", "--pid", "--fork", "--kill-child",
