@@ -7,6 +7,7 @@ using ScoutFs.Driver.Fuse.Transport;
 namespace ScoutFs.Driver.Tests.Fuse;
 
 /// <summary>Signals that callers get while they wait.</summary>
+[Platform("Linux", Reason = "The state of a caller is read from /proc.")]
 internal sealed class FuseInterruptionsTests
 {
     // No system gives so high a number to a thread.
