@@ -31,7 +31,11 @@ string[] UnitTests =
     "ScoutFs.Tidy", "ScoutFs.Volume.Tests", "ScoutFs.Engine.Tests", "ScoutFs.Cluster.Tests", "ScoutFs.Driver.Tests",
     "ScoutFs.WinFsp.Tests",
 ];
-string[] SystemTests = ["ScoutFs.Integration.Tests", "ScoutFs.Posix.Tests", "ScoutFs.PowerShell.Tests"];
+string[] SystemTests =
+[
+    "ScoutFs.Client.Tests", "ScoutFs.Integration.Tests", "ScoutFs.Posix.Tests", "ScoutFs.PowerShell.Tests",
+    "ScoutFs.Service.Tests",
+];
 const string Help = """
     dotnet run build.cs [verb] [arguments]
 
@@ -39,7 +43,7 @@ const string Help = """
       check         build, check formatting, and run Tidy and the unit tests
       build         build the solution in Release
       test          run the unit, simulation and component tests: test --filter FullyQualifiedName~Btree
-      test-system   run the command line, POSIX and PowerShell tests, on real mounts and devices
+      test-system   run the tests that start daemons, on real mounts and devices
       format        reformat the sources according to .editorconfig
       whitespace    fail if `format` would change whitespace, which is much faster to find out
       format-check  fail if `format` would change a file
@@ -164,8 +168,8 @@ void Soak(string[] arguments)
 {
     if (arguments is ["suites", .. var options])
     {
-        Environment.SetEnvironmentVariable("SCOUTFS_TEST_SIZE", "full");
-        Test(project => !SystemTests.Contains(project), options);
+        Environment.SetEnvironmentVariable("SCOUTFS_TEST_SIZE", "soak");
+        Test(_ => true, options);
     }
     else
     {

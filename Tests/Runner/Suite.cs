@@ -24,8 +24,8 @@ internal sealed record Suite(string Name, string Project, string Folder)
     private static readonly OrderedDictionary<string, int> WithDaemons = new()
     {
         ["ScoutFs.Integration.Tests"] = 4,
-        ["ScoutFs.Posix.Tests"] = 4,
         ["ScoutFs.Service.Tests"] = 2,
+        ["ScoutFs.Posix.Tests"] = 4,
         ["ScoutFs.PowerShell.Tests"] = 3,
     };
 

@@ -9,7 +9,7 @@ public sealed record TestOptions(string? Filter, IReadOnlyList<string> Others)
     private const string FilterOption = "--filter";
 
     /// <summary>True if the tests run with all seeds, and those of the category Large too.</summary>
-    public static bool IsFullSize { get; } = Environment.GetEnvironmentVariable("SCOUTFS_TEST_SIZE") == "full";
+    public static bool IsFullSize => Environment.GetEnvironmentVariable("SCOUTFS_TEST_SIZE") is "full" or "soak";
 
     public static TestOptions Parse(string[] arguments)
     {

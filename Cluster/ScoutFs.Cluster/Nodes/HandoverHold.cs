@@ -40,7 +40,7 @@ internal sealed class HandoverHold(NodeContext context)
     /// <summary>A clause that says why the handover of the last known leader has failed; empty if none has.</summary>
     public string LastFailure => FailureSince(_leaderTerm);
 
-    // This clock runs during storage faults too: the fault may be the successor's alone, and last for good.
+    // This clock runs during storage faults too: the fault may be permanent, and affect only the successor.
     private TimeSpan Now => context.Time.GetElapsedTime(_createdAt);
 
     /// <summary>A clause that says why a handover in this term or a later one has failed; empty if none has.</summary>

@@ -131,7 +131,7 @@ internal static class Program
 
         soak suites [--filter FILTER]
 
-          Runs the suites of `test` with all their seeds and at full size. Only `dotnet run build.cs` has it.
+          Runs all test suites with their largest counts, for hours. Only `dotnet run build.cs` has it.
 
         soak manual [SCENARIO] [--dir DIR]
 

@@ -24,7 +24,7 @@ internal sealed class IncrementalCleaningTests
         var (site, random) = (await BeginAsync("a", hasContainers), new Random(seed));
         var (disk, next, forgotten) = (site.Disks['a'], 20UL, 0L);
         var withNames = KeyRanges.Between(0, IndexEntries.RangeOf(1).High);
-        for (int day = 0; day < TestSize.Of(20, 200); day++)
+        for (int day = 0; day < TestSize.Of(20, 40, 200); day++)
         {
             for (int i = 0; i < 4; i++)
             {

@@ -6,6 +6,7 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Archiver.Tests.Contents;
 
@@ -22,6 +23,7 @@ internal sealed class LargeContainerTests
     }
 
     [Test]
+    [Category(TestCategories.Large)]
     public async Task Container_Above16MiB_IsReplicatedRepairedRepackedAndRecalled()
     {
         var site = await MakeAsync("ab", format: 4);

@@ -12,7 +12,8 @@ internal sealed class MembershipTests
     [Test]
     public void Changes_WithCrashesAndPartitions_NeverLeaveTwoLeaders()
     {
-        string range = Environment.GetEnvironmentVariable("SCOUTFS_MEMBERSHIP_SEEDS") ?? $"1-{TestSize.Of(12, 2000)}";
+        string range = Environment.GetEnvironmentVariable("SCOUTFS_MEMBERSHIP_SEEDS")
+            ?? $"1-{TestSize.Of(12, 60, 2000)}";
         ulong[] ends = [.. range.Split('-').Select(static text => ulong.Parse(text, CultureInfo.InvariantCulture))];
         ulong changes = 0;
         for (ulong seed = ends[0]; seed <= ends[^1]; seed++)

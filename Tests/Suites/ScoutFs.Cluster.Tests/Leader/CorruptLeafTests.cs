@@ -27,7 +27,7 @@ internal sealed class CorruptLeafTests
     [Test]
     public async Task Merges_WithACorruptLeaf_Continue([Values("inodes", "index", "index end")] string leaf)
     {
-        int count = TestSize.Of(20_000, leaf == "index end" ? 100_000 : 1_000_000);
+        int count = TestSize.Of(20_000, 40_000, leaf == "index end" ? 100_000 : 1_000_000);
         var (meta, data) = await TestNode.FormatAsync();
         var node = await TestNode.StartAsync(meta, data);
         var files = new List<(ulong Directory, byte[] Name, ulong Ino)>();

@@ -12,7 +12,7 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
     [Test]
     public async Task Create_ManyLargeNamesByManyCallers_ListsThemAll()
     {
-        int names = TestSize.Of(1_000, 100_000);
+        int names = TestSize.Of(1_000, 10_000, 100_000);
         const int Callers = 4;
         ulong[] directories = new ulong[Callers];
         for (int i = 0; i < Callers; i++)
@@ -36,8 +36,8 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
     [Test]
     public async Task Rename_ThereAndBackInALargeDirectory_Succeeds()
     {
-        int entries = TestSize.Of(20_000, 1_220_608);
-        int renames = TestSize.Of(300, 5000);
+        int entries = TestSize.Of(20_000, 100_000, 1_220_608);
+        int renames = TestSize.Of(300, 1000, 5000);
         ulong directory = await MakeDirectoryAsync("large");
         for (int i = 0; i < entries; i++)
             _ = await CreateAsync($"entry{i}", directory);

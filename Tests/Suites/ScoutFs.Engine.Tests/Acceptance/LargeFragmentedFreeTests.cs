@@ -9,7 +9,7 @@ namespace ScoutFs.Engine.Tests.Acceptance;
 /// <summary>Scenario large-fragmented-free: freeing a file with very many extents completes.</summary>
 internal sealed class LargeFragmentedFreeTests : AcceptanceFixture
 {
-    private static readonly int Extents = TestSize.Of(5_000, 600 * 8192);
+    private static readonly int Extents = TestSize.Of(5_000, 50_000, 600 * 8192);
 
     [Test]
     public async Task Unlink_OfAFileOfSingleBlocks_Ends()

@@ -6,6 +6,7 @@ using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Integration.Tests.Archive;
 
@@ -15,6 +16,7 @@ internal sealed partial class RecordedWritingTests : MountedVolumeFixture
     private const int ArchiveBytes = 1_100_000;
 
     [Test]
+    [Category(TestCategories.Large)]
     public async Task Commands_ThatWrite_SayWhatLinuxSays()
     {
         string[] folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);

@@ -18,8 +18,10 @@ internal sealed class DriveArchivePropertyTests
     private const int StepsOfRound = 30;
     private const int RoundsOfVolume = 3;
 
-    [Test]
-    public async Task Drive_WithAnArchiver_ShowsTheSameAsOneWithout([SampledRange(1, 100)] int seed)
+    private static IEnumerable<int> Seeds => Enumerable.Range(1, TestSize.Of(1, 2, 100));
+
+    [TestCaseSource(nameof(Seeds))]
+    public async Task Drive_WithAnArchiver_ShowsTheSameAsOneWithout(int seed)
     {
         await using var plain = await ServedDrive.MountAsync(seed: 1);
         await using var drive = await ArchivedDrive.CreateAsync([Kept]);

@@ -145,7 +145,7 @@ public sealed class ClusterMachineTests
         var latency = new SimLatency(MinTicks: 500, MaxTicks: 2_000_000, SlowPerMille: 0);
         var options = new ClusterOptions { CountCallers = 0, CountRounds = 0, Latency = latency };
         var machine = new ClusterMachine(options);
-        for (ulong seed = 1; seed <= (ulong)TestSize.Of(15, 500); seed++)
+        for (ulong seed = 1; seed <= (ulong)TestSize.Of(15, 40, 500); seed++)
             Assert.That(machine.Run(seed).Failure, Is.Null, $"seed {seed}");
     }
 

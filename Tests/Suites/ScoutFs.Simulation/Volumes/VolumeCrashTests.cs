@@ -10,7 +10,7 @@ public sealed class VolumeCrashTests
     [Test]
     public void Crash_AtEveryWrite_LosesNothingThatWasSynced([SampledRange(1, 3)] int seed)
     {
-        var options = new CrashOptions { CountOperations = TestSize.Of(15, 120) };
+        var options = new CrashOptions { CountOperations = TestSize.Of(15, 40, 120) };
         var result = new CrashMachine(new VolumeSubject(), options).Run((ulong)seed);
 
         Assert.That(result.Failure, Is.Null);

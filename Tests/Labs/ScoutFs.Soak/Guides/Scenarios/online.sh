@@ -26,7 +26,7 @@ await_status node2 '(.slots | length) == 5'
 
 # The handover makes new connections, after node2's first certificate has expired.
 while [ "$SECONDS" -lt "$expiry" ]; do sleep 1; done
-on node1 "scoutfs cluster move-leader --to 3 /mnt/archive || true"
+on node1 "scoutfs cluster move-leader --to 3 /mnt/archive"
 manual how-to/manage-nodes "Remove a voter"
 on node5 "systemctl stop scoutfs@archive"
 on node2 "scoutfs cluster remove-voter /mnt/archive 10.0.0.5"

@@ -25,7 +25,7 @@ manual how-to/monitor "Logs"
 
 manual how-to/grow-a-volume "Find the device that is full"
 truncate -s 128G "$LAB/data.img"
-manual how-to/grow-a-volume "With kernel-module nodes or earlier releases"
+manual how-to/grow-a-volume "With kernel-module nodes"
 [ "$(status node1 total_data_bytes)" = $((128 << 30)) ]
 
 manual how-to/run-the-selftest "Test a volume"

@@ -66,9 +66,9 @@ internal sealed class EarlierArchiveTests
         _images.Dispose();
     }
 
-    [TestCase(1, true)]
-    [TestCase(2, false, Category = TestCategories.Large)]
+    [TestCase(1, true, Category = TestCategories.Large)]
     [FullSizeCase(1, false)]
+    [FullSizeCase(2, false)]
     [FullSizeCase(2, true)]
     [FullSizeCase(4, false)]
     [FullSizeCase(4, true)]
