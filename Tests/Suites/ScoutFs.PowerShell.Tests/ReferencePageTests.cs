@@ -56,10 +56,10 @@ internal sealed partial class ReferencePageTests
             .ToList();
         string index = Table(["Cmdlet", "Purpose"], cmdlets.Select(cmdlet => new[]
         {
-            $"[{Code(cmdlet.Name)}](#{cmdlet.Name.ToLowerInvariant()})",
+            Code(cmdlet.Name),
             Plain(HelpDocument.DescriptionOf(cmdlet).Split('\n')[0].Split(". ")[0].TrimEnd('.')),
         }));
-        Check("cmdlets.md", "cmdlets", [index, .. cmdlets.SelectMany(Section)]);
+        Check("cmdlets.md", "cmdlets", index);
     }
 
     private static string PageOf(string heading) =>
@@ -73,44 +73,6 @@ internal sealed partial class ReferencePageTests
             known.Examples.SelectMany(example => new[] { $"# {example.Meaning}", $"scoutfs {example.CommandLine}" }),
             " \\"),
     ];
-
-    private static IEnumerable<string> Section(CmdletInfo cmdlet) =>
-    [
-        $"### {cmdlet.Name}",
-        Block("text", cmdlet.ParameterSets.Select(
-            set => string.Join(' ', set.Parameters.Where(IsOwn).Select(UsageOf).Prepend(cmdlet.Name)))),
-        Paragraphs(HelpDocument.DescriptionOf(cmdlet)),
-        Table(
-            ["Parameter", "Description"],
-            cmdlet.ParameterSets.SelectMany(set => set.Parameters)
-                .Where(parameter => IsOwn(parameter) && parameter.Name is not ("WhatIf" or "Confirm"))
-                .DistinctBy(parameter => parameter.Name)
-                .Select(parameter => new[]
-                {
-                    string.Join(", ", parameter.Aliases.Prepend(parameter.Name).Select(name => Code("-" + name))),
-                    Plain(HelpDocument.DescriptionOf(cmdlet, parameter.Name))
-                        + (parameter.ValueFromPipeline || parameter.ValueFromPipelineByPropertyName
-                            ? " Accepts pipeline input."
-                            : ""),
-                })),
-        cmdlet.OutputType.Count == 0
-            ? ""
-            : $"Output: {string.Join(", ", cmdlet.OutputType.Select(type => Code(type.Name.Split('.')[^1])))}.",
-        Block(
-            "powershell",
-            HelpDocument.ExamplesOf(cmdlet).SelectMany(example => new[] { $"# {example.Meaning}", example.Code }),
-            " `"),
-    ];
-
-    private static bool IsOwn(CommandParameterInfo parameter) => !Cmdlet.CommonParameters.Contains(parameter.Name);
-
-    private static string UsageOf(CommandParameterInfo parameter)
-    {
-        var type = Nullable.GetUnderlyingType(parameter.ParameterType) ?? parameter.ParameterType;
-        string name = parameter.Position < 0 ? $"-{parameter.Name}" : $"[-{parameter.Name}]";
-        string usage = type == typeof(SwitchParameter) ? name : $"{name} <{type.Name}>";
-        return parameter.IsMandatory ? usage : $"[{usage}]";
-    }
 
     // Help quotes the full path of the daemon unless it is in PATH.
     [GeneratedRegex("""(?<= )"((?! ").)*?scoutfsd(\.exe)?['"]? --help"(?= )""")]
