@@ -13,7 +13,7 @@ public sealed class TestCategoryTests
     public void Category_Repository_IsUsedOnlyWhereItRuns(string category, string suites)
     {
         var users = SourceTree.CSharp
-            .Where(file => file.Text.Contains($"[Category(TestCategories.{category})]", StringComparison.Ordinal))
+            .Where(file => file.Text.Contains($"TestCategories.{category}", StringComparison.Ordinal))
             .ToList();
         Assert.That(users, Is.Not.Empty);
         Report.None(
