@@ -137,6 +137,22 @@ internal sealed class FuseWaitingTests : MountedFixture
     }
 
     [Test]
+    public async Task WriteBack_WhileOlderOnesAreApplied_DoesNotOvertakeThem()
+    {
+        Assert.That(await WriteAsync(Block, Random(4096, seed: 7), WriteBack), Is.Zero);
+        Assert.That(await WriteAsync(0, Random(4096, seed: 8), WriteBack), Is.Zero);
+
+        // The newer page arrives when the file is online and the older one is still queued.
+        byte[] newer = Random(4096, seed: 9);
+        Task<int>? writing = null;
+        _operations.Deferred.Applied = _ => writing ??= WriteAsync(0, newer, WriteBack);
+        await StageAsync();
+        Assert.That((await AskAsync(FuseOpcode.Fsync, _ino, default(FuseFsyncIn))).Errno, Is.Zero);
+        Assert.That(await writing!, Is.Zero);
+        Assert.That((await ContentsAsync(_ino))[..4096], Is.EqualTo(newer));
+    }
+
+    [Test]
     public async Task WriteBack_BesideAnOlderWrite_IsNotUndoneByIt([Values] bool isWritePartOfThePage)
     {
         // The write waits behind what it does not touch; the page that comes next does not wait for the write.

@@ -102,6 +102,18 @@ internal sealed class TwoDriveTests
     }
 
     [Test]
+    public void MappedPage_ThatAnotherNodeHasWritten_IsNotWrittenBackAfterOwnChanges([Values] bool isResize)
+    {
+        var (file, view) = Map();
+        Write(P, "f", 100, "P");
+        Expect(isResize ? Q.SetEndOfFile(file, 5 * Page) : Q.WriteFile(file, "w"u8, out _, Page));
+        Assert.That((view.Write(0, "q"u8.ToArray()), view.Flush()), Is.EqualTo((0, STATUS_FILE_INVALID)));
+        view.Dispose();
+        Expect(Q.CloseHandle(file));
+        Assert.That(Read(P, "f", 0, 1) + Read(P, "f", 100, 1), Is.EqualTo(".P"));
+    }
+
+    [Test]
     public void MappedPages_BesideThoseThatAnotherNodeWrites_AreWrittenBack()
     {
         var (file, view) = Map();
