@@ -6,7 +6,7 @@ namespace ScoutFs.Driver.Tests.WinFsp.Crashes;
 
 internal sealed class WindowsCrashTests
 {
-    private const int CountPrograms = 90;
+    private const int CountPrograms = 130;
 
     [Test]
     public void Crash_UnderWindowsPrograms_LosesNothingThatWasFlushed([SampledRange(1, 4)] int seed)
