@@ -65,16 +65,26 @@ internal sealed class VolumeSettingsTests : MountedFixture
     [Test]
     public async Task Change_AfterAConcurrentOne_IsComputedAgain()
     {
-        Task<FsError>? other = null;
-        var error = await Fs.Settings.ChangeAsync(
-            stored =>
-            {
-                // The mount has the lock and the items, so this takes effect before the call returns.
-                other ??= Fs.Settings.SetAsync(SettingNames.Revoked, Name("a"), None).AsTask();
-                return [new(SettingNames.Revoked, [.. stored.Find(SettingNames.Revoked)?.Value ?? [], (byte)'b'])];
-            },
-            None);
-        Assert.That(error.Or(await other!), Is.EqualTo(FsError.None));
+        // The other change usually takes effect first. If it has to wait, it comes second, and the race is repeated.
+        int decisions = 0;
+        for (int race = 0; race < 100 && decisions < 2; race++)
+        {
+            Assert.That(await Fs.Settings.SetAsync(SettingNames.Revoked, null, None), Is.EqualTo(FsError.None));
+            decisions = 0;
+            Task<FsError>? other = null;
+            var error = await Fs.Settings.ChangeAsync(
+                stored =>
+                {
+                    decisions++;
+                    other ??= Fs.Settings.SetAsync(SettingNames.Revoked, Name("a"), None).AsTask();
+                    return [new(SettingNames.Revoked, [.. stored.Find(SettingNames.Revoked)?.Value ?? [], (byte)'b'])];
+                },
+                None);
+            Assert.That(error.Or(await other!), Is.EqualTo(FsError.None));
+            var (_, current) = await Fs.GetXattrAsync(Root, Name(SettingNames.Revoked), None);
+            Assert.That(Encoding.ASCII.GetString(current), Is.EqualTo(decisions == 1 ? "a" : "ab"));
+        }
+
         await CrashAndMountAsync();
         var (_, value) = await Fs.GetXattrAsync(Root, Name(SettingNames.Revoked), None);
         Assert.That(Encoding.ASCII.GetString(value), Is.EqualTo("ab"));
