@@ -2,9 +2,10 @@ using System;
 using System.CommandLine;
 using System.IO;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Commands;
-using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
@@ -25,16 +26,18 @@ internal static class Program
     private static async Task<int> Main(string[] args)
     {
         using var encoding = Utf8Console.Enter();
-        int exitCode = await RunAsync(args);
+        int exitCode;
+        using (var signals = new StopSignals())
+            exitCode = await RunAsync(args, new ArchiverHost(), signals.Token);
         if (exitCode != ExitInterrupted)
             ExplorerCommand.HoldWindow(args, exitCode);
         return exitCode;
     }
 
-    private static async Task<int> RunAsync(string[] args)
+    /// <summary>Runs a command line, and returns its exit code.</summary>
+    internal static async Task<int> RunAsync(string[] args, ArchiverHost host, CancellationToken cancellationToken)
     {
-        using var signals = new StopSignals();
-        var parse = CreateRoot().Parse(args);
+        var parse = CreateRoot(host).Parse(args);
         if (parse.Errors.Count > 0)
         {
             foreach (string message in parse.Errors.Select(error => error.Message).Distinct())
@@ -45,7 +48,7 @@ internal static class Program
 
         // These two commands wait by design, and say so themselves.
         bool explainsWaits = parse.CommandResult.Command.Name is "run" or "upgrade";
-        using var stalls = explainsWaits ? null : ProgressLine.WatchForStalls();
+        using var stalls = explainsWaits ? null : ProgressLine.WatchForStalls(host.Time);
         try
         {
             var configuration = new InvocationConfiguration
@@ -53,9 +56,10 @@ internal static class Program
                 EnableDefaultExceptionHandler = false,
                 ProcessTerminationTimeout = null,
             };
-            return await parse.InvokeAsync(configuration, signals.Token);
+            return await parse.InvokeAsync(configuration, cancellationToken);
         }
-        catch (OperationCanceledException) when (signals.Token.IsCancellationRequested || args.Contains("--until-eof"))
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested || args.Contains(
+            "--until-eof"))
         {
             return ExitInterrupted;
         }
@@ -84,27 +88,27 @@ internal static class Program
     }
 
     /// <summary>Creates the root command.</summary>
-    internal static RootCommand CreateRoot() => new(
+    internal static RootCommand CreateRoot(ArchiverHost host) => new(
         "Copies changed files of a scoutfs volume to an archive, releases their blocks when space runs low, and "
         + "recalls their data when an application reads them.\n\n"
         + "Start with \"scoutfs-archiver init\", which writes a configuration, then \"scoutfs-archiver run\".")
     {
-        InitCommand.Create(),
-        RunCommand.Create(),
-        StatusCommand.Create(),
-        ExplainCommand.Create(),
-        FileCommands.CreateArchive(),
-        FileCommands.CreateRelease(),
-        FileCommands.CreateRecall(),
-        FileCommands.CreatePin(),
-        FileCommands.CreateUnpin(),
-        VersionsCommand.Create(),
-        RestoreCommand.Create(),
-        VerifyCommand.Create(),
-        CompareCommand.Create(),
-        CleanCommand.Create(),
-        RebuildCommand.Create(),
-        UpgradeCommand.Create(),
+        InitCommand.Create(host),
+        RunCommand.Create(host),
+        StatusCommand.Create(host),
+        ExplainCommand.Create(host),
+        FileCommands.CreateArchive(host),
+        FileCommands.CreateRelease(host),
+        FileCommands.CreateRecall(host),
+        FileCommands.CreatePin(host),
+        FileCommands.CreateUnpin(host),
+        VersionsCommand.Create(host),
+        RestoreCommand.Create(host),
+        VerifyCommand.Create(host),
+        CompareCommand.Create(host),
+        CleanCommand.Create(host),
+        RebuildCommand.Create(host),
+        UpgradeCommand.Create(host),
         ExplorerCommand.Create(),
     };
 }

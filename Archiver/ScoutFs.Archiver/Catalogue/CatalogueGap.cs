@@ -1,3 +1,5 @@
+using ScoutFs.Archiver.Format;
+
 namespace ScoutFs.Archiver.Catalogue;
 
 /// <summary>Records of the catalogue that are missing or cannot be read.</summary>

@@ -4,7 +4,9 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Catalogue;
 
@@ -20,7 +22,7 @@ namespace ScoutFs.Archiver.Catalogue;
 internal static class CatalogueProof
 {
     /// <summary>The number of the last batch, which may be too low; null: the head is missing or damaged.</summary>
-    public static async Task<ulong?> FindHeadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    public static async Task<ulong?> FindHeadAsync(ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         string? text = await store.ReadTextAsync(ArchiveKeys.Head(fsid), cancellationToken);
 
@@ -33,7 +35,7 @@ internal static class CatalogueProof
 
     /// <summary>The same, but a lost head stands for one batch more than the parts have, because later ones may have
     /// been lost with it.</summary>
-    public static async Task<ulong> ReadHeadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    public static async Task<ulong> ReadHeadAsync(ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         if (await FindHeadAsync(store, fsid, cancellationToken) is { } head)
             return head;
@@ -44,19 +46,19 @@ internal static class CatalogueProof
     }
 
     /// <summary>Records the number of a batch whose part is durable.</summary>
-    public static Task WriteHeadAsync(IObjectStore store, ulong fsid, ulong number, CancellationToken cancellation) =>
+    public static Task WriteHeadAsync(ArchiveView store, ulong fsid, ulong number, CancellationToken cancellation) =>
         store.WriteTextAsync(
-            ArchiveKeys.Head(fsid), string.Create(CultureInfo.InvariantCulture, $"{number} {number}\n"), cancellation);
+            ArchiveKeys.Head(fsid), $"{number} {number}\n", cancellation);
 
     /// <summary>Writes the receipt of a durable part.</summary>
     public static Task WriteReceiptAsync(
-        IObjectStore store, string part, IEnumerable<string> replaced, CancellationToken cancellationToken) =>
+        ArchiveView store, string part, IEnumerable<string> replaced, CancellationToken cancellationToken) =>
         store.WriteTextAsync(
             ArchiveKeys.ReceiptOf(part), string.Concat(replaced.Select(key => key + "\n")), cancellationToken);
 
     /// <summary>The same, but withdraws the receipt if another process has merged the part meanwhile.</summary>
     public static async Task AddReceiptAsync(
-        IObjectStore store, string part, IEnumerable<string> replaced, CancellationToken cancellationToken)
+        ArchiveView store, string part, IEnumerable<string> replaced, CancellationToken cancellationToken)
     {
         await WriteReceiptAsync(store, part, replaced, cancellationToken);
         if (await store.FindLengthAsync(part, cancellationToken) is null)
@@ -65,7 +67,7 @@ internal static class CatalogueProof
 
     /// <summary>Deletes the parts that others, which are durable and were read back, replace.</summary>
     public static async Task ReplaceAsync(
-        IObjectStore store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
+        ArchiveView store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
     {
         await MoveReceiptsAsync(store, parts, sources, end);
 
@@ -76,7 +78,7 @@ internal static class CatalogueProof
 
     /// <summary>Writes the receipts of parts, and deletes those of the parts that they replace.</summary>
     public static async Task MoveReceiptsAsync(
-        IObjectStore store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
+        ArchiveView store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
     {
         if (!await StoreMark.HasProofAsync(store, end))
             return;
@@ -95,7 +97,7 @@ internal static class CatalogueProof
 
     /// <summary>The keys of the parts that have a receipt.</summary>
     public static async Task<HashSet<string>> ListReceiptsAsync(
-        IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+        ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         string folder = ArchiveKeys.Receipts(fsid);
         return await store.ListAsync(folder, cancellationToken)
@@ -105,7 +107,7 @@ internal static class CatalogueProof
     }
 
     /// <summary>Writes the receipts that parts lack, and deletes those of parts that were merged.</summary>
-    public static async Task UpdateReceiptsAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    public static async Task UpdateReceiptsAsync(ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         if (!await StoreMark.HasProofAsync(store, cancellationToken))
             return;
@@ -127,7 +129,7 @@ internal static class CatalogueProof
     /// <summary>Lists the parts as <see cref="CatalogueReader.ListAsync"/> does, and finds those that are
     /// missing.</summary>
     public static async Task<(IReadOnlyList<string> Parts, IReadOnlyList<CatalogueGap> Gaps)> ListAsync(
-        IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+        ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         // The evidence first: what it names existed before the parts are listed.
         bool hasProof = await StoreMark.HasProofAsync(store, cancellationToken);
@@ -146,15 +148,14 @@ internal static class CatalogueProof
         }
 
         var ranges = parts.Select(part => PartName.Of(part).Range).Concat(gaps.Select(gap => gap.Range));
-        gaps.AddRange(PartRange.FindHoles(ranges, head).Select(hole => new CatalogueGap(null, hole, string.Create(
-            CultureInfo.InvariantCulture,
-            $"{ArchiveKeys.Catalogue(fsid)} in {store.Name} lacks a part with batches {hole.First} to {hole.Last}."))));
+        gaps.AddRange(PartRange.FindHoles(ranges, head).Select(hole => new CatalogueGap(null, hole,
+            $"{ArchiveKeys.Catalogue(fsid)} in {store.Name} lacks a part with batches {hole.First} to {hole.Last}.")));
         return (parts, [.. gaps.Select(gap => gap with { IsMissing = true })]);
     }
 
     /// <summary>Finds the parts that are missing, empty or of the wrong length.</summary>
     public static async Task<IReadOnlyList<CatalogueGap>> FindGapsAsync(
-        IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+        ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         var (_, missing) = await ListAsync(store, fsid, cancellationToken);
         var gaps = missing.ToList();
@@ -173,7 +174,7 @@ internal static class CatalogueProof
 
     // Those of some parts that the receipt of a merged part lists.
     private static async Task<IReadOnlyList<string>> SelectReplacedAsync(
-        IObjectStore store, ulong fsid, HashSet<string> parts, CancellationToken cancellationToken)
+        ArchiveView store, ulong fsid, HashSet<string> parts, CancellationToken cancellationToken)
     {
         var replaced = new List<string>();
         if (parts.Count == 0)

@@ -5,8 +5,9 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Catalogue;
 
@@ -19,13 +20,13 @@ internal static class CatalogueReader
     /// <remarks>Of two states of an inode with the same seq, the later one is current and comes last.</remarks>
     /// <exception cref="StoreException">A part is corrupt or missing.</exception>
     public static IAsyncEnumerable<InodeRecord> ReadAsync(
-        IObjectStore store, IReadOnlyList<string> segments, CancellationToken cancellationToken) =>
+        ArchiveView store, IReadOnlyList<string> segments, CancellationToken cancellationToken) =>
         ReadAsync(store, segments, skip: null, cancellationToken);
 
     /// <summary>Reads the records, but reports corruption to <paramref name="skip"/>, if given, and
     /// continues.</summary>
     public static IAsyncEnumerable<InodeRecord> ReadAsync(
-        IObjectStore store,
+        ArchiveView store,
         IReadOnlyList<string> segments,
         Action<CatalogueGap>? skip,
         CancellationToken cancellationToken) =>
@@ -33,7 +34,7 @@ internal static class CatalogueReader
 
     /// <summary>Reads the lines of some keys. An expiry takes the place of the line that it cancels.</summary>
     public static IAsyncEnumerable<InodeRecord> ReadLinesAsync(
-        IObjectStore store,
+        ArchiveView store,
         IEnumerable<string> parts,
         KeyRanges wanted,
         Action<CatalogueGap>? skip,
@@ -92,7 +93,7 @@ internal static class CatalogueReader
 
     /// <summary>Reads all records, grouped by inode.</summary>
     public static IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadInodesAsync(
-        IObjectStore store,
+        ArchiveView store,
         IReadOnlyList<string> segments,
         Action<CatalogueGap>? skip,
         CancellationToken cancellationToken) =>
@@ -120,7 +121,7 @@ internal static class CatalogueReader
     /// <summary>Lists the keys of all parts of a volume's catalogue. Together they have every record that existed when
     /// the call began, but another process may replace them at any time: see <see cref="UsePartsAsync"/>.</summary>
     public static async Task<IReadOnlyList<string>> ListAsync(
-        IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+        ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         // A listing is not atomic, and can miss both a part and the one that replaces it. The next listing then has a
         // new merged part. Parts of level 0 replace nothing.
@@ -138,7 +139,7 @@ internal static class CatalogueReader
 
     /// <summary>Lists the parts quickly, without stray files. During a merge the result may lack records.</summary>
     public static async Task<IReadOnlyList<string>> ListOnceAsync(
-        IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        ArchiveView store, ulong fsid, CancellationToken cancellationToken) =>
         await store.ListAsync(ArchiveKeys.Catalogue(fsid), cancellationToken)
             .Select(found => found.Key)
             .Where(key => PartName.TryParse(key) is not null)
@@ -148,7 +149,7 @@ internal static class CatalogueReader
     /// <summary>Lists the present and the missing parts, and works on them. Both are repeated if the work fails after
     /// another process has replaced a part.</summary>
     public static async Task<T> UsePartsAsync<T>(
-        IObjectStore store,
+        ArchiveView store,
         ulong fsid,
         Func<IReadOnlyList<string>, IReadOnlyList<CatalogueGap>, Task<T>> work,
         CancellationToken cancellationToken)
@@ -173,10 +174,10 @@ internal static class CatalogueReader
 
     /// <summary>Whether a store no longer has one of the parts.</summary>
     public static async Task<bool> IsAnyReplacedAsync(
-        IObjectStore store, ulong fsid, IEnumerable<string> parts, CancellationToken cancellationToken) =>
+        ArchiveView store, ulong fsid, IEnumerable<string> parts, CancellationToken cancellationToken) =>
         parts.Except(await ListOnceAsync(store, fsid, cancellationToken)).Any();
 
-    private static StoreException KeepsChanging(IObjectStore store) => new(
+    private static StoreException KeepsChanging(ArchiveView store) => new(
         $"Other archivers merged the catalogue in {store.Name} {MaxAttempts} times while it was being read. Try "
         + "again.");
 
@@ -188,13 +189,13 @@ internal static class CatalogueReader
     ];
 
     private static async IAsyncEnumerable<InodeRecord> ReadOneAsync(
-        IObjectStore store,
+        ArchiveView store,
         string key,
         KeyRanges wanted,
         Action<CatalogueGap>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using var part = new FetchedPart(store, key);
+        using var part = new FetchedPart(store, key);
         await part.FetchAsync(wanted, cancellationToken);
         await foreach (var record in part.ReadAsync(wanted, skip, cancellationToken))
             yield return record;

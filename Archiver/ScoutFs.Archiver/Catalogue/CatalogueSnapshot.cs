@@ -4,7 +4,9 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Catalogue;
 
@@ -15,13 +17,13 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
     // Beyond this, what was fetched for earlier selections is dropped.
     private const long MaxCachedBytes = 256 << 20;
 
-    private readonly IObjectStore _store;
+    private readonly ArchiveView _store;
     private readonly ulong _fsid;
     private readonly SortedDictionary<string, FetchedPart> _files = new(StringComparer.Ordinal);
     private IReadOnlyList<InodeRecord> _added = [];
     private KeyRanges _wanted;
 
-    private CatalogueSnapshot(IObjectStore store, ulong fsid, KeyRanges wanted) =>
+    private CatalogueSnapshot(ArchiveView store, ulong fsid, KeyRanges wanted) =>
         (_store, _fsid, _wanted) = (store, fsid, wanted);
 
     /// <summary>The keys of all parts, ascending.</summary>
@@ -38,12 +40,12 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
         _files.Values.All(part => part.Name.IsIndexed) && Missing.All(gap => gap.Range.HighIno <= KeyRanges.LastIno);
 
     /// <summary>Downloads all inodes, with at least the records that they have when the call begins.</summary>
-    public static Task<CatalogueSnapshot> TakeAsync(IObjectStore store, ulong fsid, CancellationToken cancellation) =>
+    public static Task<CatalogueSnapshot> TakeAsync(ArchiveView store, ulong fsid, CancellationToken cancellation) =>
         TakeAsync(store, fsid, KeyRanges.Inodes, cancellation);
 
     /// <summary>The same for some keys.</summary>
     public static async Task<CatalogueSnapshot> TakeAsync(
-        IObjectStore store, ulong fsid, KeyRanges wanted, CancellationToken cancellationToken)
+        ArchiveView store, ulong fsid, KeyRanges wanted, CancellationToken cancellationToken)
     {
         var snapshot = new CatalogueSnapshot(store, fsid, wanted);
         try
@@ -70,7 +72,7 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
             {
                 foreach (string part in _files.Keys.Except(parts).ToList())
                 {
-                    await _files[part].DisposeAsync();
+                    _files[part].Dispose();
                     _ = _files.Remove(part);
                 }
 
@@ -193,7 +195,7 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
     /// the bytes of its copies too. This changes the selection.</summary>
     public async Task<IReadOnlyList<ulong>> SliceCopiesAsync(ulong first, CancellationToken cancellationToken)
     {
-        // A slice must pay for its claim, and keep the concurrent reads of one process busy.
+        // A slice must pay for its assignment, and keep the concurrent reads of one process busy.
         const int WantedSlices = 48, MinCopies = 16;
         const long MinBytes = 64 << 20;
         var ends = new SortedSet<ulong>(await SliceAsync(first, cancellationToken));
@@ -216,10 +218,11 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         foreach (var file in _files.Values)
-            await file.DisposeAsync();
+            file.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     private async Task FetchAsync(KeyRanges wanted, CancellationToken cancellationToken)
@@ -228,7 +231,7 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
         if (_files.Values.Sum(part => part.FetchedBytes) > MaxCachedBytes)
         {
             foreach (var part in _files.Values.Where(part => !part.MayHave(wanted)))
-                await part.DisposeAsync();
+                part.Dispose();
         }
 
         // The lowest levels sort first, and are the first to be merged.

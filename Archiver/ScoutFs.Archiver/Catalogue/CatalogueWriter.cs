@@ -5,7 +5,9 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Catalogue;
 
@@ -16,7 +18,7 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <param name="level">The level of the parts.</param>
 /// <param name="range">What they cover together.</param>
 /// <param name="run">The name of the run, which says whether its parts are indexed.</param>
-internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level, PartRange range, string run)
+internal sealed class CatalogueWriter(ArchiveView store, ulong fsid, int level, PartRange range, string run)
     : IDisposable
 {
     /// <summary>The default of <see cref="PartBytes"/>. A part is kept in memory, because its name has its
@@ -38,7 +40,7 @@ internal sealed class CatalogueWriter(IObjectStore store, ulong fsid, int level,
     /// <summary>Adds records to the catalogue as the next batch, and makes them durable together with all objects that
     /// were written before.</summary>
     public static async Task AppendAsync(
-        IObjectStore store,
+        ArchiveView store,
         ulong fsid,
         IReadOnlyCollection<InodeRecord> records,
         DateTimeOffset time,

@@ -11,7 +11,10 @@ using System.Text;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Catalogue;
 
@@ -20,7 +23,7 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <remarks>A merge reads each part slowly, and the service would close idle connections.</remarks>
 /// <param name="store">The store.</param>
 /// <param name="key">The part's key.</param>
-internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDisposable
+internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
 {
     // One request for a part up to this length costs less than several for its blocks.
     private const int SmallBytes = 512 << 10;
@@ -34,7 +37,7 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
     // The offsets of the blocks that lack all keys of the last fetch, although their range has some.
     private readonly HashSet<long> _skipped = [];
     private IReadOnlyList<BlockTable.Block>? _blocks;
-    private FileStream? _file;
+    private ScratchFile _file = new();
     private bool _isWhole;
     private string? _fault;
 
@@ -45,14 +48,14 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
     public bool IsVerified => Name.Hash is not null && _fault is null;
 
     /// <summary>The length of the temporary file.</summary>
-    public long FetchedBytes { get; private set; }
+    public long FetchedBytes => _file.Length;
 
     /// <summary>Why a part cannot have a length; null: it can.</summary>
     public static string? FindLengthFault(PartName name, long bytes) => name.Bytes switch
     {
         null when bytes == 0 => "It is empty.",
         { } right when right != bytes =>
-            string.Create(CultureInfo.InvariantCulture, $"It has {bytes} bytes instead of {right}."),
+            $"It has {bytes} bytes instead of {right}.",
         _ => null,
     };
 
@@ -80,7 +83,7 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
             return _blocks;
         byte[] start = new byte[Math.Min(bytes, BlockTable.MaxBytes)];
         await using var stream = _isWhole
-            ? new Cursor(_file!, [(0, FetchedBytes)])
+            ? _file.Open((0, FetchedBytes))
             : await store.OpenAsync(key, 0, start.Length, cancellationToken);
         int count = await stream.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
         return _blocks = BlockTable.TryParse(start.AsSpan(0, count), bytes);
@@ -107,7 +110,7 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
             ? [(0, FetchedBytes)]
             : _blocks.Where(block => wanted.Overlaps(block.Low, block.High) && !_skipped.Contains(block.Offset))
                 .Select(block => (_isWhole ? block.Offset : _positions[block.Offset], (long)block.Bytes));
-        await using var gzip = new GZipStream(new Cursor(_file!, extents), CompressionMode.Decompress);
+        await using var gzip = new GZipStream(_file.Open(extents), CompressionMode.Decompress);
         await using var text = new CountingStream(gzip);
         using var lines = new StreamReader(text, Encoding.UTF8, bufferSize: 16 << 10);
         for (long number = 1; ; number++)
@@ -132,7 +135,7 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
                 yield return record;
         }
 
-        if (_fault is null && Name.Hash is null && !await EndsWithLengthAsync(text.Count, cancellationToken))
+        if (_fault is null && Name.Hash is null && !EndsWithLength(text.Count))
             Report("It is truncated.");
 
         void Report(string fault)
@@ -145,41 +148,20 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
     }
 
     /// <summary>Deletes the temporary file. The part may be fetched again.</summary>
-    public async ValueTask DisposeAsync()
+    public void Dispose()
     {
-        if (_file is not null)
-            await _file.DisposeAsync();
-        (_file, _blocks, _isWhole, _fault, FetchedBytes) = (null, null, false, null, 0);
+        _file.Dispose();
+        (_file, _blocks, _isWhole, _fault) = (new(), null, false, null);
         _positions.Clear();
         _skipped.Clear();
     }
 
-    private static FileStream CreateFile()
-    {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.ReadWrite,
-            Options = FileOptions.DeleteOnClose | FileOptions.Asynchronous,
-            BufferSize = 0,
-        };
-
-        // The temporary file contains the names and attributes of all users' files.
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        return new FileStream(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), options);
-    }
-
     private async Task FetchWholeAsync(CancellationToken cancellation)
     {
-        await DisposeAsync();
-        _file = CreateFile();
-        await using (var stream = await store.OpenAsync(key, 0, null, cancellation))
-            await stream.CopyToAsync(_file, cancellation);
-        (FetchedBytes, _file.Position) = (_file.Length, 0);
+        Dispose();
+        byte[] sha256 = await store.ReadHashedAsync(key, bytes => _file.Append(bytes.Span), cancellation);
         string? fault = FindLengthFault(Name, FetchedBytes);
-        if (fault is null && Name.Hash is { } hash
-            && hash != PartName.HashOf(await SHA256.HashDataAsync(_file, cancellation)))
+        if (fault is null && Name.Hash is { } hash && hash != PartName.HashOf(sha256))
             fault = "It does not match its checksum.";
 
         // A gateway may have answered in place of the store.
@@ -196,7 +178,6 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
         {
             if (await ListBlocksAsync(cancellationToken) is not { } blocks)
                 return false;
-            _file ??= CreateFile();
             _skipped.Clear();
             if (InodeList.IsFirstOf(blocks) && !await TrySkipAsync(blocks, wanted, cancellationToken))
                 return false;
@@ -239,8 +220,7 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
         if (!_positions.ContainsKey(list.Offset) && !await TryDownloadAsync([list], cancellationToken))
             return false;
         byte[] member = new byte[list.Bytes];
-        await using (var stream = new Cursor(_file!, [(_positions[list.Offset], list.Bytes)]))
-            await stream.ReadExactlyAsync(member, cancellationToken);
+        _file.Read(_positions[list.Offset], member);
         var present = KeyRanges.Of(InodeList.Read(member, list.Low).Where(wanted.Contains));
         _skipped.UnionWith(doubtful.Where(one => !present.Overlaps(one.Low, one.High)).Select(one => one.Offset));
         return true;
@@ -257,40 +237,16 @@ internal sealed class FetchedPart(IObjectStore store, string key) : IAsyncDispos
             await stream.ReadExactlyAsync(bytes, cancellationToken);
             if (BlockTable.HashOf(bytes) != block.Hash)
                 return false;
-            await RandomAccess.WriteAsync(_file!.SafeFileHandle, bytes, FetchedBytes, cancellationToken);
             _positions[block.Offset] = FetchedBytes;
-            FetchedBytes += bytes.Length;
+            _file.Append(bytes);
         }
 
         return true;
     }
 
     // GZipStream takes a truncated stream for a complete one, which ends with the length of its text.
-    private async Task<bool> EndsWithLengthAsync(long textBytes, CancellationToken cancellationToken)
-    {
-        byte[] trailer = new byte[sizeof(uint)];
-        long offset = Math.Max(0, FetchedBytes - trailer.Length);
-        return await RandomAccess.ReadAsync(_file!.SafeFileHandle, trailer, offset, cancellationToken) == trailer.Length
-            && textBytes > 0 && BinaryPrimitives.ReadUInt32LittleEndian(trailer) == unchecked((uint)textBytes);
-    }
-
-    // Reads extents of a file one after the other, and leaves it open.
-    private sealed class Cursor(FileStream file, IEnumerable<(long Offset, long Bytes)> extents) : ReadOnlyStream
-    {
-        private readonly Queue<(long Offset, long Bytes)> _extents = new(extents);
-        private (long Offset, long Bytes) _rest;
-
-        public override async ValueTask<int> ReadAsync(
-            Memory<byte> buffer, CancellationToken cancellationToken = default)
-        {
-            if (_rest.Bytes == 0 && !_extents.TryDequeue(out _rest))
-                return 0;
-            buffer = buffer[..(int)Math.Min(buffer.Length, _rest.Bytes)];
-            int count = await RandomAccess.ReadAsync(file.SafeFileHandle, buffer, _rest.Offset, cancellationToken);
-            _rest = (_rest.Offset + count, _rest.Bytes - count);
-            return count;
-        }
-    }
+    private bool EndsWithLength(long textBytes) =>
+        textBytes > 0 && _file.ReadFrom(FetchedBytes - sizeof(uint)).ReadUInt32() == unchecked((uint)textBytes);
 
     private sealed class CountingStream(Stream inner) : ReadOnlyStream
     {

@@ -4,6 +4,8 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Catalogue;
@@ -55,7 +57,7 @@ internal static class IndexEntries
             .Where(record => record.Copy is { } copy && (copy.IsMember || ArchiveKeys.InoOf(copy.Key) != record.Ino))
             .Select(record => (record.Copy!.Key, First: record.Ino / InodesOfReference * InodesOfReference))
             .Distinct()
-            .Where(one => ArchiveKeys.FsidOf(one.Key) == fsid)
+            .Where(one => StoreKeys.FsidOf(one.Key) == fsid)
             .Select(one => new InodeRecord { Ino = KeyOfObject(one.Key), Seq = one.First, Time = 0 });
         return Sort(live.SelectMany(NamesOf).Concat(references));
     }

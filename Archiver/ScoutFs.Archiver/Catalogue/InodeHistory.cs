@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Catalogue;
 

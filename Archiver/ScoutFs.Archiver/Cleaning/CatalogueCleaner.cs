@@ -4,8 +4,11 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;
@@ -17,7 +20,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// <para>Nothing is deleted while a part is missing: its copies would look unused.</para>
 /// </remarks>
 internal sealed class CatalogueCleaner(
-    IArchiveVolume volume, IObjectStore store, CleanSettings settings, TimeProvider time)
+    IArchiveVolume volume, ArchiveView store, CleanSettings settings, TimeProvider time)
 {
     private const int MaxAttempts = 4;
 

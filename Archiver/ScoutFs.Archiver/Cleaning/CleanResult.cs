@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
-using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Cleaning;
 
@@ -16,7 +15,8 @@ internal sealed record CleanResult
     /// <summary>Expired copies were kept because of a restore.</summary>
     public bool IsPostponed { get; set; }
 
-    /// <summary>Inodes with copies that have expired by the clock, but not by the <see cref="ClockLog"/>.</summary>
+    /// <summary>Inodes with copies that have expired by the clock, but not by the <see cref="Format.ClockLog"/>.
+    /// </summary>
     public long UnprovedCount { get; set; }
 
     /// <summary>The clock has jumped; null: it has not.</summary>
@@ -27,10 +27,9 @@ internal sealed record CleanResult
     {
         IsPostponed ? PostponedMessage : null,
         ClockWarning,
-        UnprovedCount == 0 ? null : string.Create(
-            CultureInfo.InvariantCulture,
+        UnprovedCount == 0 ? null :
             $"Old copies of {UnprovedCount} files are kept until archivers have seen clean.keepDays pass. If all "
-            + $"clocks were right, \"scoutfs-archiver clean --trust-clock\" deletes them now."),
+            + $"clocks were right, \"scoutfs-archiver clean --trust-clock\" deletes them now.",
     }.OfType<string>();
 
     /// <summary>What the cleaning is doing, for a progress line; null: it examines inodes.</summary>

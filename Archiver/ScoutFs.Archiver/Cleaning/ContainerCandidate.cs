@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Cleaning;
 

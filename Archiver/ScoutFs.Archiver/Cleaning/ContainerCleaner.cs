@@ -4,9 +4,10 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;
@@ -65,7 +66,7 @@ internal sealed class ContainerCleaner(
     /// <summary>Cleans the containers of a store, after the catalogue has forgotten the dropped records. It refreshes
     /// the snapshot, and changes its selection.</summary>
     public async Task CleanAsync(
-        IObjectStore store, CatalogueSnapshot catalogue, CleanResult result, CancellationToken cancellationToken)
+        ArchiveView store, CatalogueSnapshot catalogue, CleanResult result, CancellationToken cancellationToken)
     {
         if (borrowed.IsRestoring)
             return;
@@ -74,7 +75,7 @@ internal sealed class ContainerCleaner(
         var candidates = new List<ContainerCandidate>();
         int memberCount = 0;
         var stored = IsPartial
-            ? _named.Keys.Where(key => ArchiveKeys.FsidOf(key) == fsid).ToAsyncEnumerable()
+            ? _named.Keys.Where(key => StoreKeys.FsidOf(key) == fsid).ToAsyncEnumerable()
                 .Select(async (string key, CancellationToken end) => await inventory.FindAsync(key, end))
                 .OfType<StoredContainer>()
                 .DistinctBy(found => found.First)
@@ -154,7 +155,7 @@ internal sealed class ContainerCleaner(
     {
         candidate.Live.UnionWith(
             candidate.Members.Where(member => borrowed.Contains(candidate.OriginOf(member), member.Sha256)));
-        foreach (var members in candidate.Members.Except(candidate.Live).ToList().Chunk(ChangeArchiver.BatchInodes))
+        foreach (var members in candidate.Members.Except(candidate.Live).ToList().Chunk(VolumeQueries.BatchInodes))
         {
             var byIno = members.ToLookup(member => member.Ino);
             var files = await volume.DescribeEachAsync([.. byIno.Select(one => one.Key)], KeepAsync, cancellationToken);

@@ -3,16 +3,17 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>Finds what a store has of its containers.</summary>
 /// <param name="store">The store.</param>
 /// <param name="damaged">Receives a message for each container that cannot be judged.</param>
-internal sealed class ContainerInventory(IObjectStore store, Action<string> damaged)
+internal sealed class ContainerInventory(ArchiveView store, Action<string> damaged)
 {
     /// <summary>Lists all containers of a volume.</summary>
     public async Task<IEnumerable<StoredContainer>> ListAsync(ulong fsid, CancellationToken cancellationToken)

@@ -3,9 +3,10 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Cleaning;
 
@@ -13,7 +14,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// <remarks>Neither changes a record or a tag (<see cref="ContainerKey"/>). A tar file is deleted only after its
 /// successor was read back and is durable, so neither a crash nor a second cleaner can remove the last one. If they
 /// cause a container to be merged twice, both results keep its live members, and either forward is right.</remarks>
-internal sealed class ContainerReclaimer(IObjectStore store, ulong fsid, CleanResult result, TimeProvider time)
+internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanResult result, TimeProvider time)
 {
     // A merged container is never merged again, so fewer sources wait for more.
     private const int MinSources = 4;

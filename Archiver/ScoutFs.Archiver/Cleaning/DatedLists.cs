@@ -4,19 +4,21 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>Lists in a folder of the store, for a later cleaning. Each is named TIME.SEQ.ID.</summary>
 /// <remarks>They only say what to examine. The loss of one delays that until the next sweep.</remarks>
-internal sealed class DatedLists(IObjectStore store, string folder)
+internal sealed class DatedLists(ArchiveView store, string folder)
 {
     /// <summary>Writes a list. It is durable after the next flush.</summary>
     public Task AddAsync(long time, ulong seq, IEnumerable<string> lines, CancellationToken cancellationToken) =>
         store.WriteTextAsync(
-            string.Create(CultureInfo.InvariantCulture, $"{folder}{time}.{seq}.{Guid.NewGuid():n}"),
+            $"{folder}{time}.{seq}.{UniqueIds.New():n}",
             string.Concat(lines.Select(line => line + "\n")),
             cancellationToken);
 

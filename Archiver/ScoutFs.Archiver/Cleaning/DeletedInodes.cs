@@ -4,6 +4,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;

@@ -6,15 +6,17 @@ using System.Text;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Cleaning;
 
 /// <summary>The copies that one cleaning deletes, including those that earlier ones failed to delete.</summary>
 /// <remarks>The list is durable before the catalogue forgets the copies, because nothing else would lead to them. It
 /// only proposes copies: each cleaning checks them against the catalogue and the volume.</remarks>
-internal sealed class ExpiredCopies(IObjectStore store, ulong fsid)
+internal sealed class ExpiredCopies(ArchiveView store, ulong fsid)
 {
     private const string Ending = ".jsonl";
     private const int LinesOfWrite = 1000;
@@ -78,7 +80,7 @@ internal sealed class ExpiredCopies(IObjectStore store, ulong fsid)
         _lists.Clear();
         if (_copies.Count > 0)
         {
-            _lists.Add($"{ArchiveKeys.Expired(fsid)}{Guid.NewGuid():n}{Ending}");
+            _lists.Add($"{ArchiveKeys.Expired(fsid)}{UniqueIds.New():n}{Ending}");
             var lines = _copies.Values.Select(file => JsonSerializer.Serialize(
                 new InodeRecord { Ino = file.Ino, Time = 1, Copy = file.Copy }, CatalogueJson.Default.InodeRecord));
             await using var writer = store.Create(_lists[0], 0);
@@ -114,5 +116,5 @@ internal sealed class ExpiredCopies(IObjectStore store, ulong fsid)
         }
     }
 
-    private bool IsOwn(CopyRecord copy) => ArchiveKeys.IsOfContents(copy.Key) && ArchiveKeys.FsidOf(copy.Key) == fsid;
+    private bool IsOwn(CopyRecord copy) => StoreKeys.IsOfContents(copy.Key) && StoreKeys.FsidOf(copy.Key) == fsid;
 }

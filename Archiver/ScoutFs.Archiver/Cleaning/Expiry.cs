@@ -4,8 +4,11 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;
@@ -20,7 +23,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// its copies. A copy that backs offline blocks is kept, whatever the catalogue says. So are the
 /// <see cref="BorrowedCopies"/>, with their records.</para>
 /// </remarks>
-internal sealed class Expiry(IArchiveVolume volume, IObjectStore store, ulong fsid, TimeProvider time)
+internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsid, TimeProvider time)
 {
     private readonly BorrowedCopies _borrowed = new(volume, store, fsid);
     private readonly InheritedCopies _inherited = new(store, fsid);

@@ -5,9 +5,12 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Merging;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;
@@ -21,7 +24,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// </remarks>
 internal sealed class IncrementalCleaning(
     IArchiveVolume volume,
-    IObjectStore store,
+    ArchiveView store,
     ulong fsid,
     CatalogueSnapshot catalogue,
     Expiry expiry,
@@ -40,7 +43,7 @@ internal sealed class IncrementalCleaning(
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxDeletionDelay = TimeSpan.FromMinutes(1);
 
-    private readonly DatedLists _due = new(store, ArchiveKeys.OfVolume(fsid) + "due/");
+    private readonly DatedLists _due = new(store, StoreKeys.OfVolume(fsid) + "due/");
     private readonly long _started = time.GetTimestamp();
 
     /// <summary>Merges the batches that it appends.</summary>

@@ -3,9 +3,10 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;
@@ -16,7 +17,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// differ only in case count as one, because a Windows node may have replaced the file.</para>
 /// <para>If an inode was moved out of a deleted tree and is still recorded in it, it would have no path.</para>
 /// </remarks>
-internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore store, ulong fsid)
+internal sealed class PostponedDeletions(IArchiveVolume volume, ArchiveView store, ulong fsid)
 {
     private readonly Dictionary<(ulong Directory, string Name), HashSet<ulong>> _pending = [];
     private readonly HashSet<ulong> _postponed = [];
@@ -77,7 +78,7 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, IObjectStore sto
             changes = volume.ListChangesAsync(_nextSeq, committed, cancellationToken).Concat(changes);
         _nextSeq = committed + 1;
         var open = changes.Where(change => !_positions.IsDone(change.Ino, change.Seq)).Select(change => change.Ino);
-        await foreach (ulong[] batch in open.Chunk(ChangeArchiver.BatchInodes).WithCancellation(cancellationToken))
+        await foreach (ulong[] batch in open.Chunk(VolumeQueries.BatchInodes).WithCancellation(cancellationToken))
         {
             var files = await volume.DescribeEachAsync(
                 [.. batch.Distinct()], (_, _) => Task.CompletedTask, cancellationToken);

@@ -3,7 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;
@@ -51,7 +51,7 @@ internal static class ReplacedDirectories
         HashSet<ulong> seen = [InodeState.RootIno];
         while (entries.Select(entry => entry.Link.Directory).Where(seen.Add).ToList() is { Count: > 0 } level)
         {
-            foreach (ulong[] inos in level.Chunk(ChangeArchiver.BatchInodes))
+            foreach (ulong[] inos in level.Chunk(VolumeQueries.BatchInodes))
             {
                 foreach (var directory in await volume.PeekEachAsync(inos, (_, _) => Task.CompletedTask, end))
                     entries.AddRange(directory.Links.Take(1).Select(link => (link, directory.Inode.Ino)));

@@ -5,7 +5,9 @@ using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Cleaning;
@@ -15,9 +17,9 @@ namespace ScoutFs.Archiver.Cleaning;
 /// <remarks>An object is noted when the volume no longer has its version either. It is deleted like an expired copy
 /// once the retention period, and at least two days, have passed since. A record would not have kept it longer.
 /// </remarks>
-internal sealed partial class UnnamedCopies(IArchiveVolume volume, IObjectStore store, ulong fsid, Expiry expiry)
+internal sealed partial class UnnamedCopies(IArchiveVolume volume, ArchiveView store, ulong fsid, Expiry expiry)
 {
-    private readonly DatedLists _lists = new(store, ArchiveKeys.OfVolume(fsid) + "unnamed/");
+    private readonly DatedLists _lists = new(store, StoreKeys.OfVolume(fsid) + "unnamed/");
     private readonly HashSet<string> _named = new(StringComparer.Ordinal);
     private readonly HashSet<string> _folders = new(StringComparer.Ordinal);
 

@@ -4,10 +4,11 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
-using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Repairing;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Merging;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Verifying;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -17,7 +18,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class CleanCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var config = ArchiverSession.ConfigOption();
         var dryRun = new Option<bool>("--dry-run") { Description = "Count what would be deleted, but change nothing." };
@@ -37,32 +38,37 @@ internal static class CleanCommand
             config, dryRun, trust, full,
         };
         command.SetAction((parse, cancellationToken) => RunAsync(
-            parse.GetValue(config), parse.GetValue(dryRun), parse.GetValue(trust), parse.GetValue(full),
+            host, parse.GetValue(config), parse.GetValue(dryRun), parse.GetValue(trust), parse.GetValue(full),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        string? config, bool isDry, bool trustsClock, bool isFull, CancellationToken cancellationToken)
+        ArchiverHost host,
+        string? config,
+        bool isDry,
+        bool trustsClock,
+        bool isFull,
+        CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
         ulong number = await (isDry
             ? session.FindNumberAsync(cancellationToken)
             : session.ClaimNumberAsync(cancellationToken));
         if (!isDry)
             await session.FillFirstAsync(number, cancellationToken);
-        var cleaner = new CatalogueCleaner(session.Volume, session.Store, session.Settings.Clean, TimeProvider.System)
+        var cleaner = new CatalogueCleaner(session.Volume, session.Store, session.Settings.Clean, session.Time)
         {
             TrustsClock = trustsClock,
             IsFull = isFull,
         };
         var result = new CleanResult();
         await ProgressLine.RunAsync(
-            () => string.Create(CultureInfo.InvariantCulture, $"{result.InodeCount} inodes checked. {result.Phase}"),
+            () => $"{result.InodeCount} inodes checked. {result.Phase}",
             async _ =>
             {
-                var merger = new CatalogueMerger(session.Store, number, cleaner.Damaged, TimeProvider.System)
+                var merger = new CatalogueMerger(session.Store, number, cleaner.Damaged, session.Time)
                 {
                     Progress = text => result.Phase = text,
                 };
@@ -79,17 +85,12 @@ internal static class CleanCommand
                 }
             });
         string which = result.IsIncremental ? "examined" : "in the catalogue";
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{result.InodeCount} inodes {which}, {result.DeletedCount} deleted since the last cleaning; ")
-            + string.Create(
-                CultureInfo.InvariantCulture,
-                $"{result.ForgottenCount} old copies {(isDry ? "would be " : "")}deleted ")
+        Console.WriteLine($"{result.InodeCount} inodes {which}, {result.DeletedCount} deleted since the last cleaning; "
+            + $"{result.ForgottenCount} old copies {(isDry ? "would be " : "")}deleted "
             + $"({ByteText.Of(result.BytesForgotten)})"
-            + (result.RepackedCount == 0 ? "" : string.Create(
-                CultureInfo.InvariantCulture,
-                $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked"))
-            + (result.MergedCount == 0 ? "" : FormattableString.Invariant($", {result.MergedCount} of them merged")));
+            + (result.RepackedCount == 0 ? "" :
+                $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked")
+            + (result.MergedCount == 0 ? "" : $", {result.MergedCount} of them merged"));
         foreach (string notice in result.Notices)
             await Console.Error.WriteLineAsync(notice);
         if (await VolumeRecord.HasHeirsAsync(session.Store, number, cancellationToken))
@@ -102,7 +103,7 @@ internal static class CleanCommand
         foreach (string damage in cleaner.Damage)
             await Console.Error.WriteLineAsync(NameText.Escape(damage));
         if (!isDry)
-            await MaintenanceTimes.NoteCleanedAsync(session.Store, number, TimeProvider.System, cancellationToken);
+            await MaintenanceTimes.NoteCleanedAsync(session.Store, number, session.Time, cancellationToken);
         bool isComplete = isDry || await session.ReplicateAsync(number, cancellationToken);
         return cleaner.Damage.Any() || !isComplete ? ExitCodes.Failed : ExitCodes.Success;
     }

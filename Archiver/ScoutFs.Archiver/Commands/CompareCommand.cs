@@ -4,9 +4,9 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Comparing;
+using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Commands;
@@ -15,7 +15,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class CompareCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var paths = new Argument<string[]>("PATH")
         {
@@ -47,7 +47,7 @@ internal static class CompareCommand
         });
         command.SetAction(async (parse, cancellationToken) =>
         {
-            using var session = await ArchiverSession.OpenAsync(parse.GetValue(config), cancellationToken);
+            using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             var output = new FileOutput("matched", parse.GetValue(json));
             return await RunAsync(
                 session, parse.GetValue(paths) ?? [], parse.GetValue(restore), output, cancellationToken);
@@ -65,7 +65,7 @@ internal static class CompareCommand
         ulong fsid = (await volume.GetSpaceAsync(cancellationToken)).Fsid;
         await using var records = LatestRecords.Of(
             session.Store, fsid, await session.FindNumberAsync(cancellationToken));
-        var contents = FileCommands.ContentsOf(session);
+        var contents = FileOperations.ContentsOf(session);
         var comparer = new DataComparer(volume, contents)
         {
             Reading = (bytes, _) =>
@@ -91,7 +91,7 @@ internal static class CompareCommand
             await volume.SyncAsync(cancellationToken);
             var rules = (await volume.GetNamesAsync(cancellationToken)).Local;
             string root = volume.MountPoint.TrimEnd(Path.DirectorySeparatorChar) + Path.DirectorySeparatorChar;
-            await foreach (ulong[] inos in volume.ListMarkedAsync(cancellationToken).Chunk(ChangeArchiver.BatchInodes))
+            await foreach (ulong[] inos in volume.ListMarkedAsync(cancellationToken).Chunk(VolumeQueries.BatchInodes))
             {
                 var files = await inos.ToAsyncEnumerable().Select(NameAsync).ToListAsync(cancellationToken);
                 await walk.RunAsync(files, cancellationToken);
@@ -100,7 +100,7 @@ internal static class CompareCommand
             async ValueTask<NamedFile> NameAsync(ulong ino, CancellationToken cancellation) => new(
                 await volume.TryFindPathAsync(ino, cancellation) is { } path
                     ? root + rules.ToShown(path).Replace('/', Path.DirectorySeparatorChar)
-                    : FormattableString.Invariant($"inode {ino}"),
+                    : $"inode {ino}",
                 ino,
                 IsOperand: false);
         }

@@ -3,10 +3,13 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Releasing;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -16,15 +19,15 @@ namespace ScoutFs.Archiver.Commands;
 internal static class DryRun
 {
     /// <summary>Prints a line for each file. Nothing is changed, on the volume or in the store.</summary>
-    public static async Task<int> RunAsync(string? config, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(ArchiverHost host, string? config, CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.WarnOfPathsAsync(cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
         var (volume, store, settings) = (session.Volume, session.Store, session.Settings);
         var contents = new ContentsArchive(volume, store, readsBack: false);
-        var report = new MoverReport(TimeProvider.System, Console.Error.WriteLine);
-        var archiver = new ChangeArchiver(volume, store, settings.Archive, contents, report, TimeProvider.System);
+        var report = new MoverReport(session.Time, Console.Error.WriteLine);
+        var archiver = new ChangeArchiver(volume, store, settings.Archive, contents, report, session.Time);
         var space = await volume.GetSpaceAsync(cancellationToken);
         ulong number = await session.FindNumberAsync(cancellationToken);
         var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
@@ -58,12 +61,12 @@ internal static class DryRun
             ulong target = space.TotalBlocks / 100 * (ulong)settings.Release.StopPercent;
             ulong used = space.TotalBlocks - space.FreeBlocks;
             var releaser = new SpaceReleaser(
-                volume, number, settings.Release, settings.Archive.Exclude, contents, report, TimeProvider.System);
+                volume, number, settings.Release, settings.Archive.Exclude, contents, report, session.Time);
             await foreach (var file in releaser.ListCandidatesAsync(cancellationToken))
             {
                 if (used <= target)
                     break;
-                var now = DateTimeOffset.UtcNow;
+                var now = session.Time.GetUtcNow();
                 if (await archiver.PlanAsync(file.Ino, cancellationToken) is not var (inode, tag, _, isExcluded))
                     continue;
                 var policy = await settings.Release.ForFileAsync(volume, file.Ino, cancellationToken);
@@ -77,10 +80,8 @@ internal static class DryRun
             }
         }
 
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{copyCount} files to copy ({ByteText.Of(bytes)}), {releaseCount} to release; ")
-            + string.Create(CultureInfo.InvariantCulture, $"the volume is {space.UsedPercent:0.#} % full."));
+        Console.WriteLine($"{copyCount} files to copy ({ByteText.Of(bytes)}), {releaseCount} to release; "
+            + $"the volume is {space.UsedPercent:0.#} % full.");
         return ExitCodes.Success;
 
         async Task PrintAsync(string action, ulong ino, string reason)

@@ -5,12 +5,13 @@ using System.Globalization;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Comparing;
+using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -21,7 +22,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class ExplainCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var paths = new Argument<string[]>("PATH")
         {
@@ -35,18 +36,19 @@ internal static class ExplainCommand
             paths, config,
         };
         command.SetAction((parse, cancellationToken) =>
-            RunAsync(parse.GetValue(config), parse.GetRequiredValue(paths), cancellationToken));
+            RunAsync(host, parse.GetValue(config), parse.GetRequiredValue(paths), cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(string? config, string[] paths, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        ArchiverHost host, string? config, string[] paths, CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.WarnOfPathsAsync(cancellationToken);
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
-        var report = new MoverReport(TimeProvider.System, Console.Error.WriteLine);
+        var report = new MoverReport(session.Time, Console.Error.WriteLine);
         var archiver = new ChangeArchiver(
-            session.Volume, session.Store, session.Settings.Archive, contents, report, TimeProvider.System);
+            session.Volume, session.Store, session.Settings.Archive, contents, report, session.Time);
         int exitCode = ExitCodes.Success;
         foreach (string path in paths)
         {
@@ -59,12 +61,8 @@ internal static class ExplainCommand
                 continue;
             }
 
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"  inode    {ino}, data_version {inode.DataVersion}, {inode.Size} bytes, ")
-                + string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{inode.OnlineBlocks} blocks online, {inode.OfflineBlocks} offline"));
+            Console.WriteLine($"  inode    {ino}, data_version {inode.DataVersion}, {inode.Size} bytes, "
+                + $"{inode.OnlineBlocks} blocks online, {inode.OfflineBlocks} offline");
             var policy = await session.Settings.Release.ForFileAsync(session.Volume, ino, cancellationToken);
             if (tag?.Copy is { } copy)
             {
@@ -79,13 +77,11 @@ internal static class ExplainCommand
                 loss is null ? $"  archive  {Describe(plan.Step)}: {plan.Reason}" : $"  archive  incomplete: {loss}");
             var kept = await KeptFiles.FindAsync(session.Volume, described, cancellationToken);
             string? held = kept.GetValueOrDefault(ino)
-                ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, DateTimeOffset.UtcNow)
+                ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, session.Time.GetUtcNow())
                 ?? (loss is null ? null : "Its copy is missing.")
                 ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
             Console.WriteLine(held is null
-                ? string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"  release  when the volume is {session.Settings.Release.StartPercent} % full")
+                ? $"  release  when the volume is {session.Settings.Release.StartPercent} % full"
                     + (policy.KeepFirst == 0 ? "" : $", except for its first {policy.KeepFirst} bytes")
                 : $"  release  no: {held}");
         }
@@ -108,7 +104,7 @@ internal static class ExplainCommand
                 : null;
         }
 
-        foreach (var store in StoreSet.Of(contents.Store).All)
+        foreach (var store in contents.Store.Set.All)
         {
             try
             {

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -73,7 +73,7 @@ internal sealed class FileOutput
 
     /// <summary>Shows <see cref="TreeWalk.Listing"/>.</summary>
     public void ShowListing(long? count) =>
-        Phase = count is null ? null : FormattableString.Invariant($"{count} offline files found");
+        Phase = count is null ? null : $"{count} offline files found";
 
     /// <summary>Records the result for a file.</summary>
     public void Add(NamedFile file, ulong size, FileResult result)
@@ -119,12 +119,11 @@ internal sealed class FileOutput
             : Summarize();
     }
 
-    private string Summarize() => string.Create(
-        CultureInfo.InvariantCulture,
+    private string Summarize() =>
         $"{CountOf(FileOutcome.Done)} {_done} ({ByteText.Of(Volatile.Read(ref _bytes))}), "
         + $"{CountOf(FileOutcome.Unchanged)} unchanged, {CountOf(FileOutcome.Skipped)} skipped, "
-        + $"{CountOf(FileOutcome.Failed)} failed")
+        + $"{CountOf(FileOutcome.Failed)} failed"
         + (CountOf(FileOutcome.Restored) is > 0 and long restored
-            ? string.Create(CultureInfo.InvariantCulture, $", {restored} restored")
+            ? $", {restored} restored"
             : "");
 }

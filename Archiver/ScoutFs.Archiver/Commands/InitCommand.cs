@@ -6,7 +6,10 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
@@ -23,7 +26,7 @@ internal static class InitCommand
         new() { Indented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var volume = new Argument<string?>("VOLUME")
         {
@@ -68,6 +71,7 @@ internal static class InitCommand
             volume, store, endpoint, region, replace, abandon, takeOver, config,
         };
         command.SetAction((parse, cancellationToken) => RunAsync(
+            host,
             Path.GetFullPath(parse.GetValue(config) ?? ArchiverConfiguration.DefaultFile),
             parse.GetValue(volume),
             parse.GetValue(store),
@@ -81,6 +85,7 @@ internal static class InitCommand
     }
 
     private static async Task<int> RunAsync(
+        ArchiverHost host,
         string file,
         string? volume,
         string? store,
@@ -105,7 +110,7 @@ internal static class InitCommand
             TrustedPaths.WriteNewFile(file, "configuration file", Describe(volume!, store!, endpoint, region));
         try
         {
-            return await SetUpAsync(file, replaced, abandoned, takesOver, cancellationToken);
+            return await SetUpAsync(host, file, replaced, abandoned, takesOver, cancellationToken);
         }
         catch when (isNew)
         {
@@ -115,14 +120,19 @@ internal static class InitCommand
     }
 
     private static async Task<int> SetUpAsync(
-        string file, string[] replaced, string[] abandoned, bool takesOver, CancellationToken cancellationToken)
+        ArchiverHost host,
+        string file,
+        string[] replaced,
+        string[] abandoned,
+        bool takesOver,
+        CancellationToken cancellationToken)
     {
-        var settings = ArchiverConfiguration.Read(file);
+        var settings = host.ReadSettings(file);
         foreach (var store in settings.Stores.Where(store => store.Bucket is null))
-            await LocationChecks.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
-        using var setup = new StoreSetup(settings.Stores, store => store.Open());
+            await host.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
+        using var setup = new StoreSetup(settings.Stores, host.OpenStore, host.Time);
         await setup.InspectAsync(replaced, cancellationToken);
-        using var volume = await FindVolumeAsync(settings.Volume, setup.Mark.Id, takesOver, cancellationToken);
+        using var volume = await FindVolumeAsync(host, settings.Volume, setup.Mark.Id, takesOver, cancellationToken);
         string? owner = volume is null ? null : await ArchiveAccess.FindOwnerAsync(volume, cancellationToken);
         if (owner is not null && !takesOver)
             throw new NodeException(ArchiveAccess.DescribeOwner(owner, settings.Store.Location));
@@ -137,17 +147,17 @@ internal static class InitCommand
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
 
-        // A new archive claims its volume now, so that a second one is refused before it is created.
+        // A new archive marks its volume now, so that a second one is refused before it is created.
         if (volume is not null && (owner is not null || stores.All(store => store.IsNew)))
         {
             try
             {
-                using var first = settings.Store.Open();
-                await ArchiveAccess.TakeOverAsync(volume, first, cancellationToken);
+                using var set = await host.OpenStoresAsync(settings, cancellationToken);
+                await ArchiveAccess.TakeOverAsync(volume, set.First, cancellationToken);
             }
             catch (VolumeCallException) when (owner is null)
             {
-                // This user or mount cannot write to the volume. The first "run" claims it.
+                // This user or mount cannot write to the volume. The first "run" marks it.
             }
         }
 
@@ -174,12 +184,12 @@ internal static class InitCommand
     }
 
     // Stores can be set up before the volume is mounted. "run" then checks which archive owns it.
-    private static async Task<MountedVolume?> FindVolumeAsync(
-        string mountPoint, string archiveId, bool isNeeded, CancellationToken cancellationToken)
+    private static async Task<IArchiveVolume?> FindVolumeAsync(
+        ArchiverHost host, string mountPoint, string archiveId, bool isNeeded, CancellationToken cancellationToken)
     {
         try
         {
-            return await MountedVolume.OpenAsync(mountPoint, archiveId, cancellationToken);
+            return await host.OpenVolumeAsync(mountPoint, archiveId, cancellationToken);
         }
         catch (VolumeCallException) when (!isNeeded)
         {

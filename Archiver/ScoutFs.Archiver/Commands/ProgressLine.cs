@@ -14,8 +14,8 @@ internal static class ProgressLine
     private static volatile Work? _current;
 
     /// <summary>Watches for stalls of the whole command, during work with a progress line and outside it.</summary>
-    public static StallNotice WatchForStalls() => new(
-        TimeProvider.System,
+    public static StallNotice WatchForStalls(TimeProvider time) => new(
+        time,
         static () => _current?.Sample() ?? "",
         static message => (_current?.Report ?? Console.Error.WriteLine)(message));
 
@@ -44,7 +44,7 @@ internal static class ProgressLine
 
         async Task WatchAsync(Action<string> report)
         {
-            _current = new Work(() => FormattableString.Invariant($"{describe()} {countBytes?.Invoke()}"), report);
+            _current = new Work(() => $"{describe()} {countBytes?.Invoke()}", report);
             try
             {
                 await work(report);

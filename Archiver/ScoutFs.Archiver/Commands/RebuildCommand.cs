@@ -5,9 +5,13 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -17,7 +21,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class RebuildCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var into = new Argument<string>("VOLUME") { Description = "Directory where the new, empty volume is mounted." };
         var config = ArchiverSession.ConfigOption();
@@ -40,6 +44,7 @@ internal static class RebuildCommand
             into, config, lost, at, join,
         };
         command.SetAction((parse, cancellationToken) => RunAsync(
+            host,
             parse.GetValue(config),
             parse.GetRequiredValue(into),
             parse.GetValue(lost),
@@ -50,6 +55,7 @@ internal static class RebuildCommand
     }
 
     private static async Task<int> RunAsync(
+        ArchiverHost host,
         string? config,
         string into,
         string? lost,
@@ -57,14 +63,14 @@ internal static class RebuildCommand
         bool isJoining,
         CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(config, cancellationToken, volume: into);
+        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken, volume: into);
         await session.CombineStoresAsync(cancellationToken);
         var store = new DeferredObjects(
             session.Volume, session.Store, [.. session.Stores.All.Where(one => one.IsReadable)]);
         ulong number = (await VolumeEpoch.FindAsync(session.Volume, store, cancellationToken)).Number;
         ulong fsid = await VolumeChoice.ChooseAsync(store, number, lost, cancellationToken);
         await LocationChecks.RequireRebuildTargetAsync(
-            session.Volume.MountPoint, store, fsid, number, cancellationToken);
+            session.Volume, store, fsid, number, cancellationToken);
         if (await RebuildMark.IsUsedSinceAsync(session.Volume, store, number, cancellationToken))
         {
             throw new NodeException(
@@ -73,14 +79,14 @@ internal static class RebuildCommand
         }
 
         var keep = session.Settings.Clean.Keep;
-        if (at < DateTimeOffset.UtcNow - keep)
+        if (at < session.Time.GetUtcNow() - keep)
         {
             await Console.Error.WriteLineAsync(
                 $"--at is more than clean.keepDays ({keep.Days}) ago. Files that changed since then may be missing.");
         }
 
         VolumeRebuild? rebuild = null;
-        var progress = new RebuildProgress(TimeProvider.System);
+        var progress = new RebuildProgress(host.Time);
         await ProgressLine.RunAsync(
             () => $"{Describe(rebuild?.Result ?? new())}; {progress.Describe()}",
             async report =>
@@ -144,14 +150,11 @@ internal static class RebuildCommand
     }
 
     private static string Describe(RebuildResult result) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"{result.MadeCount} files and directories created ({ByteText.Of(result.Bytes)} in the archive), ")
-        + string.Create(
-            CultureInfo.InvariantCulture, $"{result.ThereCount} already existed, {result.FaultCount} failed")
+        $"{result.MadeCount} files and directories created ({ByteText.Of(result.Bytes)} in the archive), "
+        + $"{result.ThereCount} already existed, {result.FaultCount} failed"
         + Mention(result.EmptyCount, "empty for lack of a copy")
         + Mention(result.OutdatedCount, "missing or outdated");
 
     private static string Mention(long count, string state) =>
-        count == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {count} {state}");
+        count == 0 ? "" : $", {count} {state}";
 }

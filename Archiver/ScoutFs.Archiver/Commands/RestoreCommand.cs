@@ -6,13 +6,16 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Retention;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Commands;
@@ -28,10 +31,10 @@ internal sealed class RestoreCommand(
     private string? Version { get; init; }
 
     private string Request =>
-        string.Create(CultureInfo.InvariantCulture, $"{search.Catalogue.Number:x16} {At} {Version}");
+        $"{search.Catalogue.Number:x16} {At} {Version}";
 
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var paths = new Argument<string[]>("PATH")
         {
@@ -72,7 +75,7 @@ internal sealed class RestoreCommand(
         });
         command.SetAction(async (parse, cancellationToken) =>
         {
-            using var session = await ArchiverSession.OpenAsync(parse.GetValue(config), cancellationToken);
+            using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             var wanted = new Wanted(parse.GetRequiredValue(paths), parse.GetValue(to))
             {
                 At = parse.GetValue(at)?.ToUnixTimeSeconds(),
@@ -94,7 +97,7 @@ internal sealed class RestoreCommand(
         var search = await HistorySearch.OpenAsync(session, wanted.From, cancellationToken);
         var leases = new DeferredObjects(session.Volume, session.Store, fault is null ? [session.Store] : []);
         var guard = new RestoreGuard(
-            session.Volume, leases, search.OwnNumber, search.Catalogue.Number, TimeProvider.System);
+            session.Volume, leases, search.OwnNumber, search.Catalogue.Number, session.Time);
         var restore = new RestoreCommand(session, search, guard, leases, output)
         {
             At = wanted.At,
@@ -107,7 +110,7 @@ internal sealed class RestoreCommand(
             await guard.RunAsync(RestoreAllAsync, cancellationToken);
             if (leases.HasDeferred && guard.HasBorrowed)
             {
-                output.Report.Say(
+                output.Report.Warn(
                     "The restored files get copies of their own when the archiver can write to the first store. "
                     + (fault ?? leases.Fault));
             }
@@ -164,7 +167,7 @@ internal sealed class RestoreCommand(
             return exists;
         if (existing is null && Version is null && history.FindPartial(At ?? long.MaxValue) is { } partial)
         {
-            output.Report.Say(partial == ArchivedVersion.IdOf(record)
+            output.Report.Warn(partial == ArchivedVersion.IdOf(record)
                 ? $"{path}: The only version, {partial}, may be from an unfinished restore."
                 : $"{path}: Version {partial} seems to be from an unfinished restore, so an earlier one is restored.");
         }
@@ -186,7 +189,7 @@ internal sealed class RestoreCommand(
         }
         catch (OperationCanceledException) when (new ArchivedVersion(record, 0).Inode.IsDirectory)
         {
-            output.Report.Say($"{target} may be unfinished. Repeat the command to resume.");
+            output.Report.Warn($"{target} may be unfinished. Repeat the command to resume.");
             throw;
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
@@ -201,15 +204,15 @@ internal sealed class RestoreCommand(
         // First, so that nothing is created if the store must be repaired.
         var archiving = leases.HasDeferred
             ? null
-            : await FileCommands.MakeArchivingAsync(session, output.Report, cancellationToken);
-        var restoring = new FileRestoring(session.Volume, FileCommands.MakeRecall(session, output.Report), archiving);
+            : await FileOperations.MakeArchivingAsync(session, output.Report, cancellationToken);
+        var restoring = new FileRestoring(session.Volume, FileOperations.MakeRecall(session, output.Report), archiving);
         var walk = new TreeWalk(session.Volume, restoring, output.Add) { Listing = output.ShowListing };
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
         var restorer = new InodeRestorer(session.Volume, contents) { IsBorrowing = true };
-        var restore = new TreeRestore(session.Volume, restorer, DateTimeOffset.UtcNow.ToUnixTimeSeconds(), Fail)
+        var restore = new TreeRestore(session.Volume, restorer, session.Time.GetUtcNow().ToUnixTimeSeconds(), Fail)
         {
             IsResuming = isResuming,
-            Report = output.Report.Say,
+            Report = output.Report.Warn,
         };
         var type = new InodeState { Ino = record.Ino, Mode = record.Mode };
         output.Phase = "creating files";
@@ -223,7 +226,7 @@ internal sealed class RestoreCommand(
                 record, tree, place, new RestoreMarker(record.Ino, Request), ArchiveAsync, cancellationToken);
             var found = await session.Volume.DescribeAsync([top], cancellationToken);
             if (found.Any(directory => RestoreMarker.Of(directory.Xattrs) is not null))
-                output.Report.Say($"{place.Path} is unfinished. Correct the cause, and repeat the command to resume.");
+                output.Report.Warn($"{place.Path} is unfinished. Correct the cause, and repeat the command to resume.");
             else if (archiving is not null)
                 await archiving.RunAsync(found, (_, result) => Fail(place.Path, result.Message!), cancellationToken);
         }
@@ -237,9 +240,8 @@ internal sealed class RestoreCommand(
 
         if (restoring.OfflineCount > 0)
         {
-            output.Report.Say(string.Create(
-                CultureInfo.InvariantCulture,
-                $"{place.Path}: For lack of space, {restoring.OfflineCount} files stay offline until they are read."));
+            output.Report.Warn(
+                $"{place.Path}: For lack of space, {restoring.OfflineCount} files stay offline until they are read.");
         }
 
         async Task<bool> ArchiveAsync(ulong ino)
@@ -263,7 +265,7 @@ internal sealed class RestoreCommand(
             if (isInside && isNewestTree)
                 Fail(path, message);
             else
-                output.Report.Say(message);
+                output.Report.Warn(message);
         }
     }
 

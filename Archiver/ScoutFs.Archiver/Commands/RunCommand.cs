@@ -5,8 +5,10 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Hosting;
-using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Service;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -20,7 +22,7 @@ internal static class RunCommand
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var config = ArchiverSession.ConfigOption();
         var once = new Option<bool>("--once")
@@ -43,8 +45,9 @@ internal static class RunCommand
             config, once, dryRun, untilEof,
         };
         command.SetAction((parse, cancellationToken) => parse.GetValue(dryRun)
-            ? DryRun.RunAsync(parse.GetValue(config), cancellationToken)
+            ? DryRun.RunAsync(host, parse.GetValue(config), cancellationToken)
             : RunAsync(
+                host,
                 parse.GetValue(config),
                 parse.GetValue(once),
                 parse.GetValue(untilEof) ? CancelAtEof(cancellationToken) : cancellationToken));
@@ -87,29 +90,30 @@ internal static class RunCommand
         return end.Token;
     }
 
-    private static async Task<int> RunAsync(string? config, bool isOnce, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        ArchiverHost host, string? config, bool isOnce, CancellationToken cancellationToken)
     {
         MoverReport? report = null;
         Mover? mover = null;
         await ProgressLine.RunAsync(() => Describe(report, mover), async write =>
         {
             using var log = new ArchiverLog(write, ArchiverLog.IsCaptured);
-            report = new MoverReport(TimeProvider.System, log.Warn, log.Inform);
+            report = new MoverReport(host.Time, log.Warn, log.Inform);
             await using var service =
-                isOnce ? null : new ArchiverService(config, report, () => mover, TimeProvider.System);
+                isOnce ? null : new ArchiverService(config, report, () => mover, host);
             using var session = service is null
-                ? await ArchiverSession.OpenAsync(config, cancellationToken)
+                ? await ArchiverSession.OpenAsync(host, config, cancellationToken)
                 : await WaitForSessionAsync(service, cancellationToken);
             if (session is null)
                 return;
-            using var own = new Mover(session.Volume, session.Store, session.Settings, report, TimeProvider.System);
+            using var own = new Mover(session.Volume, session.Store, session.Settings, report, host.Time);
             mover = own;
             report.Inform($"Archiving {session.Settings.Volume} to {session.Store.Name} as {session.Settings.Name}.");
             var names = await session.Volume.GetNamesAsync(cancellationToken);
             foreach (string warning in PathWarnings.List(session.Settings, names))
-                report.Say(warning);
+                report.Warn(warning);
             await RunUntilStoppedAsync(
-                isOnce ? own.RunOnceAsync : own.RunAsync, TimeProvider.System, cancellationToken);
+                isOnce ? own.RunOnceAsync : own.RunAsync, host.Time, cancellationToken);
         });
         if (mover is null)
             return ExitCodes.Success;
@@ -139,15 +143,10 @@ internal static class RunCommand
         var (waiting, running) = mover.Recalls;
         string recalls = waiting + running == 0
             ? ""
-            : string.Create(CultureInfo.InvariantCulture, $", {running} recalls running, {waiting} waiting");
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{report.SeenCount} changes seen, {report.CopiedCount} files copied ({ByteText.Of(report.BytesCopied)}), ")
-            + string.Create(
-                CultureInfo.InvariantCulture,
-                $"{report.ReleasedCount} released ({ByteText.Of(report.BytesReleased)}), ")
-            + string.Create(
-                CultureInfo.InvariantCulture,
-                $"{report.RecalledCount} recalled ({ByteText.Of(report.BytesRecalled)}){recalls}");
+            : $", {running} recalls running, {waiting} waiting";
+        return
+            $"{report.SeenCount} changes seen, {report.CopiedCount} files copied ({ByteText.Of(report.BytesCopied)}), "
+            + $"{report.ReleasedCount} released ({ByteText.Of(report.BytesReleased)}), "
+            + $"{report.RecalledCount} recalled ({ByteText.Of(report.BytesRecalled)}){recalls}";
     }
 }

@@ -6,9 +6,10 @@ using System.Linq;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -19,7 +20,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class StatusCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var config = ArchiverSession.ConfigOption();
         var json = new Option<bool>("--json") { Description = "Print one JSON document." };
@@ -31,18 +32,19 @@ internal static class StatusCommand
             config, json,
         };
         command.SetAction((parse, cancellationToken) =>
-            RunAsync(parse.GetValue(config), parse.GetValue(json), cancellationToken));
+            RunAsync(host, parse.GetValue(config), parse.GetValue(json), cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(string? config, bool isJson, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        ArchiverHost host, string? config, bool isJson, CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.WarnOfPathsAsync(cancellationToken);
         var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
         if (epoch.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
-        var status = await new StatusReader(session.Volume, session.Store, TimeProvider.System)
+        var status = await new StatusReader(session.Volume, session.Store, session.Time)
             .ReadAsync(epoch, session.Settings.Release, cancellationToken);
         var problems = status.ListProblems(session.Settings).ToList();
         if (isJson)
@@ -60,14 +62,13 @@ internal static class StatusCommand
 
     private static IEnumerable<string> ListLines(ArchiverSession session, ArchiveStatus status, List<string> problems)
     {
-        var plain = CultureInfo.InvariantCulture;
         string more = status.OpenChanges == ArchiveStatus.MaxCounted ? " or more" : "";
-        yield return string.Create(plain, $"Volume   {session.Settings.Volume}, {status.UsedPercent:0.#} % full");
+        yield return $"Volume   {session.Settings.Volume}, {status.UsedPercent:0.#} % full";
         yield return $"Archive  {session.Store.Name}";
         foreach (var store in status.Stores.Where(_ => status.Stores.Count > 1))
         {
             string state = store.Fault is not null ? "unavailable"
-                : store.PendingParts > 0 ? string.Create(plain, $"{store.PendingParts} catalogue parts behind")
+                : store.PendingParts > 0 ? $"{store.PendingParts} catalogue parts behind"
                 : "up to date";
             yield return $"Store    {store.Name} ({store.Location}): {state}";
         }
@@ -75,27 +76,27 @@ internal static class StatusCommand
         if (status.Scrub is { Started: > 0 } scrub)
         {
             string state = scrub.NextIno > 0
-                ? string.Create(plain, $"at inode {scrub.NextIno}, ")
+                ? $"at inode {scrub.NextIno}, "
                     + SharedPass.TextOf(
                         scrub.Done, scrub.SecondsLeft > 0 ? TimeSpan.FromSeconds(scrub.SecondsLeft) : null)
-                : string.Create(plain, $"finished {DateTimeOffset.FromUnixTimeSeconds(scrub.Finished):u}");
-            yield return string.Create(plain, $"Scrub    {state}: {scrub.Copies} copies ({ByteText.Of(scrub.Bytes)}), ")
-                + string.Create(plain, $"{scrub.Repaired} faults repaired, {scrub.Unrepaired} not; ")
-                + string.Create(plain, $"{scrub.OnlineFiles} online files, {scrub.CorruptFiles} corrupt");
+                : $"finished {DateTimeOffset.FromUnixTimeSeconds(scrub.Finished):u}";
+            yield return $"Scrub    {state}: {scrub.Copies} copies ({ByteText.Of(scrub.Bytes)}), "
+                + $"{scrub.Repaired} faults repaired, {scrub.Unrepaired} not; "
+                + $"{scrub.OnlineFiles} online files, {scrub.CorruptFiles} corrupt";
         }
 
         if (status.Times.Cleaned is { } cleaned)
-            yield return string.Create(plain, $"Cleaned  {cleaned:u}");
+            yield return $"Cleaned  {cleaned:u}";
         yield return $"Movers   {(status.Alive.Count == 0 ? "none" : string.Join(", ", status.Alive))}";
-        yield return string.Create(plain, $"To do    {status.OpenChanges}{more} changed files");
+        yield return $"To do    {status.OpenChanges}{more} changed files";
         if (status.OldestChange is { } age)
-            yield return string.Create(plain, $"Oldest   {(long)age.TotalHours}:{age:mm\\:ss} (h:mm:ss) unarchived");
+            yield return $"Oldest   {(long)age.TotalHours}:{age:mm\\:ss} (h:mm:ss) unarchived";
         if (status.ReleaseRefusal is { } refusal)
             yield return $"Release  {refusal}";
         foreach (var (_, path, cause) in status.Failed)
             yield return $"Failed   {path}: {cause}";
         if (status.FailedCount - status.Failed.Count is > 0 and int others)
-            yield return string.Create(plain, $"Failed   {others} more files, which the log names");
+            yield return $"Failed   {others} more files, which the log names";
         foreach (string problem in problems.DefaultIfEmpty("healthy"))
             yield return $"Health   {problem}";
     }

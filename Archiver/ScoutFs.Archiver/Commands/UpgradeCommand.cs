@@ -2,10 +2,11 @@ using System;
 using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Merging;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
@@ -14,7 +15,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class UpgradeCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var config = ArchiverSession.ConfigOption();
         var command = new Command(
@@ -25,22 +26,21 @@ internal static class UpgradeCommand
         {
             config,
         };
-        command.SetAction((parse, cancellationToken) => RunAsync(parse.GetValue(config), cancellationToken));
+        command.SetAction((parse, cancellationToken) => RunAsync(host, parse.GetValue(config), cancellationToken));
         return command;
     }
 
-    private static async Task<int> RunAsync(string? config, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(ArchiverHost host, string? config, CancellationToken cancellationToken)
     {
-        using var stores = await StoreSet.OpenAsync(
-            ArchiverConfiguration.Read(config).Stores, TimeProvider.System, cancellationToken);
+        using var stores = await host.OpenStoresAsync(host.ReadSettings(config), cancellationToken);
         var store = stores.First;
         await Console.Error.WriteLineAsync("Checking which archivers are running. This can take 40 seconds.");
-        bool isUpgraded = await FormatUpgrade.RunAsync(store, TimeProvider.System, cancellationToken);
+        bool isUpgraded = await FormatUpgrade.RunAsync(store, host.Time, cancellationToken);
         string phase = "Indexing the catalogue";
         await ProgressLine.RunAsync(() => phase, async report =>
         {
             foreach (string notice in await FormatUpgrade.IndexAsync(
-                store, text => phase = text, TimeProvider.System, cancellationToken))
+                store, text => phase = text, host.Time, cancellationToken))
                 report(notice);
         });
         Console.WriteLine(

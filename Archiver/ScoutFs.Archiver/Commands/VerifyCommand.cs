@@ -5,8 +5,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Repairing;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Verifying;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -16,7 +19,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class VerifyCommand
 {
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var config = ArchiverSession.ConfigOption();
         var quick = new Option<bool>("--quick") { Description = "Check only the existence and length of each copy." };
@@ -44,25 +47,30 @@ internal static class VerifyCommand
                 result.AddError("--resume applies only to the whole archive. Give no PATH.");
         });
         command.SetAction((parse, cancellationToken) => RunAsync(
-            parse.GetValue(config), parse.GetValue(paths) ?? [], parse.GetValue(quick), parse.GetValue(resume),
+            host, parse.GetValue(config), parse.GetValue(paths) ?? [], parse.GetValue(quick), parse.GetValue(resume),
             cancellationToken));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        string? config, string[] paths, bool isQuick, bool resumes, CancellationToken cancellationToken)
+        ArchiverHost host,
+        string? config,
+        string[] paths,
+        bool isQuick,
+        bool resumes,
+        CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
         var epoch = await session.BeginEpochAsync(cancellationToken);
-        var (volume, store, number, time) = (session.Volume, session.Store, epoch.Number, TimeProvider.System);
+        var (volume, store, number, time) = (session.Volume, session.Store, epoch.Number, session.Time);
         var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
         var progress = () => "Reading the catalogue";
         var totals = new CheckTotals();
         await ProgressLine.RunAsync(() => progress(), async report =>
         {
-            using var replicator = session.MakeReplicator(number, Say);
-            var check = new ArchiveCheck(volume, store, number, session.Settings.Archive, Say, time)
+            using var replicator = session.MakeReplicator(number, Warn);
+            var check = new ArchiveCheck(volume, store, number, session.Settings.Archive, Warn, time)
             {
                 IsQuick = isQuick,
                 ToleratesCorruption = true,
@@ -76,7 +84,8 @@ internal static class VerifyCommand
                     : "No verification of the last 7 days is unfinished, so a new one begins.");
             }
 
-            var repair = new CatalogueRepair(volume, store, number, replicator, Say, time) { Claim = epoch.ClaimAsync };
+            var repair = new CatalogueRepair(
+                volume, store, number, replicator, Warn, time) { Claim = epoch.ClaimAsync };
             bool isIntact = await repair.RunAsync(
                 readsParts: paths.Length == 0 && shared.Pass is null, cancellationToken);
             progress = () => $"{Describe(check.Totals)}. {shared.Pass?.Describe()}";
@@ -93,7 +102,7 @@ internal static class VerifyCommand
             if (replicator.ObjectCount > 0)
                 report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
 
-            void Say(string message) => report(NameText.Escape(message));
+            void Warn(string message) => report(NameText.Escape(message));
 
             async Task<CheckTotals> WalkAsync()
             {
@@ -106,7 +115,7 @@ internal static class VerifyCommand
                     if (result.Outcome != FileOutcome.Failed)
                         return;
                     failed++;
-                    Say($"{file.Path}: {result.Message}");
+                    Warn($"{file.Path}: {result.Message}");
                 });
                 await walk.RunAsync(paths, cancellationToken);
                 await check.EndAsync(cancellationToken);
@@ -119,8 +128,7 @@ internal static class VerifyCommand
         return totals.Faults == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    private static string Describe(CheckTotals totals) => string.Create(
-            CultureInfo.InvariantCulture,
-            $"{totals.Copies} copies compared ({ByteText.Of(totals.Bytes)}), {totals.Faults} wrong")
-        + (totals.Repaired > 0 ? string.Create(CultureInfo.InvariantCulture, $", {totals.Repaired} repaired") : "");
+    private static string Describe(CheckTotals totals) =>
+        $"{totals.Copies} copies compared ({ByteText.Of(totals.Bytes)}), {totals.Faults} wrong"
+        + (totals.Repaired > 0 ? $", {totals.Repaired} repaired" : "");
 }

@@ -5,8 +5,9 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Processes;
@@ -20,7 +21,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
     private bool _hasHeader;
 
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(ArchiverHost host)
     {
         var paths = new Argument<string[]>("PATH")
         {
@@ -37,7 +38,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
         };
         command.SetAction(async (parse, cancellationToken) =>
         {
-            using var session = await ArchiverSession.OpenAsync(parse.GetValue(config), cancellationToken);
+            using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             await session.CombineStoresAsync(cancellationToken);
             var search = await HistorySearch.OpenAsync(session, parse.GetValue(from), cancellationToken);
             return await new VersionsCommand(session.Volume, search, parse.GetValue(json))

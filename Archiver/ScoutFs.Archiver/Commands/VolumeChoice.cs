@@ -4,9 +4,10 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
@@ -17,7 +18,7 @@ internal static class VolumeChoice
     /// <summary>The number of the given volume, or of the only one besides the new one.</summary>
     /// <exception cref="NodeException">There is no such volume. The message lists the candidates.</exception>
     public static async Task<ulong> ChooseAsync(
-        IObjectStore store, ulong own, string? wanted, CancellationToken cancellationToken)
+        ArchiveView store, ulong own, string? wanted, CancellationToken cancellationToken)
     {
         var others = (await VolumeRecord.ListAsync(store, cancellationToken)).Where(one => one.Number != own).ToList();
         if (wanted is null && others is [var only])
@@ -26,7 +27,7 @@ internal static class VolumeChoice
         // The index may have lost it.
         if (ulong.TryParse(wanted, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong number)
             && number != own && (others.Exists(one => one.Number == number)
-                || await store.ListAsync(ArchiveKeys.OfVolume(number), cancellationToken).AnyAsync(cancellationToken)))
+                || await store.ListAsync(StoreKeys.OfVolume(number), cancellationToken).AnyAsync(cancellationToken)))
             return number;
         throw new NodeException(
             others.Count == 0
@@ -37,7 +38,7 @@ internal static class VolumeChoice
     }
 
     private static async Task<string> DescribeAsync(
-        IObjectStore store, List<VolumeRecord> volumes, CancellationToken cancellationToken)
+        ArchiveView store, List<VolumeRecord> volumes, CancellationToken cancellationToken)
     {
         var origins = new Dictionary<ulong, ulong>();
         var times = new Dictionary<ulong, long>();

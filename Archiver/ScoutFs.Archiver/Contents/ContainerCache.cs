@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Contents;
 
@@ -21,7 +21,7 @@ internal sealed class ContainerCache(ContainerStore containers, ContainerWindows
     private readonly List<Entry> _entries = [];
 
     /// <summary>The verified data of a member.</summary>
-    /// <exception cref="DamagedCopyException">It is not what was copied. The next call reads the store again.
+    /// <exception cref="Stores.DamagedCopyException">It is not what was copied. The next call reads the store again.
     /// </exception>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(CopyRecord copy, CancellationToken cancellationToken)
     {

@@ -3,8 +3,9 @@ using System.IO;
 using System.Runtime.ExceptionServices;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Contents;
 
@@ -28,7 +29,7 @@ internal sealed class ContainerCursor : IAsyncDisposable
     /// <param name="store">The store.</param>
     /// <param name="container">Generation 0.</param>
     /// <param name="onlyKey">The only generation to read; null: the one that readers get.</param>
-    public ContainerCursor(IObjectStore store, string container, string? onlyKey = null)
+    public ContainerCursor(ArchiveView store, string container, string? onlyKey = null)
     {
         (_containers, _container) = (new ContainerStore(store), container);
         _members = new MemberReader(_containers, container, FillAsync) { OnlyKey = onlyKey };

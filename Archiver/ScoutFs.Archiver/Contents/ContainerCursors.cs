@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Contents;
 
@@ -10,10 +11,10 @@ namespace ScoutFs.Archiver.Contents;
 /// <param name="endOffset">See <see cref="ContainerCursor.EndOffset"/>.</param>
 internal sealed class ContainerCursors(string container, long? endOffset = null) : IAsyncDisposable
 {
-    private readonly Dictionary<IObjectStore, ContainerCursor> _cursors = [];
+    private readonly Dictionary<ArchiveView, ContainerCursor> _cursors = [];
 
     /// <summary>The cursor in a store.</summary>
-    public ContainerCursor In(IObjectStore store) => _cursors.TryGetValue(store, out var cursor)
+    public ContainerCursor In(ArchiveView store) => _cursors.TryGetValue(store, out var cursor)
         ? cursor
         : _cursors[store] = new ContainerCursor(store, container) { EndOffset = endOffset };
 

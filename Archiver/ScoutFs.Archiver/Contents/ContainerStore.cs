@@ -7,13 +7,14 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Contents;
 
 /// <summary>Finds and reads the containers of one store. Nothing is cached. Thread-safe.</summary>
-internal sealed class ContainerStore(IObjectStore store)
+internal sealed class ContainerStore(ArchiveView store)
 {
     /// <summary>The name of the store, for messages.</summary>
     public string Name => store.Name;
@@ -95,8 +96,8 @@ internal sealed class ContainerStore(IObjectStore store)
         string key = ContainerKey.ForwardOf(container);
         return !ContainerKey.IsMerged(container)
             && (await GuardAsync(key, () => store.ReadTextAsync(key, cancellationToken)))?.Trim() is { } merged
-            && ArchiveKeys.IsOfContents(merged) && ContainerKey.IsMerged(merged)
-            && ArchiveKeys.FsidOf(merged) == ArchiveKeys.FsidOf(container)
+            && StoreKeys.IsOfContents(merged) && ContainerKey.IsMerged(merged)
+            && StoreKeys.FsidOf(merged) == StoreKeys.FsidOf(container)
                 ? ContainerKey.TryParse(merged)?.First
                 : null;
     }

@@ -9,9 +9,9 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Contents;
 
@@ -19,7 +19,7 @@ namespace ScoutFs.Archiver.Contents;
 /// <param name="store">The store.</param>
 /// <param name="key">The container.</param>
 /// <param name="readsBack">The container is read once and compared.</param>
-internal sealed class ContainerWriter(IObjectStore store, string key, bool readsBack)
+internal sealed class ContainerWriter(ArchiveView store, string key, bool readsBack)
 {
     private const int ChunkBytes = 1 << 20;
 

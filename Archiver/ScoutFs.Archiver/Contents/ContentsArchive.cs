@@ -6,10 +6,9 @@ using System.Linq;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Contents;
@@ -23,7 +22,7 @@ internal sealed class ContentsArchive
     private static readonly TimeSpan RestoreInterval = TimeSpan.FromMinutes(30);
 
     private readonly IArchiveVolume _volume;
-    private readonly IObjectStore _store;
+    private readonly ArchiveView _store;
     private readonly bool _readsBack;
     private readonly ContainerStore _containers;
     private readonly ContainerCache _cache;
@@ -38,7 +37,7 @@ internal sealed class ContentsArchive
     /// <param name="volume">The volume to copy from.</param>
     /// <param name="store">The store to copy to.</param>
     /// <param name="readsBack">Whether each copy is read back and verified before it is returned.</param>
-    public ContentsArchive(IArchiveVolume volume, IObjectStore store, bool readsBack)
+    public ContentsArchive(IArchiveVolume volume, ArchiveView store, bool readsBack)
     {
         (_volume, _store, _readsBack) = (volume, store, readsBack);
         _containers = new ContainerStore(store);
@@ -46,7 +45,7 @@ internal sealed class ContentsArchive
     }
 
     /// <summary>The clock.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get => field ?? _store.Set.Time; init; }
 
     // A check may use a container that this object has read before.
     private bool CachesChecks { get; init; }
@@ -55,10 +54,10 @@ internal sealed class ContentsArchive
     public bool ReadsBack => _readsBack;
 
     /// <summary>The store that it works on.</summary>
-    public IObjectStore Store => _store;
+    public ArchiveView Store => _store;
 
     /// <summary>The same archive in another of its stores.</summary>
-    public ContentsArchive ForStore(IObjectStore store, bool? readsBack = null) =>
+    public ContentsArchive ForStore(ArchiveView store, bool? readsBack = null) =>
         new(_volume, store, readsBack ?? _readsBack) { Time = Time };
 
     /// <summary>The same archive for one round of checks, in which each container is read once. It must not be kept:

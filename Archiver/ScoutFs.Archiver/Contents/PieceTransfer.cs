@@ -5,8 +5,10 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Contents;
@@ -63,7 +65,7 @@ internal static class PieceTransfer
     /// <param name="checksWhole">Also verify the checksum of the object, which rules out parallel ranges.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public static async Task<bool> MatchesAsync(
-        IObjectStore store,
+        ArchiveView store,
         CopyRecord copy,
         IReadOnlyList<ContentsPiece> pieces,
         bool checksWhole,

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Contents;
 

@@ -4,9 +4,8 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
@@ -47,9 +46,7 @@ internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, 
     {
         var history = await PathHistory.FindAsync(catalogue, ino, [], NameRules.Exact, cancellationToken);
         string rows = string.Concat(history.Versions.Where(version => version.Record.Copy is not null).Select(
-            version => string.Create(
-                CultureInfo.InvariantCulture,
-                $"\nVersion {version.Id} of {ClockLog.TextOf(version.Time)}, {version.Record.Size} bytes")));
+            version => $"\nVersion {version.Id} of {ClockLog.TextOf(version.Time)}, {version.Record.Size} bytes"));
         return (rows.Length == 0 ? "\nThe archive has no versions of it." : rows)
             + (catalogue.Damage.Count == 0 ? "" : "\nThe catalogue is damaged, so versions may be missing.");
     }

@@ -2,7 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Explorer;

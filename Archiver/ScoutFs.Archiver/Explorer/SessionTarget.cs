@@ -2,7 +2,9 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Explorer;
@@ -22,10 +24,10 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
     public async Task<IFileOperation> MakeOperationAsync(
         VerbRequest request, MoverReport report, CancellationToken cancellationToken) => request.Verb switch
         {
-            Verb.Recall => FileCommands.MakeRecall(session, report),
-            Verb.Pin => new FilePinning(Volume, FileCommands.MakeRecall(session, report)),
+            Verb.Recall => FileOperations.MakeRecall(session, report),
+            Verb.Pin => new FilePinning(Volume, FileOperations.MakeRecall(session, report)),
             Verb.Release =>
-                new FileFreeing(Volume, await FileCommands.MakeReleasingAsync(session, report, cancellationToken)),
+                new FileFreeing(Volume, await FileOperations.MakeReleasingAsync(session, report, cancellationToken)),
             _ => new FileStatus(
                 Volume,
                 new ExcludedPaths(session.Settings.Archive.Exclude),

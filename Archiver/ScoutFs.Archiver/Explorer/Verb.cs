@@ -1,3 +1,5 @@
+using ScoutFs.Archiver.Volumes;
+
 namespace ScoutFs.Archiver.Explorer;
 
 /// <summary>An entry of Explorer's context menu.</summary>

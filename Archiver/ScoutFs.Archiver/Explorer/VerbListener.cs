@@ -9,8 +9,8 @@ using System.Security.Principal;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.Archiver.Commands;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Sessions;
 
 namespace ScoutFs.Archiver.Explorer;
 
@@ -22,7 +22,8 @@ internal static class VerbListener
     private const int MaxClients = 128;
 
     /// <summary>Listens until stopped. A failure is only logged, because the mover must continue.</summary>
-    public static async Task RunAsync(string? config, string mountPoint, MoverReport report, CancellationToken stop)
+    public static async Task RunAsync(
+        ArchiverHost host, string? config, string mountPoint, MoverReport report, CancellationToken stop)
     {
         if (!ExplorerMenu.IsInstalled)
         {
@@ -31,9 +32,9 @@ internal static class VerbListener
         }
 
         using var service = new VerbService(
-            async token => new SessionTarget(await ArchiverSession.OpenAsync(config, token, mountPoint)),
-            report.Say,
-            TimeProvider.System);
+            async token => new SessionTarget(await ArchiverSession.OpenAsync(host, config, token, mountPoint)),
+            report.Warn,
+            host.Time);
         string path = ExplorerMenu.PipeOf(mountPoint, Environment.IsPrivilegedProcess);
         var answers = new List<Task>();
         NamedPipeServerStream? listening = null;
@@ -60,7 +61,7 @@ internal static class VerbListener
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or SecurityException)
         {
-            report.Say($"The Explorer menu of {mountPoint} is unavailable until the next start: {exception.Message}");
+            report.Warn($"The Explorer menu of {mountPoint} is unavailable until the next start: {exception.Message}");
         }
         finally
         {

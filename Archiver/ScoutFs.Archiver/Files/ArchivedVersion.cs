@@ -1,5 +1,5 @@
 using System.Globalization;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
@@ -20,5 +20,5 @@ internal sealed record ArchivedVersion(InodeRecord Record, long Time)
 
     /// <summary>The ID of a record's version: inode number and data_version, or 0 if it has no copy.</summary>
     public static string IdOf(InodeRecord record) =>
-        string.Create(CultureInfo.InvariantCulture, $"{record.Ino}.{record.Copy?.Version ?? 0}");
+        $"{record.Ino}.{record.Copy?.Version ?? 0}";
 }

@@ -5,14 +5,16 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Files;
 
 /// <summary>Reads a volume's catalogue any number of times, while movers add to it and merge it.</summary>
 /// <param name="store">The archive.</param>
 /// <param name="number">The volume's number in it.</param>
-internal sealed class CatalogueScan(IObjectStore store, ulong number)
+internal sealed class CatalogueScan(ArchiveView store, ulong number)
 {
     private readonly HashSet<string> _damage = new(StringComparer.Ordinal);
     private IReadOnlyList<InodeRecord> _losses = [];
@@ -22,7 +24,7 @@ internal sealed class CatalogueScan(IObjectStore store, ulong number)
     public ulong Number => number;
 
     /// <summary>The clock of this host.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = store.Set.Time;
 
     /// <summary>The clock log, once reading has begun.</summary>
     public ClockLog Clock { get; private set; } = new([]);

@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;

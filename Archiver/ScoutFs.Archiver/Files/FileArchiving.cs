@@ -4,11 +4,15 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Archiving;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
@@ -88,12 +92,8 @@ internal sealed class FileArchiving(
             return results;
         var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
         var repair = new CopyRepair(volume, epoch.Number, contents);
-        var options = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = ParallelCount,
-            CancellationToken = cancellationToken,
-        };
-        await Parallel.ForEachAsync(copied, options, async (file, cancellation) =>
+        await Parallel.ForEachAsync(
+            copied, Concurrency.Of(ParallelCount, cancellationToken), async (file, cancellation) =>
         {
             var copy = InodeRecords.TagOf(file)!.Copy!;
             var found = await check.InspectAsync(check.Stores.First, copy, isQuick: true, cancellation);

@@ -4,8 +4,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Verifying;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 

@@ -3,8 +3,8 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;

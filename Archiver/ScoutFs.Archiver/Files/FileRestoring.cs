@@ -10,7 +10,7 @@ namespace ScoutFs.Archiver.Files;
 
 /// <summary>Completes files that <see cref="TreeRestore"/> made: recalls those that fit on the volume, and archives
 /// all, so that they no longer depend on borrowed copies that <c>clean</c> will delete.</summary>
-/// <remarks>If this is interrupted, a mover does the same: see <see cref="Catalogue.FileTag.IsBorrowed"/>.</remarks>
+/// <remarks>If this is interrupted, a mover does the same: see <see cref="Format.FileTag.IsBorrowed"/>.</remarks>
 /// <param name="volume">The volume.</param>
 /// <param name="recall">Recalls files.</param>
 /// <param name="archiving">Archives them; null: the archive cannot be written now, so that is left to a mover.</param>

@@ -32,5 +32,5 @@ internal sealed record RestoreMarker(ulong Ino, string Request)
     }
 
     /// <summary>Value of the xattr.</summary>
-    public byte[] ToBytes() => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Ino} {Request}"));
+    public byte[] ToBytes() => Encoding.UTF8.GetBytes($"{Ino} {Request}");
 }

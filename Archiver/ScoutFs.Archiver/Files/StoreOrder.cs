@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
-using ScoutFs.Archiver.Scratch;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Files;
 

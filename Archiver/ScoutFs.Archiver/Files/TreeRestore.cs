@@ -4,7 +4,8 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Volumes;
 
@@ -100,12 +101,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         }
 
         var directories = made.ToDictionary(directory => directory.Record.Ino);
-        var options = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = ParallelCount,
-            CancellationToken = cancellationToken,
-        };
-        await Parallel.ForEachAsync(tree.ReadAsync(cancellationToken), options, async (record, _) =>
+        await Parallel.ForEachAsync(
+            tree.ReadAsync(cancellationToken), Concurrency.Of(ParallelCount, cancellationToken), async (record, _) =>
         {
             // An inode that has lost its name to a later one was replaced, as by an editor that saves by renaming.
             var places = record.Links
@@ -140,7 +137,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         if (names.AnyContested)
         {
             await foreach (var record in tree.ReadAsync(cancellationToken))
-                names.Claim(record);
+                names.Register(record);
         }
 
         return (names, directories.ToLookup(directory => directory.Links[0].Directory));

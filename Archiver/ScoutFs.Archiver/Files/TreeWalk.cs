@@ -4,7 +4,6 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 
@@ -84,7 +84,7 @@ internal sealed record ArchiveStatus
     /// <summary>The catalogue parts that a listing shows to be missing or damaged.</summary>
     public IReadOnlyList<CatalogueGap> Gaps { get; init; } = [];
 
-    /// <summary>The <see cref="StandingProblems"/>, by name.</summary>
+    /// <summary>The <see cref="StoreSets.StandingProblems"/>, by name.</summary>
     public IReadOnlyDictionary<string, string> Standing { get; init; } = new Dictionary<string, string>();
 
     /// <summary>What an administrator must attend to; nothing when it is healthy.</summary>
@@ -104,13 +104,13 @@ internal sealed record ArchiveStatus
             yield return Scrub.Problem;
         if (MarkedCount > 0)
         {
-            yield return string.Create(CultureInfo.InvariantCulture, $"{MarkedCount}")
+            yield return $"{MarkedCount}"
                 + (MarkedCount == MaxMarked ? " or more" : "")
                 + " files are marked as damaged. \"scoutfs-archiver compare --marked\" names and checks them.";
         }
 
         if (FailedCount > 0)
-            yield return string.Create(CultureInfo.InvariantCulture, $"{FailedCount} files could not be archived.");
+            yield return $"{FailedCount} files could not be archived.";
         if (OldestChange > settings.OverdueAfter)
             yield return "The oldest unarchived change is overdue (status.overdueSeconds). See the archiver's log.";
         foreach (string name in Dead)

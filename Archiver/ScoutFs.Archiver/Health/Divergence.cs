@@ -3,9 +3,11 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Health;
 
@@ -18,7 +20,7 @@ internal static class Divergence
     /// <summary>A message for each problem. It takes seconds if an archiver of another number has been running just
     /// now: only a new heartbeat tells a clone from this volume before a rollback.</summary>
     public static async Task<IReadOnlyList<string>> ListProblemsAsync(
-        IObjectStore store, ulong fsid, VolumeEpoch epoch, TimeProvider time, CancellationToken cancellationToken)
+        ArchiveView store, ulong fsid, VolumeEpoch epoch, TimeProvider time, CancellationToken cancellationToken)
     {
         var problems = new List<string>();
         if (epoch.Earlier is not null)

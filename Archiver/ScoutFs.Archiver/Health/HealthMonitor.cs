@@ -3,16 +3,17 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Health;
 
 /// <summary>Keeps the verdict of <c>status</c> for the metrics, which must not wait for a store. Thread-safe.</summary>
 internal sealed class HealthMonitor(
-    IArchiveVolume volume, IObjectStore store, ArchiverSettings settings, TimeProvider time)
+    IArchiveVolume volume, ArchiveView store, ArchiverSettings settings, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan UnhealthyInterval = TimeSpan.FromSeconds(5);

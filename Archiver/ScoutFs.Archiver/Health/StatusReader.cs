@@ -4,12 +4,13 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
-using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Health;
@@ -19,7 +20,7 @@ namespace ScoutFs.Archiver.Health;
 /// <param name="volume">The volume.</param>
 /// <param name="store">The archive.</param>
 /// <param name="time">Clock.</param>
-internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, TimeProvider time)
+internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, TimeProvider time)
 {
     /// <summary>Changes are counted up to this number.</summary>
     public int MaxCounted { get; init; } = ArchiveStatus.MaxCounted;
@@ -83,7 +84,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             HasLaterEpoch = life.Number != space.Fsid && life.Earlier is null,
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
             IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken),
-            Stores = await StoreHealth.ReadAsync(StoreSet.Of(store), life.Number, time, cancellationToken),
+            Stores = await StoreHealth.ReadAsync(store.Set, life.Number, time, cancellationToken),
             Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),
             Clones = await Divergence.ListProblemsAsync(store, space.Fsid, life, time, cancellationToken),
             Gaps = await CatalogueProof.FindGapsAsync(store, life.Number, cancellationToken),

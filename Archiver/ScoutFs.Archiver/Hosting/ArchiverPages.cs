@@ -4,16 +4,16 @@ using System.Diagnostics.Metrics;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Hosting;
 
 /// <summary>Answers <c>/healthz</c> and <c>/metrics</c>.</summary>
 /// <remarks>Every local user may be able to connect, so no response has a file name.</remarks>
-/// <param name="readFigures">The current metrics.</param>
+/// <param name="readMetrics">The current metrics.</param>
 /// <param name="findProblem">Why the archiver is unhealthy; null when it is healthy.</param>
-internal sealed class ArchiverPages(Func<IEnumerable<Figure>> readFigures, Func<string?> findProblem) : IMetricsPages
+internal sealed class ArchiverPages(Func<IEnumerable<Metric>> readMetrics, Func<string?> findProblem) : IMetricsPages
 {
     /// <inheritdoc/>
     public Task AnswerHealthAsync(HttpContext context)
@@ -26,7 +26,7 @@ internal sealed class ArchiverPages(Func<IEnumerable<Figure>> readFigures, Func<
 
     /// <inheritdoc/>
     public async Task AnswerMetricsAsync(HttpContext context) =>
-        await WriteAsync(context, await ToTextAsync(readFigures(), context.RequestAborted));
+        await WriteAsync(context, await ToTextAsync(readMetrics(), context.RequestAborted));
 
     private static Task WriteAsync(HttpContext context, string text)
     {
@@ -34,15 +34,15 @@ internal sealed class ArchiverPages(Func<IEnumerable<Figure>> readFigures, Func<
         return context.Response.WriteAsync(text, context.RequestAborted);
     }
 
-    private static async Task<string> ToTextAsync(IEnumerable<Figure> figures, CancellationToken cancellationToken)
+    private static async Task<string> ToTextAsync(IEnumerable<Metric> metrics, CancellationToken cancellationToken)
     {
         using var meter = new Meter("scoutfs_archiver");
-        foreach (var figure in figures)
+        foreach (var metric in metrics)
         {
-            if (figure.IsCounter)
-                _ = meter.CreateObservableCounter(figure.Name, () => figure.Value, description: figure.Description);
+            if (metric.IsCounter)
+                _ = meter.CreateObservableCounter(metric.Name, () => metric.Value, description: metric.Description);
             else
-                _ = meter.CreateObservableGauge(figure.Name, () => figure.Value, description: figure.Description);
+                _ = meter.CreateObservableGauge(metric.Name, () => metric.Value, description: metric.Description);
         }
 
         return await MetricsText.WriteAsync(MetricsText.Read(meter), addOthers: null, cancellationToken);

@@ -3,9 +3,10 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Explorer;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Service;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -19,12 +20,12 @@ namespace ScoutFs.Archiver.Hosting;
 /// <param name="config">The configuration file; null: the default one.</param>
 /// <param name="report">Metrics and log.</param>
 /// <param name="findMover">The mover; null until it exists.</param>
-/// <param name="time">Clock.</param>
-internal sealed class ArchiverService(string? config, MoverReport report, Func<Mover?> findMover, TimeProvider time)
+/// <param name="host">The host.</param>
+internal sealed class ArchiverService(string? config, MoverReport report, Func<Mover?> findMover, ArchiverHost host)
     : IAsyncDisposable
 {
-    private readonly ArchiverSettings _settings = ArchiverConfiguration.Read(config);
-    private readonly DateTimeOffset _started = time.GetUtcNow();
+    private readonly ArchiverSettings _settings = host.ReadSettings(config);
+    private readonly DateTimeOffset _started = host.Time.GetUtcNow();
     private MetricsListener? _metrics;
     private IDisposable? _nameLock;
     private CancellationTokenSource? _stop;
@@ -32,7 +33,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
 
     /// <summary>Waits until the volume and the store are available and no other archiver holds the name.</summary>
     public Task<ArchiverSession> OpenAsync(CancellationToken cancellationToken) =>
-        StartupWait.RetryAsync(() => TryOpenAsync(cancellationToken), report, time, cancellationToken);
+        StartupWait.RetryAsync(() => TryOpenAsync(cancellationToken), report, host.Time, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -41,7 +42,8 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
             await _stop.CancelAsync();
 
         // A request that is blocked in the store must not prevent the exit.
-        await _explorer.WaitAsync(TimeSpan.FromSeconds(1), time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _explorer.WaitAsync(TimeSpan.FromSeconds(1), host.Time).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing);
         _stop?.Dispose();
         if (_metrics is not null)
             await _metrics.DisposeAsync();
@@ -54,16 +56,15 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         ArchiverSession? session = null;
         try
         {
-            session = await ArchiverSession.OpenAsync(config, cancellationToken);
+            session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
             ulong fsid = (await session.Volume.GetSpaceAsync(cancellationToken)).Fsid;
-            _nameLock = NameLock.Take(
-                StateDirectory.Prepare("archivers"), session.Settings.Name, fsid, session.Store.Name);
+            _nameLock = host.TakeNameLock(session.Settings.Name, fsid, session.Store.Name);
             await session.Volume.ExplainWaitingAsync(0, "", cancellationToken);
             if (OperatingSystem.IsWindows())
             {
                 // Linked, so that the menu is removed at once: the node kills an archiver that is slow to stop.
                 _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                _explorer = VerbListener.RunAsync(config, session.Volume.MountPoint, report, _stop.Token);
+                _explorer = VerbListener.RunAsync(host, config, session.Volume.MountPoint, report, _stop.Token);
             }
 
             return session;
@@ -71,7 +72,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         catch (StoreException exception) when (session is null)
         {
             // This fails, and says so, if the volume is missing too.
-            using var volume = await MountedVolume.OpenAsync(_settings.Volume, "", cancellationToken);
+            using var volume = await host.OpenVolumeAsync(_settings.Volume, "", cancellationToken);
             await volume.ExplainWaitingAsync(0, $"The store is unavailable: {exception.Message}", cancellationToken);
             throw;
         }
@@ -89,19 +90,19 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
             return;
         try
         {
-            var pages = new ArchiverPages(ReadFigures, FindProblem);
+            var pages = new ArchiverPages(ReadMetrics, FindProblem);
             _metrics ??= await MetricsListener.StartAsync(
-                address, _settings.Metrics, pages, time, new ReportLogger(report), cancellationToken);
+                address, _settings.Metrics, pages, host.Time, new ReportLogger(report), cancellationToken);
         }
         catch (NodeException exception)
         {
-            report.Say($"{exception.Message} Nothing is served at metricsAddress.");
+            report.Warn($"{exception.Message} Nothing is served at metricsAddress.");
         }
     }
 
-    private TimeSpan Lag => time.GetUtcNow() - (findMover()?.ArchivedUntil ?? _started);
+    private TimeSpan Lag => host.Time.GetUtcNow() - (findMover()?.ArchivedUntil ?? _started);
 
-    private IEnumerable<Figure> ReadFigures()
+    private IEnumerable<Metric> ReadMetrics()
     {
         var mover = findMover();
         var (waiting, running) = mover?.Recalls ?? default;
@@ -122,7 +123,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         report.Gauge("scrub_repaired", "Faults that the scrub has repaired.").Set(scrub.Repaired);
         report.Gauge("scrub_unrepaired", "Faults that the scrub could not repair.").Set(scrub.Unrepaired);
         report.Gauge("scrub_finished_seconds", "When a scrub last finished, since 1970.").Set(scrub.Finished);
-        return report.Figures;
+        return report.Metrics;
     }
 
     private string? FindProblem() =>

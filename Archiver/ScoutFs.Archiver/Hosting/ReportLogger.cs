@@ -1,6 +1,6 @@
 using System;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Hosting;
 
@@ -23,6 +23,6 @@ internal sealed class ReportLogger(MoverReport report) : ILogger
         Func<TState, Exception?, string> formatter)
     {
         if (IsEnabled(logLevel))
-            report.Say(formatter(state, exception));
+            report.Warn(formatter(state, exception));
     }
 }

@@ -2,7 +2,7 @@ using System;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -26,7 +26,7 @@ internal static class StartupWait
             }
             catch (Exception exception) when (exception is StoreException or VolumeCallException or IOException)
             {
-                report.Say($"Waiting to start: {exception.Message}");
+                report.Warn($"Waiting to start: {exception.Message}");
             }
 
             await Task.Delay(interval, time, cancellationToken);

@@ -1,7 +1,7 @@
 using System;
 using System.Globalization;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Comparing;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 
@@ -110,14 +110,11 @@ internal sealed record FilePlan(FileStep Step, string Reason)
         if (inode.OnlineBlocks <= settings.KeptBlocks)
             return inode.OfflineBlocks == 0 ? KeptFirstReason : "It is released already, apart from release.keepFirst.";
         if (inode.Size < settings.MinSize)
-            return string.Create(
-                CultureInfo.InvariantCulture, $"It is smaller than release.minSize, {settings.MinSize} bytes.");
+            return $"It is smaller than release.minSize, {settings.MinSize} bytes.";
 
         // In seconds: users can set times that DateTimeOffset cannot hold.
         return LastUse(inode, tag.Used, now) > (now - settings.MinAge).ToUnixTimeSeconds()
-            ? string.Create(
-                CultureInfo.InvariantCulture,
-                $"It was used less than {settings.MinAge.TotalHours:0} hours ago (release.minAgeHours).")
+            ? $"It was used less than {settings.MinAge.TotalHours:0} hours ago (release.minAgeHours)."
             : null;
     }
 

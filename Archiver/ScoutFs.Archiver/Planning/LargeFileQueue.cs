@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Planning;

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Planning;
 

@@ -11,9 +11,8 @@ namespace ScoutFs.Archiver.Planning;
 /// the fewest running recalls goes next, then the oldest request, so a program that reads every file cannot starve the
 /// others. Deterministic state machine. Not thread-safe.
 /// </remarks>
-internal sealed class RecallQueue
+internal sealed class RecallQueue(RecallSettings settings)
 {
-    private readonly RecallSettings _settings;
     private readonly Dictionary<string, OfProgram> _programs = new(StringComparer.Ordinal);
     private readonly HashSet<(ulong Ino, ulong Piece)> _known = [];
 
@@ -23,9 +22,6 @@ internal sealed class RecallQueue
 
     // Running, but without a slot.
     private readonly HashSet<(ulong Ino, ulong Piece)> _detached = [];
-
-    /// <summary>Creates an empty queue.</summary>
-    public RecallQueue(RecallSettings settings) => _settings = settings;
 
     /// <summary>The number of queued recalls.</summary>
     public int WaitingCount { get; private set; }
@@ -53,10 +49,10 @@ internal sealed class RecallQueue
     /// <returns>Null when there is none, or the limits are reached.</returns>
     public RecallRequest? Take()
     {
-        if (_running.Count - _detached.Count >= _settings.ParallelCount)
+        if (_running.Count - _detached.Count >= settings.ParallelCount)
             return null;
         var next = _programs.Values
-            .Where(program => program.Waiting.Count > 0 && program.RunningCount < _settings.CountPerProgram)
+            .Where(program => program.Waiting.Count > 0 && program.RunningCount < settings.CountPerProgram)
             .MinBy(program => (program.Rank, program.RunningCount, program.Waiting.Peek().SinceMs));
         if (next is null)
             return null;
@@ -91,9 +87,9 @@ internal sealed class RecallQueue
 
     private int RankOf(string program)
     {
-        if (_settings.First.Contains(program, StringComparer.OrdinalIgnoreCase))
+        if (settings.First.Contains(program, StringComparer.OrdinalIgnoreCase))
             return 0;
-        return _settings.Last.Contains(program, StringComparer.OrdinalIgnoreCase) ? 2 : 1;
+        return settings.Last.Contains(program, StringComparer.OrdinalIgnoreCase) ? 2 : 1;
     }
 
     private sealed class OfProgram(int rank)

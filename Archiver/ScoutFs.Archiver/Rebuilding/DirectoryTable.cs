@@ -2,8 +2,8 @@ using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Text.Json;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Scratch;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Rebuilding;
 

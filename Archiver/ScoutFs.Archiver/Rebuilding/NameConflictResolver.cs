@@ -1,12 +1,12 @@
 using System.Collections;
 using System.Collections.Generic;
 using System.Threading;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
-/// <summary>Decides which inode gets a directory entry that several inodes of a catalogue claim.</summary>
+/// <summary>Decides which inode gets a directory entry that several inodes of a catalogue have.</summary>
 /// <remarks>
 /// <para>Applications save a file by renaming a new one over it. Until the next cleaning, the catalogue has both inodes
 /// under one name. The name belongs to the inode that changed last: gaining a name changes an inode, and the inode that
@@ -62,7 +62,7 @@ internal sealed class NameConflictResolver
     }
 
     /// <summary>Second pass: assigns each contested name to the inode that changed last.</summary>
-    public void Claim(InodeRecord record)
+    public void Register(InodeRecord record)
     {
         foreach (var link in record.Links)
         {

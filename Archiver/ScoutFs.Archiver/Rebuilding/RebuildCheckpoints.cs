@@ -43,7 +43,7 @@ internal sealed class RebuildCheckpoints(IArchiveVolume volume, RebuildPlan plan
             return;
         await volume.SyncAsync(cancellationToken);
         await volume.ChangeNotesAsync(
-            string.Create(CultureInfo.InvariantCulture, $"{NameOf(step, slice)}={emptyCount}"), [], cancellationToken);
+            $"{NameOf(step, slice)}={emptyCount}", [], cancellationToken);
     }
 
     /// <summary>Removes the notes of all rebuilds.</summary>
@@ -55,5 +55,5 @@ internal sealed class RebuildCheckpoints(IArchiveVolume volume, RebuildPlan plan
     }
 
     private string NameOf(string step, RebuildSlice slice) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Prefix}{plan.Id}.{step}.{slice.High:x}");
+        $"{Prefix}{plan.Id}.{step}.{slice.High:x}";
 }

@@ -30,7 +30,7 @@ internal sealed class RebuildProgress(TimeProvider time)
     public string Describe()
     {
         if (_work is not var (total, before, since))
-            return FormattableString.Invariant($"reading the catalogue: {ReadCount} inodes");
+            return $"reading the catalogue: {ReadCount} inodes";
         long steps = Volatile.Read(ref _stepCount);
         double done = Math.Min(total, before + steps);
         return SharedPass.TextOf(

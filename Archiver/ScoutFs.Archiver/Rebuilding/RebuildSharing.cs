@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
@@ -15,7 +16,7 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// <param name="time">The clock.</param>
 /// <param name="report">Prints a message.</param>
 internal sealed class RebuildSharing(
-    IObjectStore store, ulong number, RebuildPlan plan, TimeProvider time, Action<string> report)
+    ArchiveView store, ulong number, RebuildPlan plan, TimeProvider time, Action<string> report)
 {
     private const string Kind = "rebuild";
 

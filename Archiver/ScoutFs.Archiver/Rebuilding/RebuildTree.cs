@@ -5,8 +5,8 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Scratch;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Rebuilding;
@@ -69,7 +69,7 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
         if (Names.AnyContested)
         {
             await foreach (var record in states.WithCancellation(cancellationToken))
-                Names.Claim(record);
+                Names.Register(record);
         }
 
         byte[]? lostCase = Directories.Find(RootIno)?.Xattrs?.GetValueOrDefault(VolumeNames.CaseXattr);

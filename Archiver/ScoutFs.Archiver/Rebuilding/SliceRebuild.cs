@@ -4,7 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Rebuilding;
 

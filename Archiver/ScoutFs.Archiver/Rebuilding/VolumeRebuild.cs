@@ -6,9 +6,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Repairing;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Verifying;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Rebuilding;
@@ -17,27 +19,17 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// file data stays offline until it is read.</summary>
 /// <remarks>Inodes are created in catalogue order, and the attributes of directories are set last. The next run resumes
 /// an interrupted one: see <see cref="RebuildCheckpoints"/> and <see cref="InodeRestorer.ResumeAsync"/>.</remarks>
-internal sealed class VolumeRebuild
+/// <param name="volume">The new volume.</param>
+/// <param name="store">The archive.</param>
+/// <param name="report">Prints a message.</param>
+internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Action<string> report)
 {
     private const string Lost = RebuildTree.Lost;
 
-    private readonly IArchiveVolume _volume;
-    private readonly IObjectStore _store;
-    private readonly Action<string> _report;
-
-    /// <summary>Creates a rebuild into the given volume.</summary>
-    /// <param name="volume">The new volume.</param>
-    /// <param name="store">The archive.</param>
-    /// <param name="report">Prints a message.</param>
-    public VolumeRebuild(IArchiveVolume volume, IObjectStore store, Action<string> report)
-    {
-        _volume = volume;
-        _store = store;
-        _report = report;
-    }
+    private readonly IArchiveVolume _volume = volume;
 
     /// <summary>The clock of this host.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public TimeProvider Time { get; init; } = store.Set.Time;
 
     /// <summary>It only creates files for a rebuild that another node runs and finishes.</summary>
     public bool IsJoining { get; init; }
@@ -46,7 +38,7 @@ internal sealed class VolumeRebuild
     public int SliceInodes { get; init; } = 10_000;
 
     /// <summary>How far it is.</summary>
-    public RebuildProgress Progress { get; init; } = new(TimeProvider.System);
+    public RebuildProgress Progress { get; init; } = new(store.Set.Time);
 
     /// <summary>What has been done so far.</summary>
     public RebuildResult Result { get; } = new();
@@ -60,16 +52,16 @@ internal sealed class VolumeRebuild
     public async Task RunAsync(
         ulong fsid, ulong number, long time, int parallelCount, CancellationToken cancellationToken)
     {
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(_store, fsid, cancellationToken);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
         var damage = new HashSet<string>(StringComparer.Ordinal);
-        var clock = await ClockLog.ReadAsync(_store, fsid, cancellationToken);
+        var clock = await ClockLog.ReadAsync(store, fsid, cancellationToken);
         var times = new TimeCorrection(clock, Time.GetUtcNow().ToUnixTimeSeconds());
         await SalvageAsync(fsid, catalogue, Skip, cancellationToken);
         await RequireRecordsAsync();
         if (!IsJoining)
         {
-            await VolumeRecord.AddHeirAsync(_store, fsid, number, cancellationToken);
-            await ForwardRepair.RunAsync(_store, fsid, (message, _) => _report(message), cancellationToken);
+            await VolumeRecord.AddHeirAsync(store, fsid, number, cancellationToken);
+            await ForwardRepair.RunAsync(store, fsid, (message, _) => report(message), cancellationToken);
         }
 
         // A cleaning that began before that may be deleting copies, but only ones that the catalogue no longer names.
@@ -87,19 +79,19 @@ internal sealed class VolumeRebuild
             return;
         await RestoreQuotaAsync(fsid, cancellationToken);
         await (isRepeatable
-            ? RebuildMark.SetIncompleteAsync(_volume, _store, number, cancellationToken)
-            : RebuildMark.SetAsync(_volume, _store, number, cancellationToken));
+            ? RebuildMark.SetIncompleteAsync(_volume, store, number, cancellationToken)
+            : RebuildMark.SetAsync(_volume, store, number, cancellationToken));
         var losses = times.Apply(await catalogue.ListLossesAsync(cancellationToken));
         foreach (string doubt in losses.Where(loss => time < loss.Time).Select(loss => loss.DescribeLoss())
             .Append(times.FindDoubt(time)).OfType<string>())
         {
             Result.Fail();
-            _report(doubt);
+            report(doubt);
         }
 
-        var unarchived = await UnarchivedFiles.ReadAsync(_store, fsid, cancellationToken);
+        var unarchived = await UnarchivedFiles.ReadAsync(store, fsid, cancellationToken);
         foreach (var (message, _) in unarchived.Describe([]))
-            _report(message);
+            report(message);
 
         // The failed changes may be later than a given time.
         if (time == long.MaxValue)
@@ -128,7 +120,7 @@ internal sealed class VolumeRebuild
             if (!damage.Add(found.Message))
                 return;
             Result.Fail();
-            _report(found.Message);
+            report(found.Message);
         }
     }
 
@@ -137,22 +129,22 @@ internal sealed class VolumeRebuild
         ulong fsid, ulong number, IAsyncEnumerable<InodeRecord> states, int parallelCount, CancellationToken end)
     {
         using var plan = new RebuildPlan(fsid, SliceInodes);
-        using var tree = new RebuildTree(_volume, Result, _report);
+        using var tree = new RebuildTree(_volume, Result, report);
         await tree.ReadAsync(states, plan.Add, end);
-        var contents = new ContentsArchive(_volume, _store, readsBack: false);
-        var inodes = new InodeRebuild(_volume, contents, tree, Result, _report);
+        var contents = new ContentsArchive(_volume, store, readsBack: false);
+        var inodes = new InodeRebuild(_volume, contents, tree, Result, report);
         var options = new ParallelOptions { MaxDegreeOfParallelism = parallelCount, CancellationToken = end };
         await using var slices = new SliceRebuild(
             states, plan, new RebuildCheckpoints(_volume, plan), tree, inodes, Result, Progress, options);
         await slices.BeginAsync(end);
-        var sharing = new RebuildSharing(_store, number, plan, Time, _report);
+        var sharing = new RebuildSharing(store, number, plan, Time, report);
         if (IsJoining)
         {
             await sharing.JoinAsync(slice => slices.CreateAsync(slice, end), end);
         }
         else
         {
-            await RebuildMark.ClearAsync(_store, number, end);
+            await RebuildMark.ClearAsync(store, number, end);
             await tree.PlaceTwinsAsync(end);
             await sharing.LeadAsync(slice => slices.CreateAsync(slice, end), end);
             await slices.FinishAsync(end);
@@ -166,13 +158,13 @@ internal sealed class VolumeRebuild
         ulong fsid, CatalogueSnapshot catalogue, Action<CatalogueGap> skip, CancellationToken cancellationToken)
     {
         var gaps = await catalogue.FindGapsAsync(cancellationToken);
-        if (gaps.Count == 0 && catalogue.Parts.Count > 0 && await StoreMark.HasProofAsync(_store, cancellationToken))
+        if (gaps.Count == 0 && catalogue.Parts.Count > 0 && await StoreMark.HasProofAsync(store, cancellationToken))
             return;
-        var salvage = new CopySalvage(_store, fsid, catalogue, _report);
+        var salvage = new CopySalvage(store, fsid, catalogue, report);
         var members = await salvage.FindMembersAsync(gaps, cancellationToken);
         if (gaps.Count == 0 && members.Count == 0 && catalogue.Parts.Count > 0)
         {
-            _report("An archive of format 1 or 2 cannot prove that no catalogue part is missing.");
+            report("An archive of format 1 or 2 cannot prove that no catalogue part is missing.");
             return;
         }
 
@@ -185,16 +177,15 @@ internal sealed class VolumeRebuild
             return;
         foreach (var gap in gaps)
             skip(gap);
-        _report(string.Create(
-            CultureInfo.InvariantCulture,
+        report(
             $"Without those records, files may be missing or outdated. {members.Count + objects.Count} records are "
-            + $"reconstructed from the copies, without xattrs. Files whose names are unknown go to {Lost}."));
+            + $"reconstructed from the copies, without xattrs. Files whose names are unknown go to {Lost}.");
     }
 
     // Last, since a rule could refuse the files.
     private async Task RestoreQuotaAsync(ulong fsid, CancellationToken cancellationToken)
     {
-        string text = await _store.ReadTextAsync(ArchiveKeys.Quota(fsid), cancellationToken) ?? "";
+        string text = await store.ReadTextAsync(ArchiveKeys.Quota(fsid), cancellationToken) ?? "";
         var present = await _volume.ListQuotaRulesAsync(cancellationToken);
         foreach (string rule in text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Except(present))
         {
@@ -205,7 +196,7 @@ internal sealed class VolumeRebuild
             catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
             {
                 Result.Fail();
-                _report($"The quota rule \"{rule}\" cannot be restored: {exception.Message}");
+                report($"The quota rule \"{rule}\" cannot be restored: {exception.Message}");
             }
         }
     }

@@ -4,7 +4,7 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Sharing;
 
-/// <summary>The subject of a pass of <see cref="SharedCopies"/>.</summary>
+/// <summary>The subject of a pass of <see cref="Archiving.SharedCopies"/>.</summary>
 /// <param name="Owner">The mover that waits for it.</param>
 /// <param name="Id">Tells it from the offers that the same mover has abandoned.</param>
 /// <param name="Slices">The changes of each slice.</param>

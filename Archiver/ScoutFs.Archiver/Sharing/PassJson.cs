@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ScoutFs.Archiver.Archiving;
 
 namespace ScoutFs.Archiver.Sharing;
 
@@ -6,4 +7,5 @@ namespace ScoutFs.Archiver.Sharing;
 [JsonSerializable(typeof(CopyOffer))]
 [JsonSerializable(typeof(PassPlan))]
 [JsonSerializable(typeof(SliceRecord))]
+[JsonSerializable(typeof(UnarchivedFiles))]
 internal sealed partial class PassJson : JsonSerializerContext;

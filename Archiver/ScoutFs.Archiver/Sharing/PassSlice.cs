@@ -6,7 +6,7 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Sharing;
 
-/// <summary>A slice of a <see cref="SharedPass"/> that this process works on. Its claim is renewed until it is
+/// <summary>A slice of a <see cref="SharedPass"/> that this process works on. Its assignment is renewed until it is
 /// disposed.</summary>
 internal sealed class PassSlice : IAsyncDisposable
 {
@@ -74,7 +74,7 @@ internal sealed class PassSlice : IAsyncDisposable
         }
         catch (Exception exception) when (exception is StoreException or IOException or OperationCanceledException)
         {
-            // The claim expires, and another worker repeats the work since the last checkpoint.
+            // The assignment expires, and another worker repeats the work since the last checkpoint.
         }
     }
 }

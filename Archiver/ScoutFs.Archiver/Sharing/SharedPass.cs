@@ -6,26 +6,29 @@ using System.Linq;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Sharing;
 
 /// <summary>Long work on a range of keys, in slices that any number of processes take through the store. Not
 /// thread-safe, except for <see cref="Describe"/> and the calls of its slices.</summary>
-/// <remarks>A claim only avoids duplicate work. Two workers may do the same slice, so that must be harmless. A record
+/// <remarks>An assignment only avoids duplicate work. Two workers may do the same slice, so that must be harmless. A
+/// record
 /// that is lost or damaged counts as work that was not done.</remarks>
 internal sealed class SharedPass
 {
     private const string PlanEnding = ".plan";
     private const int IdDigits = 32;
     private const int ParallelRequests = 16;
-    private const long ClaimSeconds = 40;
+    private const long AssignmentSeconds = 40;
 
-    private readonly IObjectStore _store;
+    private readonly ArchiveView _store;
     private readonly string _folder;
     private readonly TimeProvider _time;
-    private readonly string _owner = Guid.NewGuid().ToString("n");
+    private readonly string _owner = UniqueIds.New().ToString("n");
     private readonly SliceRecord?[] _slices;
 
     // The slices that this object has handed out, and that were not abandoned.
@@ -34,7 +37,7 @@ internal sealed class SharedPass
     // When this process first read the slices, and how many were finished then.
     private (long Time, int DoneCount)? _joined;
 
-    private SharedPass(IObjectStore store, string folder, string id, PassPlan plan, TimeProvider time)
+    private SharedPass(ArchiveView store, string folder, string id, PassPlan plan, TimeProvider time)
     {
         (_store, _folder, Id, Plan, _time) = (store, folder, id, plan, time);
         _slices = new SliceRecord?[plan.Ends.Count];
@@ -69,7 +72,7 @@ internal sealed class SharedPass
     /// <summary>Begins a pass of some kind, such as "verify". The other arguments are those of
     /// <see cref="PassPlan"/>.</summary>
     public static async Task<SharedPass> BeginAsync(
-        IObjectStore store,
+        ArchiveView store,
         ulong fsid,
         string kind,
         (string Subject, ulong First, IReadOnlyList<ulong> Ends) work,
@@ -77,7 +80,7 @@ internal sealed class SharedPass
         CancellationToken cancellationToken)
     {
         var plan = new PassPlan(time.GetUtcNow().ToUnixTimeMilliseconds(), work.Subject, work.First, work.Ends);
-        var pass = new SharedPass(store, FolderOf(fsid, kind), Guid.NewGuid().ToString("n"), plan, time);
+        var pass = new SharedPass(store, FolderOf(fsid, kind), UniqueIds.New().ToString("n"), plan, time);
         string text = JsonSerializer.Serialize(plan, PassJson.Default.PassPlan);
         await store.WriteTextAsync(pass._folder + pass.Id + PlanEnding, text, cancellationToken);
         return pass;
@@ -85,7 +88,7 @@ internal sealed class SharedPass
 
     /// <summary>The passes of a kind, the newest first. Their slices have not been read.</summary>
     public static async Task<IReadOnlyList<SharedPass>> ListAsync(
-        IObjectStore store, ulong fsid, string kind, TimeProvider time, CancellationToken cancellationToken)
+        ArchiveView store, ulong fsid, string kind, TimeProvider time, CancellationToken cancellationToken)
     {
         string folder = FolderOf(fsid, kind);
         var passes = new List<SharedPass>();
@@ -100,15 +103,14 @@ internal sealed class SharedPass
     }
 
     /// <summary>A share from 0 to 1 and the time left, for a progress line.</summary>
-    public static string TextOf(double share, TimeSpan? left) => string.Create(
-        CultureInfo.InvariantCulture,
+    public static string TextOf(double share, TimeSpan? left) =>
         $"{Math.Floor(100 * share)} % done{left switch
         {
             null => "",
-            { TotalHours: >= 48 } => FormattableString.Invariant($", about {left.Value.TotalDays:0} days left"),
-            { TotalHours: >= 2 } => FormattableString.Invariant($", about {left.Value.TotalHours:0} h left"),
-            _ => FormattableString.Invariant($", about {Math.Ceiling(left.Value.TotalMinutes)} min left"),
-        }}");
+            { TotalHours: >= 48 } => $", about {left.Value.TotalDays:0} days left",
+            { TotalHours: >= 2 } => $", about {left.Value.TotalHours:0} h left",
+            _ => $", about {Math.Ceiling(left.Value.TotalMinutes)} min left",
+        }}";
 
     /// <summary>The progress of all workers.</summary>
     public string Describe() => TextOf((double)DoneCount / _slices.Length, TimeLeft);
@@ -148,12 +150,12 @@ internal sealed class SharedPass
         var open = _slices.Index().Where(slice => slice.Item is not { IsDone: true });
         foreach (var (i, slice) in open.OrderBy(slice => IsOfOther(slice.Item)).ToList())
         {
-            if (_taken.ContainsKey(i) || (IsOfOther(slice) && Math.Abs(Now - slice!.Time) < ClaimSeconds))
+            if (_taken.ContainsKey(i) || (IsOfOther(slice) && Math.Abs(Now - slice!.Time) < AssignmentSeconds))
                 continue;
-            string claim = TextOf(new SliceRecord(_owner, Now, slice?.State ?? ""));
+            string assignment = TextOf(new SliceRecord(_owner, Now, slice?.State ?? ""));
             if (slice is not null)
-                await _store.WriteTextAsync(KeyOf(i, isDone: false), claim, cancellationToken);
-            else if (!await _store.TryWriteNewTextAsync(KeyOf(i, isDone: false), claim, cancellationToken))
+                await _store.WriteTextAsync(KeyOf(i, isDone: false), assignment, cancellationToken);
+            else if (!await _store.TryWriteNewTextAsync(KeyOf(i, isDone: false), assignment, cancellationToken))
                 continue;
             _taken[i] = true;
             return new PassSlice(this, i, slice?.State ?? "", _time);
@@ -184,12 +186,12 @@ internal sealed class SharedPass
             await Task.WhenAll(keys.Select(key => _store.DiscardAsync(key, cancellationToken)));
     }
 
-    private static string FolderOf(ulong fsid, string kind) => $"{ArchiveKeys.OfVolume(fsid)}passes/{kind}/";
+    private static string FolderOf(ulong fsid, string kind) => $"{StoreKeys.OfVolume(fsid)}passes/{kind}/";
 
     private static string TextOf(SliceRecord record) => JsonSerializer.Serialize(record, PassJson.Default.SliceRecord);
 
     private string KeyOf(int slice, bool isDone) =>
-        string.Create(CultureInfo.InvariantCulture, $"{_folder}{Id}.{slice}.{(isDone ? "done" : "claim")}");
+        $"{_folder}{Id}.{slice}.{(isDone ? "done" : "claim")}";
 
     private async Task<HashSet<string>> ListKeysAsync(CancellationToken cancellationToken) =>
         await _store.ListAsync(_folder, cancellationToken)

@@ -7,7 +7,8 @@ using System.Runtime.CompilerServices;
 using System.Security.AccessControl;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Permissions;
 
@@ -191,7 +192,7 @@ internal sealed class DirectoryStore : IObjectStore
     /// <summary>On Windows, gives the copies that exist already the ACL that new ones get.</summary>
     public void Protect()
     {
-        var copies = new DirectoryInfo(PathOf(ArchiveKeys.Volumes.TrimEnd('/')));
+        var copies = new DirectoryInfo(PathOf(StoreKeys.Volumes.TrimEnd('/')));
         if (OperatingSystem.IsWindows() && copies.Exists && IsOnLocalDrive())
             copies.SetAccessControl(PrivateAcl.Create<DirectorySecurity>());
     }
@@ -342,7 +343,7 @@ internal sealed class DirectoryStore : IObjectStore
         {
             _store = store;
             _path = path;
-            _unfinished = $"{path}.{Guid.NewGuid():n}{Unfinished}";
+            _unfinished = $"{path}.{UniqueIds.New():n}{Unfinished}";
         }
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)

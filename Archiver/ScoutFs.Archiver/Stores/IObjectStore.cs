@@ -14,6 +14,15 @@ internal interface IObjectStore : IDisposable
     /// <summary>A human-readable name of the store.</summary>
     string Name { get; }
 
+    /// <summary>A lasting property of the store that the administrator should know of; null: none.</summary>
+    string? Notice => null;
+
+    /// <summary>Gives the objects that exist already the permissions that new ones get.</summary>
+    void Protect()
+    {
+        // Most stores have no permissions for single objects.
+    }
+
     /// <summary>Starts writing an object.</summary>
     /// <param name="key">Its name.</param>
     /// <param name="expectedBytes">The approximate length, which determines the part size of the upload.</param>
@@ -35,23 +44,6 @@ internal interface IObjectStore : IDisposable
 
     /// <summary>Deletes an object, if there is one.</summary>
     Task DeleteAsync(string key, CancellationToken cancellationToken);
-
-    /// <summary>Deletes an object that does no harm if the credentials may not delete it.</summary>
-    Task DiscardAsync(string key, CancellationToken cancellationToken) => TryDeleteAsync(key, cancellationToken);
-
-    /// <summary>The same, and returns whether they may.</summary>
-    async Task<bool> TryDeleteAsync(string key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await DeleteAsync(key, cancellationToken);
-            return true;
-        }
-        catch (StoreException exception) when (exception.IsDenied)
-        {
-            return false;
-        }
-    }
 
     /// <summary>Throws unless the response comes from the archive, not from a gateway or an empty mount
     /// point.</summary>

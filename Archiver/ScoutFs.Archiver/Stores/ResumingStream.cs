@@ -4,6 +4,7 @@ using System.Net.Http;
 using System.Threading;
 using System.Threading.Tasks;
 using Amazon.Runtime;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 

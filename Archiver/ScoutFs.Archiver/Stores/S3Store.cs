@@ -10,7 +10,8 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -83,7 +84,7 @@ internal sealed class S3Store : IObjectStore
     public string Name => $"s3://{_place.Bucket}/{_place.Prefix}";
 
     /// <inheritdoc cref="S3Versions.Notice"/>
-    public string? VersionNotice => _versions.Notice;
+    public string? Notice => _versions.Notice;
 
     /// <summary>How long a download may be silent before the rest is requested again.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(20);
@@ -160,10 +161,9 @@ internal sealed class S3Store : IObjectStore
         var request = new DeleteObjectRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
         var done = await CallAsync("delete", key, end => _client.DeleteObjectAsync(request, end), cancellationToken);
 
-        // An earlier version of a damaged catalogue part may be intact.
+        // An earlier version of a damaged object may be intact.
         if (string.Equals(done.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase)
-            && (ArchiveKeys.DamagedOf(key) == key
-                || await FindLengthAsync(ArchiveKeys.DamagedOf(key), cancellationToken) is null))
+            && (StoreKeys.DamagedOf(key) is not { } aside || await FindLengthAsync(aside, cancellationToken) is null))
             await _versions.PurgeAsync(key, cancellationToken);
     }
 
@@ -234,7 +234,7 @@ internal sealed class S3Store : IObjectStore
 
         // Other programs may share the bucket. Only contents and the catalogue are large enough for parts.
         bool IsOwn(MultipartUpload upload) => upload.Key.StartsWith(_place.Prefix, StringComparison.Ordinal)
-            && ArchiveKeys.FsidOf(upload.Key[_place.Prefix.Length..]) is not null;
+            && StoreKeys.FsidOf(upload.Key[_place.Prefix.Length..]) is not null;
     }
 
     /// <inheritdoc/>
@@ -300,7 +300,7 @@ internal sealed class S3Store : IObjectStore
         };
         try
         {
-            var timeout = _isSlow && ArchiveKeys.IsOfContents(key) ? UploadTimeout : RequestTimeout;
+            var timeout = _isSlow && StoreKeys.IsOfContents(key) ? UploadTimeout : RequestTimeout;
             var response = await CallAsync(
                 "read", key, end => _client.GetObjectAsync(request, end), timeout, cancellationToken);
             if (range is not { Start: > 0 } || response.HttpStatusCode == HttpStatusCode.PartialContent)
@@ -382,6 +382,8 @@ internal sealed class S3Store : IObjectStore
             {
                 IsCold = code == "InvalidObjectState",
                 IsDenied = code == "AccessDenied",
+                IsFull = exception.StatusCode == HttpStatusCode.InsufficientStorage
+                    || code.Contains("Quota", StringComparison.Ordinal),
                 IsTooLarge = code == "EntityTooLarge" || exception.StatusCode == HttpStatusCode.RequestEntityTooLarge,
             };
         }
@@ -469,7 +471,7 @@ internal sealed class S3Store : IObjectStore
             }
         }
 
-        private async Task<BufferPool.Lease> RentAsync(CancellationToken cancellationToken)
+        private async Task<BufferPool.Rental> RentAsync(CancellationToken cancellationToken)
         {
             while (_sending.Count > 0)
             {

@@ -7,7 +7,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using Amazon.S3;
 using Amazon.S3.Model;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -60,15 +61,10 @@ internal sealed class S3Versions(S3Store store, IAmazonS3 client, S3Location pla
     {
         if (!_isVersioned)
             return;
-        var options = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = ParallelCount,
-            CancellationToken = cancellationToken,
-        };
-        var old = ListAsync(place.Prefix + ArchiveKeys.Volumes, cancellationToken)
+        var old = ListAsync(place.Prefix + StoreKeys.Volumes, cancellationToken)
             .SelectMany(page => page.CommonPrefixes ?? [])
-            .Select(folder => ArchiveKeys.FsidOf(folder[place.Prefix.Length..]))
-            .SelectMany(fsid => fsid is { } one ? [ArchiveKeys.OfVolume(one), ArchiveKeys.Movers(one)] : NoFolders())
+            .Select(folder => StoreKeys.FsidOf(folder[place.Prefix.Length..]))
+            .SelectMany(fsid => fsid is { } one ? [StoreKeys.OfVolume(one), StoreKeys.Movers(one)] : NoFolders())
             .SelectMany(folder => ListAsync(place.Prefix + folder, cancellationToken))
             .SelectMany(page => page.Versions ?? [])
             .Where(version => version.IsLatest == false && version.LastModified?.ToUniversalTime() < before);
@@ -76,7 +72,7 @@ internal sealed class S3Versions(S3Store store, IAmazonS3 client, S3Location pla
         // Some services cannot continue a listing after a version that was deleted.
         await Parallel.ForEachAsync(
             await old.Take(MaxDropped).ToListAsync(cancellationToken),
-            options,
+            Concurrency.Of(ParallelCount, cancellationToken),
             async (version, end) => await DeleteAsync(version, end));
 
         static string[] NoFolders() => [];

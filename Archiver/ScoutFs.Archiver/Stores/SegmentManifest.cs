@@ -1,7 +1,7 @@
 using System;
 using System.Globalization;
 using System.Linq;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -16,7 +16,7 @@ internal sealed record SegmentManifest(Guid Id, long SegmentBytes, long Bytes)
 
     /// <summary>The folder of the segments that one write of an object has made.</summary>
     public static string FolderOf(string key, Guid id) =>
-        $"{ArchiveKeys.OfVolume(ArchiveKeys.FsidOf(key)!.Value)}contents/segments/{id:n}/";
+        $"{StoreKeys.OfVolume(StoreKeys.FsidOf(key)!.Value)}contents/segments/{id:n}/";
 
     /// <summary>Whether an object in such a folder is a segment, and not a stray file.</summary>
     public static bool IsSegment(string key) =>
@@ -34,8 +34,8 @@ internal sealed record SegmentManifest(Guid Id, long SegmentBytes, long Bytes)
 
     /// <summary>The key of a segment of an object. The keys sort in the order of the data.</summary>
     public string SegmentOf(string key, long number) =>
-        string.Create(CultureInfo.InvariantCulture, $"{FolderOf(key, Id)}{number:d8}");
+        $"{FolderOf(key, Id)}{number:d8}";
 
     /// <summary>The stored form.</summary>
-    public string ToText() => string.Create(CultureInfo.InvariantCulture, $"{Id:n} {SegmentBytes} {Bytes}\n");
+    public string ToText() => $"{Id:n} {SegmentBytes} {Bytes}\n";
 }

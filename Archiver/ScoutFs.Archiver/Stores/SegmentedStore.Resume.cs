@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -31,8 +31,8 @@ internal sealed partial class SegmentedStore
             return published;
         long segmentBytes = await ChooseSegmentBytesAsync(bytes, cancellationToken) ?? Resumable.SegmentBytes;
         string hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
-            string.Create(CultureInfo.InvariantCulture, $"{key} {segmentBytes} {bytes}"))))[..HashDigits];
-        var best = new SegmentManifest(Guid.Parse(hash + Guid.NewGuid().ToString("n")[HashDigits..]), segmentBytes, 0);
+            $"{key} {segmentBytes} {bytes}")))[..HashDigits];
+        var best = new SegmentManifest(Guid.Parse(hash + UniqueIds.New().ToString("n")[HashDigits..]), segmentBytes, 0);
         foreach (var note in await inner.ListAsync(Notes, cancellationToken).ToListAsync(cancellationToken))
         {
             if (!note.Key.StartsWith(Notes + hash, StringComparison.Ordinal)

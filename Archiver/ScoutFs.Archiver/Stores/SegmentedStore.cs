@@ -5,7 +5,8 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -150,7 +151,7 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
 
-    private static bool IsFileData(string key) => ArchiveKeys.IsOfContents(key)
+    private static bool IsFileData(string key) => StoreKeys.IsOfContents(key)
         && !key.EndsWith(".map", StringComparison.Ordinal) && !key.EndsWith(".tar", StringComparison.Ordinal);
 
     private async Task<Stream?> TryOpenCachedAsync(
@@ -217,7 +218,7 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
     private Task WriteNoteAsync(string key, Guid id, DateTimeOffset at, CancellationToken cancellationToken) =>
         inner.WriteTextAsync(
             $"{Notes}{id:n}",
-            string.Create(CultureInfo.InvariantCulture, $"{key} {at.ToUnixTimeSeconds()}\n"),
+            $"{key} {at.ToUnixTimeSeconds()}\n",
             cancellationToken);
 
     private async Task DropSegmentsAsync(string key, Guid id, CancellationToken cancellationToken)
@@ -341,7 +342,7 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
                 if (_object is null && _manifest is null)
                 {
                     if (await store.ChooseSegmentBytesAsync(expectedBytes, cancellationToken) is { } segmentBytes)
-                        _manifest = new SegmentManifest(Guid.NewGuid(), segmentBytes, 0);
+                        _manifest = new SegmentManifest(UniqueIds.New(), segmentBytes, 0);
                     else
                         _object = inner.Create(key, expectedBytes);
                 }

@@ -24,6 +24,12 @@ internal sealed class StoreException : Exception
     /// <summary>The key is taken by an object with other bytes.</summary>
     public bool IsConflict { get; init; }
 
+    /// <summary>The store has no space left, or its quota is used up.</summary>
+    public bool IsFull { get; init; }
+
+    /// <summary>The store works, but cannot read this object, as with a bad sector.</summary>
+    public bool IsUnreadable { get; init; }
+
     /// <summary>The credentials lack the permission.</summary>
     public bool IsDenied { get; init; }
 }

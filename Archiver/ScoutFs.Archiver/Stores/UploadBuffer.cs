@@ -3,13 +3,14 @@ using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Security.Cryptography;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
 /// <summary>The body of one S3 request, in a pooled buffer that grows as needed. Not thread-safe.</summary>
-internal sealed class UploadBuffer(BufferPool.Lease lease) : IDisposable
+internal sealed class UploadBuffer(BufferPool.Rental rental) : IDisposable
 {
-    private BufferPool.Lease _lease = lease;
+    private BufferPool.Rental _rental = rental;
 
     /// <summary>The bytes so far.</summary>
     public int Length { get; private set; }
@@ -18,14 +19,14 @@ internal sealed class UploadBuffer(BufferPool.Lease lease) : IDisposable
     public int Append(ReadOnlySpan<byte> bytes, int maxBytes)
     {
         int count = Math.Min(bytes.Length, maxBytes - Length);
-        if (Length + count > _lease.Array.Length)
+        if (Length + count > _rental.Array.Length)
         {
-            using var old = _lease;
-            _lease = BufferPool.Shared.Rent((int)Math.Clamp(2L * Length, Length + count, maxBytes));
-            old.Array.AsSpan(0, Length).CopyTo(_lease.Array);
+            using var old = _rental;
+            _rental = BufferPool.Shared.Rent((int)Math.Clamp(2L * Length, Length + count, maxBytes));
+            old.Array.AsSpan(0, Length).CopyTo(_rental.Array);
         }
 
-        bytes[..count].CopyTo(_lease.Array.AsSpan(Length));
+        bytes[..count].CopyTo(_rental.Array.AsSpan(Length));
         Length += count;
         return count;
     }
@@ -34,19 +35,19 @@ internal sealed class UploadBuffer(BufferPool.Lease lease) : IDisposable
     [SuppressMessage("Security", "CA5351", Justification = "Buckets with Object Lock require Content-MD5.")]
     public async Task<T> SendAsync<T>(Func<Stream, string, Task<T>> send)
     {
-        using var body = new MemoryStream(_lease.Array, 0, Length, writable: false, publiclyVisible: true);
+        using var body = new MemoryStream(_rental.Array, 0, Length, writable: false, publiclyVisible: true);
         try
         {
-            return await send(body, Convert.ToBase64String(MD5.HashData(_lease.Array.AsSpan(0, Length))));
+            return await send(body, Convert.ToBase64String(MD5.HashData(_rental.Array.AsSpan(0, Length))));
         }
         catch
         {
             // A request that has timed out may still be sending.
-            _lease.IsReusable = false;
+            _rental.IsReusable = false;
             throw;
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _lease.Dispose();
+    public void Dispose() => _rental.Dispose();
 }

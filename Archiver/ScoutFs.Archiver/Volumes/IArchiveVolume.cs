@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -13,6 +13,12 @@ internal interface IArchiveVolume : IDisposable
 {
     /// <summary>The rid of the mount.</summary>
     ulong MountId { get; }
+
+    /// <summary>Where it is mounted.</summary>
+    string MountPoint { get; }
+
+    /// <summary>Asks the daemon for its disks and its health.</summary>
+    Task<NodeState> GetNodeAsync(CancellationToken cancellationToken);
 
     /// <summary>Binds to the current mount. No other call may be in progress.</summary>
     Task ReopenAsync(CancellationToken cancellationToken);
@@ -92,7 +98,7 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Lists the files of one size class in the release index, least recently used first.</summary>
     IAsyncEnumerable<IndexedFile> ListIndexAsync(int sizeClass, ulong lastUsed, CancellationToken cancellationToken);
 
-    /// <summary>Files that have <see cref="Planning.ReleaseIndex.Excluded"/>.</summary>
+    /// <summary>Files that have <see cref="ReleaseIndex.Excluded"/>.</summary>
     IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken);
 
     /// <summary>Reads all extended attributes except the archiver's own.</summary>

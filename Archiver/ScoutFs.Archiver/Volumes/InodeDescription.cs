@@ -1,5 +1,5 @@
 using System.Collections.Generic;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;

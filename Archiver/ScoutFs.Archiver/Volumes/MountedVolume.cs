@@ -10,8 +10,7 @@ using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Client;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -61,7 +60,7 @@ internal sealed class MountedVolume : IArchiveVolume
 
     /// <summary>Finds the volume of a mount point.</summary>
     /// <param name="mountPoint">The mount point.</param>
-    /// <param name="archive">The archive's <see cref="StoreMark.Id"/>.</param>
+    /// <param name="archive">The archive's <see cref="Stores.StoreMark.Id"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NodeException">It is a metadump, whose xattrs may name the archive of the original.</exception>
     public static async Task<MountedVolume> OpenAsync(
@@ -128,6 +127,10 @@ internal sealed class MountedVolume : IArchiveVolume
     public Task SyncAsync(CancellationToken cancellationToken) => RunAsync(_volume.SyncAsync(cancellationToken));
 
     /// <inheritdoc/>
+    public Task<NodeState> GetNodeAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new NodeState(new DiskIdentity("", ""), []));
+
+    /// <inheritdoc/>
     public async Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)
     {
         var state = await RunAsync(_volume.GetStateAsync(cancellationToken));
@@ -159,8 +162,7 @@ internal sealed class MountedVolume : IArchiveVolume
     public async IAsyncEnumerable<ChangedInode> ListChangesAsync(
         ulong firstSeq, ulong lastSeq, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var after = ChangeCursor.Parse(string.Create(
-            CultureInfo.InvariantCulture, $"{_volume.Fsid:x16}-{ChangeKind.Anything}-{firstSeq}-0"));
+        var after = ChangeCursor.Parse($"{_volume.Fsid:x16}-{ChangeKind.Anything}-{firstSeq}-0");
         var batches = _volume.ReadChangesAsync(ChangeKind.Anything, after, follows: false, cancellationToken);
         await foreach (var batch in ListAsync(batches, cancellationToken))
         {

@@ -10,6 +10,9 @@ namespace ScoutFs.Archiver.Volumes;
 /// <summary>Queries of a volume that one unreadable inode does not fail.</summary>
 internal static class VolumeQueries
 {
+    /// <summary>How many inodes are described with one call.</summary>
+    public const int BatchInodes = 200;
+
     /// <summary>Describes inodes. Those that the volume refuses to describe go to <paramref name="fail"/>.</summary>
     public static Task<IReadOnlyList<InodeDescription>> DescribeEachAsync(
         this IArchiveVolume volume,
@@ -57,7 +60,6 @@ internal static class VolumeQueries
         bool toleratesCorruption,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        const int BatchInodes = 200;
         var inRange = groups.GetViewBetween(low / InodeCensus.InodesOfGroup, high / InodeCensus.InodesOfGroup);
         foreach (ulong group in inRange)
         {

@@ -3,7 +3,10 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using NUnit.Framework;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Testing.Pages;
 using static ScoutFs.Testing.Pages.ReferencePage;
 
@@ -89,7 +92,7 @@ internal sealed partial class ReferencePageTests
     public void Reference_Page_Commands()
     {
         const string Name = "scoutfs-archiver";
-        var commands = Program.CreateRoot().Subcommands.Where(command => !command.Hidden).ToList();
+        var commands = Program.CreateRoot(new ArchiverHost()).Subcommands.Where(command => !command.Hidden).ToList();
         Check("archiver-commands.md", "commands", [
             CommandReference.Index(Name, commands),
             .. commands.SelectMany(command => CommandReference.Sections(Name, command, _ => [])).Select(
@@ -140,7 +143,7 @@ internal sealed partial class ReferencePageTests
     ];
 
     [GeneratedRegex("""
-        (?<!Figure\ )\b(?<type>Counter|Gauge)\(\s*("(?<name>\w+)",(\s*\+?\s*"(?<text>(\\.|[^"\\])*)")*)?
+        (?<!Metric\ )\b(?<type>Counter|Gauge)\(\s*("(?<name>\w+)",(\s*\+?\s*"(?<text>(\\.|[^"\\])*)")*)?
         """)]
     private static partial Regex Metric();
 }

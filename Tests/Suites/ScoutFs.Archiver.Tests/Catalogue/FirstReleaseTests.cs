@@ -9,10 +9,13 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Verifying;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Catalogue;

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
@@ -113,7 +114,7 @@ internal sealed class IndexedPartTests
         Assert.That(IndexEntries.KeyOfObject("a"), Is.EqualTo(0xfffa6abaa8a8b541UL));
     }
 
-    private static async Task<string> FillAsync(IObjectStore store)
+    private static async Task<string> FillAsync(ArchiveView store)
     {
         _ = await StoreMark.MakeAsync(store, default);
         await CatalogueWriter.AppendAsync(store, Fsid, Records.Value, default, default);

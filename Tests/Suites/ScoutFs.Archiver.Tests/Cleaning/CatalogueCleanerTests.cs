@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Tests.Simulated;
 

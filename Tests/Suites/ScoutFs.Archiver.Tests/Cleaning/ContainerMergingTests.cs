@@ -5,12 +5,15 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Rebuilding;
-using ScoutFs.Archiver.Repairing;
+using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Verifying;
 using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Archiver.Tests.Cleaning;
@@ -195,8 +198,8 @@ internal sealed class ContainerMergingTests
         Delete(Kept[keptCount..]);
         await _site.CleanAsync();
         var deleted = await Tombstones.ListAsync(_site.Disks['a'], Fsid, default);
-        _ = await new ReplicaCleaner(StoreSet.Of(_site.Contents.Store).All[1], Fsid, _site.Time)
-            .ApplyAsync([.. deleted.Where(ArchiveKeys.IsOfContents)], [], default);
+        _ = await new ReplicaCleaner(_site.Contents.Store.Set.All[1], Fsid, _site.Time)
+            .ApplyAsync([.. deleted.Where(StoreKeys.IsOfContents)], [], default);
         Assert.That(await _site.ListIntactAsync('b'), Is.EqualTo(Kept));
     }
 

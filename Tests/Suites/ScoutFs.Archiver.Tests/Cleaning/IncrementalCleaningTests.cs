@@ -4,6 +4,8 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
@@ -107,7 +109,7 @@ internal sealed class IncrementalCleaningTests
             SampleRecords.File(3000, 5000),
         ];
         await CatalogueWriter.AppendAsync(site.Disks['a'], Fsid, tree, default, default);
-        var due = new DatedLists(site.Disks['a'], ArchiveKeys.OfVolume(Fsid) + "due/");
+        var due = new DatedLists(site.Disks['a'], StoreKeys.OfVolume(Fsid) + "due/");
         if (isOnlyTheFileDue)
             await due.AddAsync(0, 0, ["3000"], default);
         site.Volume.TouchRoot();
@@ -165,7 +167,7 @@ internal sealed class IncrementalCleaningTests
         Assert.That(await slowCleaner.IsOutdatedAsync(default));
 
         Task EndRestoreAsync(int seq) =>
-            disk.WriteTextAsync($"{ArchiveKeys.OfVolume(Fsid)}restores/{seq:x32}", $"{Fsid:x16} {seq} 0\n", default);
+            disk.WriteTextAsync($"{StoreKeys.OfVolume(Fsid)}restores/{seq:x32}", $"{Fsid:x16} {seq} 0\n", default);
     }
 
     [Test]

@@ -3,8 +3,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 
@@ -28,7 +28,7 @@ internal sealed class ExclusiveCopyTests
         var first = await CopyAsync(site, site.Volume, [.. Enumerable.Repeat((byte)1, firstBytes)]);
         var second = await CopyAsync(site, clone, [.. Enumerable.Repeat((byte)2, secondBytes)]);
         Assert.That(second.Key, Does.StartWith(first.Key));
-        Assert.That(ArchiveKeys.IsOfContents(second.Key));
+        Assert.That(StoreKeys.IsOfContents(second.Key));
         Assert.That(await site.Contents.FindFaultAsync(first, None), Is.Null);
         Assert.That(await site.Contents.FindFaultAsync(second, None), Is.Null);
     }

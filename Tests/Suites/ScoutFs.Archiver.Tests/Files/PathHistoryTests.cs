@@ -5,9 +5,10 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
 

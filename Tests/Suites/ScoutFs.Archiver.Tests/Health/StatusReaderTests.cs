@@ -4,11 +4,12 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Testing.Time;
@@ -71,7 +72,7 @@ internal sealed class StatusReaderTests
         Assert.That(status.Dead, Is.EqualTo(["killed", "silent"]));
 
         Task WriteAsync(string name, MoverRecord record) => archive.Store.WriteTextAsync(
-            $"{ArchiveKeys.Movers(Fsid)}{name}.json",
+            $"{StoreKeys.Movers(Fsid)}{name}.json",
             JsonSerializer.Serialize(record, CatalogueJson.Default.MoverRecord),
             None);
     }

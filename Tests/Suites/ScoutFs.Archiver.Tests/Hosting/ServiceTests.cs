@@ -8,7 +8,8 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Hosting;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
@@ -28,7 +29,7 @@ internal sealed class ServiceTests
         using var log = new ArchiverLog(lines.Add, isCaptured);
         var report = new MoverReport(new FakeTimeProvider(), log.Warn, log.Inform);
         report.Inform("Started {0}.");
-        report.Say("a\e\nb");
+        report.Warn("a\e\nb");
         Assert.That(lines, Has.Count.EqualTo(2));
         Assert.That(lines[0], Does.Match(information.Replace("{0}", @"\{0\}", StringComparison.Ordinal)));
         Assert.That(lines[1], Does.Match(warning));
@@ -86,7 +87,7 @@ internal sealed class ServiceTests
         await using var server = await MetricsListener.StartAsync(
             new IPEndPoint(IPAddress.Loopback, 0),
             new MetricsSettings(),
-            new ArchiverPages(() => report.Figures, () => "Overdue."),
+            new ArchiverPages(() => report.Metrics, () => "Overdue."),
             TimeProvider.System,
             new ReportLogger(report),
             CancellationToken.None);

@@ -1,6 +1,6 @@
 using System.Linq;
 using NUnit.Framework;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Rebuilding;
 
 namespace ScoutFs.Archiver.Tests.Rebuilding;
@@ -50,7 +50,7 @@ internal sealed class NameConflictResolverTests
         foreach (var record in records)
             names.See(record);
         foreach (var record in records)
-            names.Claim(record);
+            names.Register(record);
         return names;
     }
 

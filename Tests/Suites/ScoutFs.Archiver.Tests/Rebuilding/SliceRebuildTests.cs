@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;

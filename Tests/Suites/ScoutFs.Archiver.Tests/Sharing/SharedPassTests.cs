@@ -5,11 +5,14 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Verifying;
 
 namespace ScoutFs.Archiver.Tests.Sharing;
 
@@ -131,7 +134,7 @@ internal sealed class SharedPassTests
         {
             using var replicator = new Replicator(site.Volume, Fsid, contents, site.Archive, _ => { }, site.Time);
             Assert.That(
-                await replicator.HelpAsync(StoreSet.Of(contents.Store).All[1], shards.ToHashSet(), default), Is.Null);
+                await replicator.HelpAsync(contents.Store.Set.All[1], shards.ToHashSet(), default), Is.Null);
             counts.Add(replicator.ObjectCount);
         }
 

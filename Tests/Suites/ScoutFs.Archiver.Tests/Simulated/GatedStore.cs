@@ -12,6 +12,8 @@ internal sealed class GatedStore(IObjectStore inner) : ForwardingStore
 {
     public override string Name => inner.Name;
 
+    public static implicit operator ArchiveView(GatedStore store) => store.AsArchive();
+
     /// <summary>The key and offset of each read.</summary>
     public ConcurrentQueue<(string Key, long Offset)> Reads { get; } = [];
 

@@ -4,8 +4,8 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -37,7 +37,7 @@ internal static class SampleRecords
     };
 
     /// <summary>The inodes that "versions" lists for a path.</summary>
-    public static async Task<IEnumerable<ulong>> FindAsync(IObjectStore store, string path, bool ignoresCase = false)
+    public static async Task<IEnumerable<ulong>> FindAsync(ArchiveView store, string path, bool ignoresCase = false)
     {
         var scan = new CatalogueScan(store, SimulatedVolume.Fsid);
         var history = await PathHistory.FindAsync(scan, path.Split('/'), new NameRules(null, ignoresCase), default);
@@ -45,7 +45,7 @@ internal static class SampleRecords
     }
 
     /// <summary>All records or index entries that have not expired, as text.</summary>
-    public static async Task<List<string>> ListAsync(IObjectStore store, KeyRanges keys)
+    public static async Task<List<string>> ListAsync(ArchiveView store, KeyRanges keys)
     {
         await using var catalogue = await CatalogueSnapshot.TakeAsync(store, SimulatedVolume.Fsid, keys, default);
         Assert.That(await catalogue.FindGapsAsync(default), Is.Empty);

@@ -4,10 +4,14 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
+using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Recalling;
+using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Verifying;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 

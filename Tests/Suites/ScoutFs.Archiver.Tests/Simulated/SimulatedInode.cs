@@ -1,6 +1,6 @@
 using System;
 using System.Collections.Generic;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Simulated;

@@ -8,10 +8,17 @@ using Microsoft.Extensions.Time.Testing;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Copies;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Recalling;
+using ScoutFs.Archiver.Releasing;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Verifying;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
@@ -94,7 +101,7 @@ internal sealed class SimulatedSite
     /// <summary>Does what "init" does, and returns the messages about stores that it left out.</summary>
     public async Task<IReadOnlyList<string>> InitAsync(params string[] replaced)
     {
-        using var setup = new StoreSetup(Settings, Open);
+        using var setup = new StoreSetup(Settings, Open, Time);
         await setup.InspectAsync(replaced, None);
         await setup.RequireRemovableAsync(Volume, Abandoned, None);
         _ = await setup.ApplyAsync(None);

@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 
@@ -40,6 +41,8 @@ internal sealed class SimulatedStore : IObjectStore
     public IReadOnlyDictionary<string, byte[]> Objects => _objects;
 
     public IObjectWriter Create(string key, long expectedBytes) => new Writer(this, key);
+
+    public static implicit operator ArchiveView(SimulatedStore store) => store.AsArchive();
 
     public Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
     {

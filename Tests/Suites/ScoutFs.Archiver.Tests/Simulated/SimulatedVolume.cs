@@ -6,8 +6,7 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 using Inode = ScoutFs.Archiver.Tests.Simulated.SimulatedInode;
 
@@ -42,6 +41,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public bool AllowsLinuxNodes { get; set; }
 
     public ulong MountId => _rid;
+
+    public string MountPoint => "/mnt";
+
+    /// <summary>By default a clone has the same disk identity, as in a cloned virtual machine.</summary>
+    public NodeState Node { get; set; } = new(new DiskIdentity("a-1", "a-2"), []);
+
+    public Task<NodeState> GetNodeAsync(CancellationToken cancellationToken) => Task.FromResult(Node);
 
     public List<WaitingMount> WaitingMounts { get; } = [];
 

@@ -8,6 +8,7 @@ using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 
@@ -33,6 +34,8 @@ internal sealed class SyntheticCatalogue : ForwardingStore
     private readonly Dictionary<string, Lazy<(byte[] Table, byte[][] Blocks)>> _parts = [];
 
     public override string Name => "synthetic";
+
+    public static implicit operator ArchiveView(SyntheticCatalogue store) => store.AsArchive();
 
     public (long Requests, long Bytes) Cost { get; set; }
 

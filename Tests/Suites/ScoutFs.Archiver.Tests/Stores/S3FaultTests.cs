@@ -4,8 +4,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 
@@ -166,7 +166,7 @@ internal sealed class S3FaultTests
             : ScriptedS3.Response(403, "<Error><Code>AccessDenied</Code></Error>");
         using var store = server.OpenStore(Patient);
         await store.DeleteAsync("key", CancellationToken.None);
-        Assert.That(store.VersionNotice, Does.Contain("lifecycle rule"));
+        Assert.That(store.Notice, Does.Contain("lifecycle rule"));
     }
 
     [TestCase(301, "PermanentRedirect")]

@@ -6,7 +6,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using Amazon.Runtime;
 using NUnit.Framework;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Platform.Files;
 

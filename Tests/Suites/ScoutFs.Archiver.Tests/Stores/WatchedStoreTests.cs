@@ -3,15 +3,17 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Testing.Time;
 
@@ -118,7 +120,7 @@ internal sealed class WatchedStoreTests
 
         public override Task<Stream> OpenAsync(
             string key, long offset, long? length, CancellationToken cancellationToken) =>
-            ArchiveKeys.IsOfContents(key)
+            StoreKeys.IsOfContents(key)
                 ? Task.FromResult<Stream>(new Reader(this))
                 : base.OpenAsync(key, offset, length, cancellationToken);
 

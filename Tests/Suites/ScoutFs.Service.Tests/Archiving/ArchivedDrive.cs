@@ -8,12 +8,16 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Commands;
-using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Recalling;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Service;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
 
@@ -117,7 +121,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
 
     /// <summary><c>release</c> of a file.</summary>
     public async Task<FileResult> ReleaseAsync(string path) =>
-        await ApplyAsync(await FileCommands.MakeReleasingAsync(_session, _report, None), path);
+        await ApplyAsync(await FileOperations.MakeReleasingAsync(_session, _report, None), path);
 
     /// <summary><c>compare --marked --restore</c>; returns the exit code.</summary>
     public Task<int> RestoreMarkedAsync() =>
@@ -125,7 +129,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
 
     /// <summary><c>pin</c> or <c>unpin</c>; returns the result of the last file.</summary>
     public Task<FileResult> PinAsync(string path, bool isPinned) =>
-        ApplyAsync(new FilePinning(Volume, isPinned ? FileCommands.MakeRecall(_session, _report) : null), path);
+        ApplyAsync(new FilePinning(Volume, isPinned ? FileOperations.MakeRecall(_session, _report) : null), path);
 
     /// <summary>The number of versions that <c>versions</c> finds for a path itself.</summary>
     public async Task<int> CountVersionsAsync(string path)
@@ -188,7 +192,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
 
     private async Task ServeRecallsAsync()
     {
-        var contents = FileCommands.ContentsOf(_session);
+        var contents = FileOperations.ContentsOf(_session);
         using var server = new RecallServer(Volume, _settings.Recall, contents, _report, TimeProvider.System);
         await server.RunAsync(_stop.Token);
     }

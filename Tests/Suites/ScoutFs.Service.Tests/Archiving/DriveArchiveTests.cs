@@ -3,8 +3,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Service.Tests.Archiving;

@@ -4,8 +4,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Service.Tests.Archiving;
@@ -86,7 +86,7 @@ internal sealed class DriveMaintenanceTests
         protected override async ValueTask WriteAsync(
             IObjectWriter writer, string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
         {
-            if (ArchiveKeys.IsOfContents(key) && own.TrySetResult())
+            if (StoreKeys.IsOfContents(key) && own.TrySetResult())
                 await both.WaitAsync(cancellationToken);
             await writer.WriteAsync(bytes, cancellationToken);
         }

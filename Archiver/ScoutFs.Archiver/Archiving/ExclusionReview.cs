@@ -1,0 +1,109 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Archiving;
+
+/// <summary>Queues files that are no longer excluded. Not thread-safe.</summary>
+/// <remarks>Neither new patterns nor the rename of a directory change a file, so the change feed does not list it.
+/// Changing its tag does.</remarks>
+internal sealed class ExclusionReview(
+    IArchiveVolume volume, ArchiveView store, IReadOnlyList<string> patterns, MoverReport report)
+{
+    private readonly ExcludedPaths _excluded = new(patterns);
+    private readonly string _policy = "exclude\n" + string.Concat(
+        patterns.Order(StringComparer.Ordinal).Select(line => line + "\n"));
+
+    /// <summary>A rename of a directory can end the exclusion of a file.</summary>
+    public bool NeedsRepeating => _excluded.NeedsPaths;
+
+    /// <summary>Checks all archived files if the patterns or name rules are new. That also finds excluded files that
+    /// are not in the index: those of an older archiver, and of a volume of format version 1.</summary>
+    public async Task ApplyPolicyAsync(ulong fsid, ChangePositions positions, CancellationToken cancellationToken)
+    {
+        bool ignoresCase = (await volume.GetNamesAsync(cancellationToken)).Shared.IgnoresCase;
+        string policy = ignoresCase ? "ignore case\n" + _policy : _policy;
+        if (await store.ReadTextAsync(ArchiveKeys.Policy(fsid), cancellationToken) == policy)
+            return;
+        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        var archived = volume.ListChangesAsync(1, committed, cancellationToken)
+            .Where(change => positions.IsDone(change.Ino, change.Seq))
+            .Select(change => change.Ino);
+        await RequeueAsync(archived, areIndexed: false, cancellationToken);
+        await store.WriteTextAsync(ArchiveKeys.Policy(fsid), policy, cancellationToken);
+    }
+
+    /// <summary>Checks the excluded files of the given shards.</summary>
+    public Task ReviewAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken) => RequeueAsync(
+        volume.ListExcludedAsync(cancellationToken)
+            .Where(ino => shards.Contains(ShardAssignment.ShardOf(ino)))
+            .Where(MayHaveLeftAsync),
+        areIndexed: true,
+        cancellationToken);
+
+    // Cheaper than a description, which waits for writers.
+    private async ValueTask<bool> MayHaveLeftAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var paths = await volume.ListPathsAsync(ino, cancellationToken);
+            var rules = (await volume.GetNamesAsync(cancellationToken)).Shared;
+            return !_excluded.Covers([.. paths.Select(path => path[(path.LastIndexOf('/') + 1)..])], paths, rules);
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            return true;
+        }
+    }
+
+    private async Task RequeueAsync(IAsyncEnumerable<ulong> inos, bool areIndexed, CancellationToken cancellationToken)
+    {
+        bool isChanged = false;
+        await foreach (ulong[] batch in inos.Chunk(VolumeQueries.BatchInodes).WithCancellation(cancellationToken))
+        {
+            var changes = new List<TagChange>();
+            foreach (var file in await volume.DescribeEachAsync(batch, WarnAsync, cancellationToken))
+            {
+                try
+                {
+                    var step = (await _excluded.PlanAsync(volume, file, cancellationToken)).Step;
+                    if (step == FileStep.Copy || (step == FileStep.Exclude && !file.IsIndexed))
+                        changes.Add(InodeRecords.Requeue(file));
+                    else if (areIndexed && step != FileStep.Exclude)
+                        await volume.RemoveXattrAsync(file.Inode.Ino, ReleaseIndex.Excluded, cancellationToken);
+                }
+                catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+                {
+                    await WarnAsync(file.Inode.Ino, exception);
+                }
+            }
+
+            if (changes.Count == 0)
+                continue;
+            isChanged = true;
+            foreach (var (ino, exception) in await volume.SetTagsAsync(changes, cancellationToken))
+                await WarnAsync(ino, exception);
+        }
+
+        if (isChanged)
+            await volume.SyncAsync(cancellationToken);
+
+        async Task WarnAsync(ulong ino, Exception exception)
+        {
+            if (exception is VolumeCallException { Fault: VolumeFault.Lost })
+                throw exception;
+            if (exception is not VolumeCallException { Fault: VolumeFault.Gone })
+                report.Warn($"{await volume.NameAsync(ino, cancellationToken)}: {exception.Message}");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Catalogue;
+
+/// <summary>The seq at which a rebuild finished. Any later change means that the volume is in use, where another
+/// rebuild would bring back deleted files and reset directories.</summary>
+/// <remarks>An interrupted rebuild leaves no mark, so it can always be completed.</remarks>
+internal static class RebuildMark
+{
+    private const string InProgress = "in progress";
+
+    /// <summary>Makes the volume's changes durable, and notes that the rebuild has finished.</summary>
+    public static async Task SetAsync(
+        IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken)
+    {
+        await volume.SyncAsync(cancellationToken);
+        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+
+        // Another node's open transaction can keep the committed seq below that of our own changes.
+        ulong seq = await volume.ListUncommittedAsync(committed, cancellationToken)
+            .Select(change => change.Seq)
+            .Append(committed)
+            .MaxAsync(cancellationToken: cancellationToken);
+        await WriteAsync(store, number, seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
+    }
+
+    /// <summary>Notes that a rebuild is in progress.</summary>
+    public static Task ClearAsync(ArchiveView store, ulong number, CancellationToken cancellationToken) =>
+        WriteAsync(store, number, InProgress, cancellationToken);
+
+    /// <summary>Makes the volume's changes durable, and notes that a rebuild has ended but may be repeated.</summary>
+    public static async Task SetIncompleteAsync(
+        IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken)
+    {
+        await volume.SyncAsync(cancellationToken);
+        await WriteAsync(store, number, "incomplete", cancellationToken);
+    }
+
+    /// <summary>Whether a rebuild is running or was interrupted.</summary>
+    public static async Task<bool> IsInProgressAsync(
+        ArchiveView store, ulong number, CancellationToken cancellationToken) =>
+        await store.ReadTextAsync(KeyOf(number), cancellationToken) == InProgress;
+
+    /// <summary>Whether a rebuild has finished, and the volume has changed since.</summary>
+    public static async Task<bool> IsUsedSinceAsync(
+        IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken)
+    {
+        string? text = await store.ReadTextAsync(KeyOf(number), cancellationToken);
+        if (!ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong seq))
+            return false;
+        await volume.SyncAsync(cancellationToken);
+        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        return await volume.ListChangesAsync(seq + 1, committed, cancellationToken)
+            .Concat(volume.ListUncommittedAsync(committed, cancellationToken))
+            .AnyAsync(change => change.Seq > seq, cancellationToken);
+    }
+
+    private static string KeyOf(ulong number) => StoreKeys.OfVolume(number) + "rebuilt";
+
+    private static async Task WriteAsync(
+        ArchiveView store, ulong number, string text, CancellationToken cancellationToken)
+    {
+        await store.WriteTextAsync(KeyOf(number), text, cancellationToken);
+        await store.FlushAsync(cancellationToken);
+    }
+}

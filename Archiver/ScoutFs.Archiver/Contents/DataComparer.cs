@@ -1,0 +1,207 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Archiver.Contents;
+
+/// <summary>Compares the online data of a file with the checksums of a copy. Thread-safe.</summary>
+/// <remarks>It reads from a store only for a file with holes or offline blocks, and requests no cold restore.</remarks>
+internal sealed class DataComparer(IArchiveVolume volume, ContentsArchive contents)
+{
+    /// <summary>What is reported of a file whose data differs from the copy of its data_version.</summary>
+    public const string CorruptReason =
+        "Its data is corrupt: it differs from the archived copy of the same version. \"scoutfs-archiver compare "
+        + "--restore\" restores it.";
+
+    /// <summary>Is awaited with the length of each read from the volume, to count or limit them.</summary>
+    public Func<int, CancellationToken, Task>? Reading { get; init; }
+
+    /// <summary>Compares a file with a copy.</summary>
+    /// <returns>Whether all online data is that of the copy; null: no store can tell at the moment.</returns>
+    /// <exception cref="VolumeCallException">The file cannot be read, or has changed.</exception>
+    public async Task<bool?> MatchesAsync(InodeState inode, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        if (inode.Size != copy.Size)
+            return false;
+        if (inode.OfflineBlocks == 0 && copy.Bytes == copy.Size)
+            return await HashAsync(inode, [new FileExtent(0, inode.Size, false)], cancellationToken) == copy.Sha256;
+        if (inode.OfflineBlocks > 0 && inode.OnlineBlocks == 0)
+            return true;
+        var listed = await volume.ListExtentsAsync(inode.Ino, 0, inode.Size, cancellationToken);
+        var extents = Clip(listed, 0, inode.Size).ToLookup(extent => extent.IsOffline);
+        List<FileExtent> online = [.. extents[false]];
+        IReadOnlyList<ContentsPiece> pieces = [];
+        if (await TryReadAsync(async from => pieces = await from.ReadMapAsync(copy, cancellationToken)))
+            return await MatchesPiecesAsync(inode, copy, pieces, online, [.. extents[true]], cancellationToken);
+
+        // Without the map, the checksum of the whole object serves as long as the file has the same holes.
+        return inode.OfflineBlocks == 0 && online.Sum(extent => (long)extent.Length) == (long)copy.Bytes
+            ? await HashAsync(inode, online, cancellationToken) == copy.Sha256
+            : null;
+    }
+
+    /// <summary>Marks a file as damaged if it differs from a copy that has its data_version. The mark keeps it from
+    /// being archived, so the copy stays.</summary>
+    /// <returns>As <see cref="MatchesAsync"/>.</returns>
+    public async Task<bool?> CheckAsync(InodeState inode, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        bool? matches = await MatchesAsync(inode, copy, cancellationToken);
+        if (matches is false)
+        {
+            await MarkAsync(inode, cancellationToken);
+            await volume.SyncAsync(cancellationToken);
+        }
+
+        return matches;
+    }
+
+    /// <summary>Marks the current data of a file as corrupt.</summary>
+    public Task MarkAsync(InodeState inode, CancellationToken cancellationToken) => volume.SetXattrAsync(
+        inode.Ino, InodeDescription.DamagedXattr, DamagedVersion.ValueFor(inode.DataVersion), cancellationToken);
+
+    /// <summary>The copy that the tag names for the current data of a file; null: there is none.</summary>
+    public static CopyRecord? CurrentCopyOf(InodeDescription file) =>
+        InodeRecords.TagOf(file)?.Copy is { } copy
+        && (copy.Version, copy.Size) == (file.Inode.DataVersion, file.Inode.Size)
+            ? copy
+            : null;
+
+    private async Task<bool?> MatchesPiecesAsync(
+        InodeState inode,
+        CopyRecord copy,
+        IReadOnlyList<ContentsPiece> pieces,
+        List<FileExtent> online,
+        List<FileExtent> offline,
+        CancellationToken cancellationToken)
+    {
+        bool? matches = true;
+        ulong end = 0;
+        foreach (var piece in pieces)
+        {
+            if (!await IsHoleAsync(end, piece.Offset))
+                return false;
+            end = piece.End;
+            bool? same = Clip(offline, piece.Offset, end).Any()
+                ? await MatchesPartsAsync(inode, copy, piece, [.. Clip(online, piece.Offset, end)], cancellationToken)
+                : await HashAsync(inode, [new FileExtent(piece.Offset, piece.Length, false)], cancellationToken)
+                    == piece.Sha256;
+            if (same is false)
+                return false;
+            matches &= same;
+        }
+
+        return await IsHoleAsync(end, inode.Size) ? matches : false;
+
+        // A recall may have filled a hole with zeros.
+        async Task<bool> IsHoleAsync(ulong from, ulong to)
+        {
+            bool isZero = true;
+            await ReadAsync(
+                inode,
+                Clip(online, from, to),
+                (_, data) => isZero &= !data.Span.ContainsAnyExcept((byte)0),
+                cancellationToken);
+            return isZero;
+        }
+    }
+
+    // The checksum of a piece says nothing about a part of it.
+    private async Task<bool?> MatchesPartsAsync(
+        InodeState inode, CopyRecord copy, ContentsPiece piece, List<FileExtent> parts, CancellationToken cancellation)
+    {
+        if (parts.Count == 0)
+            return true;
+        byte[] stored = new byte[piece.Length];
+        if (!await TryReadAsync(from => from.ReadPieceAsync(copy, piece, stored, cancellation)))
+            return null;
+        bool isSame = true;
+        await ReadAsync(
+            inode,
+            parts,
+            (at, data) => isSame &= data.Span.SequenceEqual(stored.AsSpan((int)(at - piece.Offset), data.Length)),
+            cancellation);
+        return isSame;
+    }
+
+    private async Task<bool> TryReadAsync(Func<ContentsArchive, Task> read)
+    {
+        foreach (var store in contents.Store.Set.InReadOrder)
+        {
+            try
+            {
+                await read(contents.ForStore(store));
+                return true;
+            }
+            catch (Exception exception) when (exception is StoreException or DamagedCopyException or IOException)
+            {
+                // The checks of copies report this.
+            }
+        }
+
+        return false;
+    }
+
+    private async Task<string> HashAsync(
+        InodeState inode, IEnumerable<FileExtent> extents, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        await ReadAsync(inode, extents, (_, data) => hash.AppendData(data.Span), cancellationToken);
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
+    private Task ReadAsync(
+        InodeState inode,
+        IEnumerable<FileExtent> extents,
+        Action<ulong, ReadOnlyMemory<byte>> use,
+        CancellationToken cancellationToken)
+    {
+        var steps = new List<(ulong Offset, int Length)>();
+        foreach (var extent in extents)
+        {
+            for (ulong at = extent.Offset; at < extent.End; at += ContentsPiece.MaxBytes)
+                steps.Add((at, (int)Math.Min(ContentsPiece.MaxBytes, extent.End - at)));
+        }
+
+        return ReadAhead.RunAsync(
+            steps,
+            steps.Select(step => step.Length).DefaultIfEmpty().Max(),
+            async (step, buffer, cancellation) =>
+            {
+                await (Reading?.Invoke(step.Length, cancellation) ?? Task.CompletedTask);
+                await volume.ReadAsync(inode.Ino, inode.DataVersion, step.Offset, buffer[..step.Length], cancellation);
+            },
+            (step, buffer) =>
+            {
+                use(step.Offset, buffer[..step.Length]);
+                return Task.CompletedTask;
+            },
+            cancellationToken);
+    }
+
+    // The parts of ascending extents that are within a range.
+    private static IEnumerable<FileExtent> Clip(IReadOnlyList<FileExtent> extents, ulong from, ulong to)
+    {
+        var (low, high) = (0, extents.Count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = extents[middle].End <= from ? (middle + 1, high) : (low, middle);
+        }
+
+        for (; from < to && low < extents.Count && extents[low].Offset < to; low++)
+        {
+            ulong start = Math.Max(extents[low].Offset, from);
+            yield return extents[low] with { Offset = start, Length = Math.Min(extents[low].End, to) - start };
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+
+namespace ScoutFs.Archiver.Contents;
+
+/// <summary>Reads copies for recalls, from whichever store has them. Thread-safe.</summary>
+internal sealed class RecallSources
+{
+    // The scrub finds the rest.
+    private const int MaxSuspects = 10_000;
+
+    private readonly StoreSet _stores;
+    private readonly Dictionary<ArchiveStore, ContentsArchive> _contents;
+
+    /// <summary>Creates the sources, given the first store.</summary>
+    public RecallSources(ContentsArchive first)
+    {
+        _stores = first.Store.Set;
+        _contents = _stores.All.ToDictionary(
+            store => store,
+            store => store.ForRecall == first.Store ? first : first.ForStore(store.ForRecall));
+    }
+
+    /// <summary>Reads from the first store that delivers.</summary>
+    /// <param name="ino">The file.</param>
+    /// <param name="copy">Its copy, which is queued for repair if one store has lost it and another has not.</param>
+    /// <param name="read">Reads from one store. It may be repeated.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="DamagedCopyException">It is lost in every store.</exception>
+    /// <exception cref="StoreException">The same, if missing; or a store that may have it is unavailable or cold, and
+    /// its restore has been requested.</exception>
+    public async Task ReadAsync(
+        ulong ino, CopyRecord copy, Func<ContentsArchive, Task> read, CancellationToken cancellationToken)
+    {
+        bool isSuspect = false;
+        _ = await StoreFallback.ReadAsync(
+            _stores.InReadOrder,
+            async store =>
+            {
+                try
+                {
+                    await ReadTwiceAsync(_contents[store]);
+                    return store;
+                }
+                catch (Exception exception) when (StoreFallback.IsLoss(exception))
+                {
+                    isSuspect = true;
+                    throw;
+                }
+            },
+            store => _contents[store].RequestRestoreAsync(copy, cancellationToken));
+        if (isSuspect && _stores.Suspects.Count < MaxSuspects)
+            _stores.Suspects[copy.Key] = (ino, copy);
+
+        // A gateway's web page has the wrong checksum, too. Only a second read of a working store is proof.
+        async Task ReadTwiceAsync(ContentsArchive contents)
+        {
+            for (bool wasDamaged = false; ; wasDamaged = true)
+            {
+                try
+                {
+                    await read(contents);
+                    return;
+                }
+                catch (DamagedCopyException)
+                {
+                    await contents.RequireStoreAsync(cancellationToken);
+                    if (wasDamaged)
+                        throw;
+                }
+            }
+        }
+    }
+
+    /// <summary>The map with which to read a copy from one store. If that store has lost its map, any other that the
+    /// record's checksum confirms will do.</summary>
+    public async Task<IReadOnlyList<ContentsPiece>> ReadMapAsync(
+        ulong ino, CopyRecord copy, ContentsArchive from, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await from.ReadMapAsync(copy, cancellationToken);
+        }
+        catch (Exception exception) when (StoreFallback.IsLoss(exception) && copy.MapSha256 is not null)
+        {
+            IReadOnlyList<ContentsPiece> pieces = [];
+            await ReadAsync(
+                ino, copy, async any => pieces = await any.ReadMapAsync(copy, cancellationToken), cancellationToken);
+            return pieces;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using System.Text.Json.Serialization;
+
+namespace ScoutFs.Archiver.Format;
+
+/// <summary>What an <see cref="Verifying.ArchiveCheck"/> has found in some inodes.</summary>
+internal sealed record CheckTotals(
+    [property: JsonPropertyName("copies")] long Copies = 0,
+    [property: JsonPropertyName("bytes")] long Bytes = 0,
+    [property: JsonPropertyName("faults")] long Faults = 0,
+    [property: JsonPropertyName("repaired")] long Repaired = 0,
+    [property: JsonPropertyName("online")] long Online = 0)
+{
+    /// <summary>An offline file has no intact copy.</summary>
+    [JsonPropertyName("lost_files")]
+    public bool HasLostFiles { get; init; }
+
+    /// <summary>An inode could not be examined.</summary>
+    [JsonPropertyName("incomplete")]
+    public bool IsIncomplete { get; init; }
+
+    /// <summary>A store was left out.</summary>
+    [JsonPropertyName("omits_store")]
+    public bool OmitsStore { get; init; }
+
+    /// <summary>In a checkpoint, the inode number at which the check continues.</summary>
+    [JsonPropertyName("next_ino")]
+    public ulong NextIno { get; init; }
+
+    /// <summary>Adds the counts of another, or with -1 subtracts them. Its flags are kept in both cases.</summary>
+    public CheckTotals Add(CheckTotals other, int sign = 1) => new(
+        Copies + (sign * other.Copies),
+        Bytes + (sign * other.Bytes),
+        Faults + (sign * other.Faults),
+        Repaired + (sign * other.Repaired),
+        Online + (sign * other.Online))
+    {
+        HasLostFiles = HasLostFiles || other.HasLostFiles,
+        IsIncomplete = IsIncomplete || other.IsIncomplete,
+        OmitsStore = OmitsStore || other.OmitsStore,
+    };
+}

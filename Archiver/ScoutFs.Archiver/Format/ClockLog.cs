@@ -1,0 +1,134 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Format;
+
+/// <summary>The times that archivers' clocks showed, each with the volume's committed seq. Immutable.</summary>
+/// <remarks>
+/// <para>A change is at least as old as an entry that has its seq. The age of an entry is the sum of the plausible
+/// steps to later entries, so a clock that jumps makes nothing older.</para>
+/// <para>Concurrent writers may lose an entry, and the object may be lost. Either only delays expiry.</para>
+/// </remarks>
+internal sealed class ClockLog(IReadOnlyList<ClockLog.Entry> entries)
+{
+    /// <summary>The clocks of two nodes may differ by this much.</summary>
+    public const long ToleranceSeconds = 600;
+
+    private const int MaxEntries = 1000;
+    private const long HourSeconds = 3600;
+
+    // A daily "run --once" must count, whatever the retention period.
+    private const long MinPlausibleSeconds = 36 * HourSeconds;
+    private const string CleanWord = "clean";
+
+    /// <summary>In the order in which they were made.</summary>
+    public IReadOnlyList<Entry> Entries { get; } = entries;
+
+    /// <summary>Reads the log of a volume. Lines that cannot be read are left out.</summary>
+    public static async Task<ClockLog> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    {
+        string text = await store.ReadTextAsync(ArchiveKeys.Clock(fsid), cancellationToken) ?? "";
+        var entries = new List<Entry>();
+        foreach (string[] words in text.Split('\n').SkipLast(1).Select(line => line.Split(' ')))
+        {
+            if (words.Length >= 2 && long.TryParse(words[0], NumberStyles.None, provider: null, out long time)
+                && ulong.TryParse(words[1], NumberStyles.None, provider: null, out ulong seq))
+                entries.Add(new Entry(time, seq, words is [_, _, CleanWord]));
+        }
+
+        return new ClockLog(entries);
+    }
+
+    /// <summary>Adds an entry to the stored log, if it is of a cleaning or the last one is not recent.</summary>
+    /// <returns>A warning if the clock has jumped since the last entry.</returns>
+    public static async Task<string?> NoteAsync(
+        IObjectStore store, ulong fsid, Entry entry, TimeSpan keep, CancellationToken cancellationToken)
+    {
+        var log = await ReadAsync(store, fsid, cancellationToken);
+        long step = log.Entries is [.., var last] ? entry.Time - last.Time : long.MaxValue;
+        if (entry.IsCleaning || step < -ToleranceSeconds || step >= IntervalSeconds(keep))
+            await log.With(entry, keep).WriteAsync(store, fsid, cancellationToken);
+        return log.FindJump(entry.Time, keep);
+    }
+
+    /// <summary>A time as the commands print and accept it.</summary>
+    public static string TextOf(long seconds) => DateTimeOffset
+        .FromUnixTimeSeconds(Math.Clamp(
+            seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds()))
+        .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>A warning if the step from the last entry to a time is not plausible.</summary>
+    public string? FindJump(long time, TimeSpan keep) =>
+        Entries is [.., var last] && (time < last.Time - ToleranceSeconds || time > last.Time + PlausibleSeconds(keep))
+            ? $"The clock shows {TextOf(time)}, but the archiver that ran last saw {TextOf(last.Time)}. Check the "
+                + "clocks of all nodes. This step does not count toward clean.keepDays."
+            : null;
+
+    /// <summary>The log with one more entry. When it is full, its older half is thinned out.</summary>
+    public ClockLog With(Entry entry, TimeSpan keep)
+    {
+        List<Entry> all = [.. Entries, entry];
+        if (all.Count > MaxEntries)
+        {
+            // Frequent cleanings must not push the start of the retention period out of the log.
+            int closest = Enumerable.Range(1, all.Count / 2).MinBy(Span);
+            all.RemoveAt(Span(closest) < 4 * IntervalSeconds(keep) ? closest : 0);
+        }
+
+        return new ClockLog(all);
+
+        long Span(int i) => Math.Abs(all[i + 1].Time - all[i].Time) + Math.Abs(all[i].Time - all[i - 1].Time);
+    }
+
+    /// <summary>The start of the retention period that ends with the last entry.</summary>
+    public RetentionLimit FindLimit(TimeSpan keep)
+    {
+        var limit = new RetentionLimit(Entries[^1].Time - (long)keep.TotalSeconds, ulong.MaxValue);
+        if (keep == TimeSpan.Zero)
+            return limit;
+
+        // A period of clock readings counts once, however often clocks have gone back and forth over it.
+        var counted = new List<(long From, long To)>();
+        long age = 0;
+        for (int i = Entries.Count - 1; i > 0; i--)
+        {
+            (long from, long to) = (Entries[i - 1].Time, Entries[i].Time);
+            foreach (var other in counted.Where(other => other.From < to && from < other.To))
+                to = Math.Min(to, other.From);
+            if (to <= from || Entries[i].Time - from > PlausibleSeconds(keep))
+                continue;
+            counted.Add((from, to));
+            age += to - from;
+            if (age >= keep.TotalSeconds)
+                return limit with { Seq = Entries.Skip(i - 1).Min(entry => entry.Seq) };
+        }
+
+        return limit with { Seq = 0 };
+    }
+
+    /// <summary>The seq of the last cleaning before a time; 0 if none is known.</summary>
+    public ulong FindLastCleaning(long time) =>
+        Entries.LastOrDefault(entry => entry.IsCleaning && entry.Time < time).Seq;
+
+    private static long PlausibleSeconds(TimeSpan keep) => Math.Max(MinPlausibleSeconds, (long)keep.TotalSeconds / 3);
+
+    private static long IntervalSeconds(TimeSpan keep) =>
+        Math.Max(HourSeconds, (long)keep.TotalSeconds * 2 / MaxEntries);
+
+    private Task WriteAsync(IObjectStore store, ulong fsid, CancellationToken cancellation) => store.WriteTextAsync(
+        ArchiveKeys.Clock(fsid),
+        string.Concat(Entries.Select(entry =>
+            $"{entry.Time} {entry.Seq}{(entry.IsCleaning ? " " + CleanWord : "")}\n")),
+        cancellation);
+
+    /// <summary>One reading of a clock.</summary>
+    /// <param name="Time">In seconds since 1970.</param>
+    /// <param name="Seq">The volume's committed seq at that moment.</param>
+    /// <param name="IsCleaning">A cleaning began then, and has recorded the deletions up to it.</param>
+    internal readonly record struct Entry(long Time, ulong Seq, bool IsCleaning = false);
+}

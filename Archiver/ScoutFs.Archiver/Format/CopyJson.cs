@@ -1,0 +1,82 @@
+using System;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace ScoutFs.Archiver.Format;
+
+/// <summary>The stored form of a <see cref="CopyRecord"/>.</summary>
+/// <remarks>A member of a container has "container" in place of "key". An archiver that knows only format 1 and missed
+/// the upgrade therefore rejects the record; otherwise it would delete the whole container with one member.</remarks>
+internal sealed record CopyJson
+{
+    [JsonPropertyName("key")]
+    public string? Key { get; init; }
+
+    [JsonPropertyName("container")]
+    public string? Container { get; init; }
+
+    [JsonPropertyName("version")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public required ulong Version { get; init; }
+
+    [JsonPropertyName("size")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public required ulong Size { get; init; }
+
+    /// <summary>Always written, since older programs require it; they omit it when it is 0.</summary>
+    [JsonPropertyName("bytes")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public ulong Bytes { get; init; }
+
+    [JsonPropertyName("sha256")]
+    public required string Sha256 { get; init; }
+
+    [JsonPropertyName("mapped")]
+    public bool IsMapped { get; init; }
+
+    [JsonPropertyName("map_sha256")]
+    public string? MapSha256 { get; init; }
+
+    [JsonPropertyName("offset")]
+    public ulong Offset { get; init; }
+
+    /// <summary>Reads and writes a <see cref="CopyRecord"/> in this form.</summary>
+    internal sealed class Converter : JsonConverter<CopyRecord>
+    {
+        /// <inheritdoc/>
+        public override CopyRecord Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            var stored = JsonSerializer.Deserialize(ref reader, CatalogueJson.Default.CopyJson)!;
+            return new CopyRecord
+            {
+                Key = (stored.Offset == 0 ? stored.Key : stored.Container)
+                    ?? throw new JsonException("The copy does not name its object."),
+                Version = stored.Version,
+                Size = stored.Size,
+                Bytes = stored.Bytes,
+                Sha256 = stored.Sha256,
+                IsMapped = stored.IsMapped,
+                MapSha256 = stored.MapSha256,
+                Offset = stored.Offset,
+            };
+        }
+
+        /// <inheritdoc/>
+        public override void Write(Utf8JsonWriter writer, CopyRecord value, JsonSerializerOptions options)
+        {
+            var stored = new CopyJson
+            {
+                Key = value.IsMember ? null : value.Key,
+                Container = value.IsMember ? value.Key : null,
+                Version = value.Version,
+                Size = value.Size,
+                Bytes = value.Bytes,
+                Sha256 = value.Sha256,
+                IsMapped = value.IsMapped,
+                MapSha256 = value.MapSha256,
+                Offset = value.Offset,
+            };
+            JsonSerializer.Serialize(writer, stored, CatalogueJson.Default.CopyJson);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Format;
+
+/// <summary>The archiver's state for one file, stored in a hidden, searchable xattr.</summary>
+internal sealed record FileTag
+{
+    /// <summary>Name of the attribute.</summary>
+    public const string Name = "scoutfs.hide.srch.archiver";
+
+    /// <summary>The <see cref="DataSeq"/> of a copy that was made in an open transaction, which later writes may
+    /// share. No file has it.</summary>
+    public const ulong OpenDataSeq = ulong.MaxValue;
+
+    /// <summary>The <see cref="StoreMark.Id"/> of the archive that the tag belongs to.</summary>
+    [JsonPropertyName("archive")]
+    public string Archive { get; init; } = "";
+
+    /// <summary>The file's latest copy.</summary>
+    [JsonPropertyName("copy")]
+    public CopyRecord? Copy { get; init; }
+
+    /// <summary>The file was restored from another inode's copy, which only a <see cref="RestoreLease"/> keeps. It
+    /// needs its own.</summary>
+    [JsonIgnore]
+    public bool IsBorrowed { get; init; }
+
+    /// <summary>Only in the stored form: the <see cref="Copy"/> that is borrowed. Under "copy" an older archiver would
+    /// take it for the file's own.</summary>
+    [JsonPropertyName("borrowed")]
+    public CopyRecord? Borrowed { get; init; }
+
+    /// <summary>The file's data_seq when the copy was current; 0: unknown.</summary>
+    [JsonPropertyName("data_seq")]
+    public ulong DataSeq { get; init; }
+
+    /// <summary>Digest of the file's latest catalogue record.</summary>
+    [JsonPropertyName("record")]
+    public string Record { get; init; } = "";
+
+    /// <summary>When it was last known to be written, read or recalled, in seconds since 1970.</summary>
+    [JsonPropertyName("used")]
+    public long Used { get; init; }
+
+    /// <summary>Only in a release note: how many 4 KiB blocks at the start of the file were not released.</summary>
+    [JsonPropertyName("kept_blocks")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong KeptBlocks { get; init; }
+
+    /// <summary>Reads a value of the attribute.</summary>
+    /// <returns>Null if the value is not a tag, or its key is not a valid key of file data.</returns>
+    public static FileTag? TryParse(ReadOnlySpan<byte> value)
+    {
+        try
+        {
+            var tag = JsonSerializer.Deserialize(value, CatalogueJson.Default.FileTag);
+            if (tag?.Borrowed is { } borrowed)
+                tag = tag with { Copy = borrowed, IsBorrowed = true, Borrowed = null };
+            return tag?.Copy is null || StoreKeys.IsOfContents(tag.Copy.Key) ? tag : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The value of the attribute.</summary>
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(
+        IsBorrowed ? this with { Copy = null, Borrowed = Copy } : this, CatalogueJson.Default.FileTag);
+}

@@ -1,0 +1,118 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Format;
+
+/// <summary>Progress and findings of the current or last scrub of a volume, kept in the first store.</summary>
+internal sealed record ScrubState
+{
+    private const string Lost = "yes\n";
+
+    /// <summary>When it began, in seconds since 1970; 0: there has been none.</summary>
+    [JsonPropertyName("started")]
+    public long Started { get; init; }
+
+    /// <summary>When a scrub last finished; 0: never.</summary>
+    [JsonPropertyName("finished")]
+    public long Finished { get; init; }
+
+    /// <summary>The inode number at which it continues; 0: it has finished.</summary>
+    [JsonPropertyName("next_ino")]
+    public ulong NextIno { get; init; }
+
+    /// <summary>Copies that were read, counting each store.</summary>
+    [JsonPropertyName("copies")]
+    public long Copies { get; init; }
+
+    /// <summary>Their bytes.</summary>
+    [JsonPropertyName("bytes")]
+    public long Bytes { get; init; }
+
+    /// <summary>Faults that were found and repaired.</summary>
+    [JsonPropertyName("repaired")]
+    public long Repaired { get; init; }
+
+    /// <summary>Faults that could not be repaired.</summary>
+    [JsonPropertyName("unrepaired")]
+    public long Unrepaired { get; init; }
+
+    /// <summary>Those of the scrub before, until this one has finished.</summary>
+    [JsonPropertyName("earlier_unrepaired")]
+    public long EarlierUnrepaired { get; init; }
+
+    /// <summary>Online files that were compared with their checksums.</summary>
+    [JsonPropertyName("online_files")]
+    public long OnlineFiles { get; init; }
+
+    /// <summary>Those of them that were corrupt, and have been marked.</summary>
+    [JsonPropertyName("corrupt_files")]
+    public long CorruptFiles { get; init; }
+
+    /// <summary>Unrepaired faults of this scrub that a later <c>verify</c> has not found again.</summary>
+    [JsonPropertyName("cleared")]
+    public long Cleared { get; init; }
+
+    /// <summary>The share of its slices that are finished, from 0 to 1.</summary>
+    [JsonPropertyName("done")]
+    public double Done { get; init; }
+
+    /// <summary>An estimate of the time until it finishes; 0: unknown.</summary>
+    [JsonPropertyName("seconds_left")]
+    public long SecondsLeft { get; init; }
+
+    /// <summary>A recall or a check found offline files without a copy. The scrub may not see those, since the
+    /// catalogue may lack them, so this is an object of its own.</summary>
+    [JsonIgnore]
+    public bool HasLostFiles { get; init; }
+
+    /// <summary>What an administrator must attend to; null: nothing.</summary>
+    [JsonIgnore]
+    public string? Problem => (HasLostFiles, Unrepaired + EarlierUnrepaired) switch
+    {
+        (true, _) => "The archive lacks the data of offline files: copies are missing or damaged. "
+            + "Keep all former stores and backups, and run \"scoutfs-archiver verify\", which names the files.",
+        (_, > 0) =>
+            "The scrub found faults that it could not repair. The log names them; run \"scoutfs-archiver verify\".",
+        _ => null,
+    };
+
+    /// <summary>Sets or clears <see cref="HasLostFiles"/>.</summary>
+    public static Task SetLostFilesAsync(
+        IObjectStore store, ulong fsid, bool hasLostFiles, CancellationToken cancellationToken) =>
+        store.WriteTextAsync(LostKeyOf(fsid), hasLostFiles ? Lost : "no\n", cancellationToken);
+
+    /// <summary>Reads it. A damaged one only makes the scrub start over.</summary>
+    public static async Task<ScrubState> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    {
+        bool hasLostFiles = await store.ReadTextAsync(LostKeyOf(fsid), cancellationToken) == Lost;
+        return Parse(await store.ReadTextAsync(KeyOf(fsid), cancellationToken)) with { HasLostFiles = hasLostFiles };
+    }
+
+    /// <summary>Reads <see cref="ToText"/>; an empty state if the text is none.</summary>
+    public static ScrubState Parse(string? text) => StoreCalls.TryParse(text, ScrubJson.Default.ScrubState) ?? new();
+
+    /// <summary>Its stored form.</summary>
+    public string ToText() => JsonSerializer.Serialize(this, ScrubJson.Default.ScrubState);
+
+    /// <summary>Adds the counts of a slice.</summary>
+    public ScrubState Add(ScrubState other) => this with
+    {
+        Copies = Copies + other.Copies,
+        Bytes = Bytes + other.Bytes,
+        Repaired = Repaired + other.Repaired,
+        Unrepaired = Unrepaired + other.Unrepaired,
+        OnlineFiles = OnlineFiles + other.OnlineFiles,
+        CorruptFiles = CorruptFiles + other.CorruptFiles,
+    };
+
+    /// <summary>Writes it.</summary>
+    public Task WriteAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        store.WriteTextAsync(KeyOf(fsid), ToText(), cancellationToken);
+
+    private static string KeyOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "scrub";
+
+    private static string LostKeyOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "lost-files";
+}

@@ -1,0 +1,36 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Format;
+
+/// <summary>The name of a store and of all stores of its archive, as "init" wrote them into the store.</summary>
+/// <remarks>A location has one label, so it counts as one copy however many paths lead to it. Labels also expose a
+/// node whose configuration lists other stores, or another one first.</remarks>
+/// <param name="Name">This store.</param>
+/// <param name="Stores">The first store, then the others in alphabetical order; separated by spaces.</param>
+internal sealed record StoreLabel(string Name, string Stores)
+{
+    /// <summary>The object. An archive that never had several stores lacks it.</summary>
+    public const string Key = "scoutfs-store";
+
+    /// <summary>The label that a configuration implies.</summary>
+    public static StoreLabel Of(string name, IReadOnlyList<string> names) =>
+        new(name, string.Join(' ', names.Skip(1).Order(StringComparer.Ordinal).Prepend(names[0])));
+
+    /// <summary>Reads that of a store; null when it has none.</summary>
+    public static async Task<StoreLabel?> ReadAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        (await store.ReadTextAsync(Key, cancellationToken))?.Split('\n') is [var name, var stores, ""]
+            ? new StoreLabel(name, stores)
+            : null;
+
+    /// <summary>Writes it durably.</summary>
+    public async Task WriteAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        await store.WriteTextAsync(Key, $"{Name}\n{Stores}\n", cancellationToken);
+        await store.FlushAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,51 @@
+using System;
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Format;
+
+/// <summary>Notes in the first store of what was deleted there on purpose, kept until all stores have deleted
+/// it.</summary>
+/// <remarks>An object that the first store lacks without a tombstone was lost, and is copied back.</remarks>
+internal static class Tombstones
+{
+    private const string Separator = "__";
+
+    /// <summary>The key of the tombstone of an object of a volume.</summary>
+    public static string KeyOf(string key)
+    {
+        ulong fsid = StoreKeys.FsidOf(key) ?? throw new ArgumentException($"{key} names no volume.", nameof(key));
+        return FolderOf(fsid)
+            + key[StoreKeys.OfVolume(fsid).Length..].Replace("/", Separator, StringComparison.Ordinal);
+    }
+
+    /// <summary>Whether a key is that of a catalogue part.</summary>
+    public static bool IsPart(string key) =>
+        StoreKeys.FsidOf(key) is { } fsid && key.StartsWith(ArchiveKeys.Catalogue(fsid), StringComparison.Ordinal)
+        && PartName.TryParse(key) is not null;
+
+    /// <summary>Keys of the deleted objects of a volume.</summary>
+    public static async Task<HashSet<string>> ListAsync(
+        IObjectStore first, ulong fsid, CancellationToken cancellationToken)
+    {
+        string folder = FolderOf(fsid);
+        var keys = new HashSet<string>(StringComparer.Ordinal);
+        await foreach (var found in first.ListAsync(folder, cancellationToken))
+        {
+            string key = StoreKeys.OfVolume(fsid)
+                + found.Key[folder.Length..].Replace(Separator, "/", StringComparison.Ordinal);
+            if (StoreKeys.IsOfContents(key) || IsPart(key))
+                _ = keys.Add(key);
+        }
+
+        return keys;
+    }
+
+    /// <summary>Writes the tombstone of an object.</summary>
+    public static Task WriteAsync(IObjectStore first, string key, CancellationToken cancellationToken) =>
+        first.WriteTextAsync(KeyOf(key), "deleted\n", cancellationToken);
+
+    private static string FolderOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "deleted/";
+}

@@ -1,0 +1,135 @@
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Format;
+
+/// <summary>Lists a volume in the archive's index, so that a lost volume can be found by its mount point.</summary>
+internal sealed record VolumeRecord
+{
+    private const string Folder = "index/";
+    private const string Ending = ".json";
+    private const int NumberDigits = 16;
+
+    // FSIDs are random, so those of unrelated volumes are much further apart.
+    private const ulong MaxLives = 1 << 16;
+
+    /// <summary>The FSID, in hexadecimal.</summary>
+    [JsonPropertyName("fsid")]
+    public required string Fsid { get; init; }
+
+    /// <summary>Where it was mounted.</summary>
+    [JsonPropertyName("mounted_at")]
+    public required string MountPoint { get; init; }
+
+    /// <summary>When a mover last started on the volume, in seconds since 1970.</summary>
+    [JsonPropertyName("time")]
+    public required long Time { get; init; }
+
+    /// <summary>The volume's number in the archive.</summary>
+    [JsonIgnore]
+    public ulong Number => ParseNumber(Fsid);
+
+    /// <summary>Whether a number is one that a volume gets by rollbacks, or one that its clones get.</summary>
+    public static bool AreKin(ulong fsid, ulong number) => unchecked(number - fsid) < MaxLives;
+
+    /// <summary>The key of the record of a volume.</summary>
+    public static string KeyOf(ulong fsid) => $"{Folder}{fsid:x16}{Ending}";
+
+    /// <summary>The numbers of all volumes of an archive.</summary>
+    public static Task<IReadOnlyList<ulong>> ListNumbersAsync(IObjectStore store, CancellationToken cancellation) =>
+        ListNumbersAsync(store, Folder, Ending, cancellation);
+
+    /// <summary>All volumes of an archive. One whose record is damaged has no mount point and no time.</summary>
+    public static async Task<IReadOnlyList<VolumeRecord>> ListAsync(
+        IObjectStore store, CancellationToken cancellationToken)
+    {
+        var volumes = new List<VolumeRecord>();
+        foreach (ulong number in await ListNumbersAsync(store, cancellationToken))
+        {
+            var volume = new VolumeRecord { Fsid = $"{number:x16}", MountPoint = "", Time = 0 };
+            try
+            {
+                string text = await store.ReadTextAsync(KeyOf(number), cancellationToken) ?? "";
+                if (JsonSerializer.Deserialize(text, CatalogueJson.Default.VolumeRecord) is { } found)
+                    volume = found with { Fsid = volume.Fsid };
+            }
+            catch (JsonException)
+            {
+                // Its catalogue does not depend on the record.
+            }
+
+            volumes.Add(volume);
+        }
+
+        return volumes;
+    }
+
+    /// <summary>Records that a volume is being rebuilt from the copies of another, which are never deleted
+    /// afterward.</summary>
+    public static async Task AddHeirAsync(
+        IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken)
+    {
+        await using (var writer = store.Create(KeyOfHeir(fsid, heir), 0))
+        {
+            await writer.WriteAsync("Its files are in copies of this volume.\n"u8.ToArray(), cancellationToken);
+            await writer.CompleteAsync(cancellationToken);
+        }
+
+        await store.FlushAsync(cancellationToken);
+    }
+
+    /// <summary>The same, unless the store has that record already.</summary>
+    public static async Task EnsureHeirAsync(
+        IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken)
+    {
+        if (!await IsHeirAsync(store, fsid, heir, cancellationToken))
+            await AddHeirAsync(store, fsid, heir, cancellationToken);
+    }
+
+    /// <summary>Whether a certain volume was rebuilt from the copies of another one.</summary>
+    public static async Task<bool> IsHeirAsync(
+        IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken) =>
+        await store.FindLengthAsync(KeyOfHeir(fsid, heir), cancellationToken) is not null;
+
+    /// <summary>The volumes that use the copies of this one.</summary>
+    public static Task<IReadOnlyList<ulong>> ListHeirsAsync(
+        IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        ListNumbersAsync(store, ArchiveKeys.Heirs(fsid), "", cancellationToken);
+
+    /// <summary>Whether another volume was rebuilt from the copies of this one.</summary>
+    public static async Task<bool> HasHeirsAsync(
+        IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        (await ListHeirsAsync(store, fsid, cancellationToken)).Count > 0;
+
+    /// <summary>Writes the record of a volume.</summary>
+    public static async Task WriteAsync(
+        IObjectStore store, ulong fsid, string mountPoint, long time, CancellationToken cancellationToken)
+    {
+        string name = fsid.ToString("x16", CultureInfo.InvariantCulture);
+        var volume = new VolumeRecord { Fsid = name, MountPoint = mountPoint, Time = time };
+        await using var writer = store.Create(KeyOf(fsid), 0);
+        byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(volume, CatalogueJson.Default.VolumeRecord);
+        await writer.WriteAsync(bytes, cancellationToken);
+        await writer.CompleteAsync(cancellationToken);
+    }
+
+    /// <summary>The object that <see cref="AddHeirAsync"/> writes.</summary>
+    public static string KeyOfHeir(ulong fsid, ulong heir) => $"{ArchiveKeys.Heirs(fsid)}{heir:x16}";
+
+    private static ulong ParseNumber(string digits) =>
+        ulong.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+
+    private static async Task<IReadOnlyList<ulong>> ListNumbersAsync(
+        IObjectStore store, string folder, string ending, CancellationToken cancellationToken) =>
+        await store.ListAsync(folder, cancellationToken)
+            .Select(found => ArchiveKeys.HexNameOf(found.Key, folder, NumberDigits, ending))
+            .OfType<string>()
+            .Select(ParseNumber)
+            .ToListAsync(cancellationToken);
+}

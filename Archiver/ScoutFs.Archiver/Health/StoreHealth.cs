@@ -1,0 +1,65 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+
+namespace ScoutFs.Archiver.Health;
+
+/// <summary>The state of one store.</summary>
+/// <param name="Name">Its name in the configuration.</param>
+/// <param name="Location">Its path or URL.</param>
+/// <param name="Fault">Why it cannot be used; null: it can.</param>
+internal sealed record StoreHealth(string Name, string Location, string? Fault)
+{
+    /// <summary>Catalogue parts, each a batch of changes, that replication has yet to copy there.</summary>
+    public int PendingParts { get; init; }
+
+    /// <summary>Age of the oldest of them.</summary>
+    public TimeSpan Lag { get; init; }
+
+    /// <summary>What an administrator must attend to; null: nothing.</summary>
+    public string? FindProblem(TimeSpan overdueAfter) =>
+        Fault is not null ? $"The store \"{Name}\" is unavailable: {Fault}"
+        : Lag > overdueAfter ? $"Replication to the store \"{Name}\" is overdue. See the archiver's log."
+        : null;
+
+    /// <summary>Checks all stores.</summary>
+    /// <param name="stores">The stores.</param>
+    /// <param name="fsid">The volume's number in the archive; null: unknown, so there are no backlogs.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public static async Task<IReadOnlyList<StoreHealth>> ReadAsync(
+        StoreSet stores, ulong? fsid, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var first = stores.First.CheckAsync(cancellationToken);
+        return await Task.WhenAll(stores.All.Select(async store =>
+        {
+            var health = new StoreHealth(
+                store.Label.Name, store.Name, await (store.IsFirst ? first : store.CheckAsync(cancellationToken)));
+            if (store.IsFirst || health.Fault is not null || fsid is null || await first is not null)
+                return health;
+            try
+            {
+                var pending = await CatalogueReplicas.ListPendingAsync(store, fsid.Value, cancellationToken);
+                var lag = time.GetUtcNow() - pending.Select(TimeOf).Min();
+                return health with { PendingParts = pending.Count, Lag = lag > TimeSpan.Zero ? lag.Value : default };
+            }
+            catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
+            {
+                return health with { Fault = exception.Message };
+            }
+        }));
+    }
+
+    private static DateTimeOffset? TimeOf(string part) => part.Split('-') is [_, var text, _]
+        && DateTimeOffset.TryParseExact(
+            text, "yyyyMMddTHHmmss", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : null;
+}

@@ -1,0 +1,219 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Ownership;
+
+/// <summary>The period since a volume was last rolled back or diverged from a clone, and its number in the archive.
+/// Only <see cref="HasEndedAsync"/> and <see cref="ClaimAsync"/> are thread-safe.</summary>
+/// <remarks>
+/// <para>A volume that was rolled back reuses inode numbers, versions and seqs. The archive therefore treats it as a
+/// new volume with the next number, which inherits the copies that its files name.</para>
+/// <para>Before changes up to a seq are archived, a marker with that seq is made durable on the volume and then in the
+/// store. A snapshot that has the marker has all of these changes. So a volume was rolled back if its marker is older
+/// than the store's, however far its seqs have advanced since. No clocks are compared.</para>
+/// <para>Seqs cannot tell two clones apart that both advance; <see cref="VolumeClaims"/> do. The clone that archives a
+/// change second is treated as rolled back, and so is one that was taken over as a copy.</para>
+/// <para>An instance is valid for one mount.</para>
+/// </remarks>
+internal sealed class VolumeEpoch
+{
+    private readonly IArchiveVolume _volume;
+    private readonly ArchiveView _store;
+    private readonly ulong _life;
+    private readonly VolumeClaims _claims;
+
+    // The seq of a marker that is durable on the volume and in the store.
+    private ulong _reached;
+
+    private VolumeEpoch(IArchiveVolume volume, ArchiveView store, ulong fsid, ulong life)
+    {
+        (_volume, _store, _life, Number) = (volume, store, life, unchecked(fsid + life));
+        _claims = new VolumeClaims(volume, store, Number, life);
+    }
+
+    /// <summary>The volume's number in the archive. It equals the FSID until the first rollback.</summary>
+    public ulong Number { get; }
+
+    /// <summary>The number at the time of the snapshot, if the volume was rolled back and not archived since.</summary>
+    public ulong? Earlier { get; private set; }
+
+    /// <summary>A message that reports the rollback and ends with <see cref="Number"/>; null if there was none.
+    /// </summary>
+    public string? Notice => Earlier is null
+        ? null
+        : "The volume was rolled back to an earlier state, or has diverged from a clone that uses the same archive. "
+            + $"The archive keeps its existing copies (restore them with --from {unchecked(Number - 1):x16}), and "
+            + $"records the volume from now on as {Number:x16}.";
+
+    /// <summary>Determines the epoch of a mount without changing anything.</summary>
+    public static async Task<VolumeEpoch> FindAsync(
+        IArchiveVolume volume, ArchiveView store, CancellationToken cancellationToken)
+    {
+        ulong fsid = (await volume.GetSpaceAsync(cancellationToken)).Fsid;
+        for (ulong life = 0; ; life++)
+        {
+            var epoch = new VolumeEpoch(volume, store, fsid, life);
+            if (await epoch.InspectAsync(cancellationToken) is not var (reached, mark)
+                || await epoch._claims.IsTakenElsewhereAsync(cancellationToken))
+                continue;
+            (epoch._reached, epoch.Earlier) = (reached, mark.Life < life ? unchecked(fsid + mark.Life) : null);
+            return epoch;
+        }
+    }
+
+    /// <summary>Whether a clone has taken the number since, so that the volume needs the next one.</summary>
+    public async Task<bool> HasEndedAsync(CancellationToken cancellationToken) =>
+        await InspectAsync(cancellationToken) is null;
+
+    /// <summary>Fails if that is so. Thread-safe.</summary>
+    public async Task RequireCurrentAsync(CancellationToken cancellationToken) =>
+        _ = await InspectAsync(cancellationToken) ?? throw Diverged();
+
+    /// <summary>Makes a new number the volume's own, and keeps the copies that it inherits from being cleaned. Nothing
+    /// may be written below <see cref="Number"/> or released before this.</summary>
+    public async Task BeginAsync(CancellationToken cancellationToken)
+    {
+        if (Earlier is not null)
+        {
+            await _volume.SyncAsync(cancellationToken);
+            await MarkAsync((await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
+        }
+
+        await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
+    }
+
+    /// <summary>Prepares for recording what no marker covers, such as deletions.</summary>
+    /// <exception cref="StoreException">A clone has taken the number.</exception>
+    public async Task ClaimAsync(CancellationToken cancellationToken)
+    {
+        await RequireCurrentAsync(cancellationToken);
+        if (!await _claims.TryAddAsync(cancellationToken))
+            throw Diverged();
+
+        // A read-only snapshot fails before this, and so does not stop the cleaning of its original.
+        if (Earlier is { } earlier)
+            await VolumeRecord.EnsureHeirAsync(_store, earlier, Number, cancellationToken);
+    }
+
+    /// <summary>Prepares for recording a state of the root and the quota rules, given as any text. A clone that merely
+    /// starts its archiver records the same state again, and so takes nothing from the original.</summary>
+    public async Task ClaimRootAsync(string state, CancellationToken cancellationToken)
+    {
+        string key = StoreKeys.OfVolume(Number) + "root";
+        string digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(state)));
+        if (await _store.ReadTextAsync(key, cancellationToken) == digest)
+            return;
+        await ClaimAsync(cancellationToken);
+        await _store.WriteTextAsync(key, digest, cancellationToken);
+    }
+
+    /// <summary>Prepares for archiving changes up to a seq. Writes nothing if there are no changes.</summary>
+    /// <param name="lastSeq">The seq.</param>
+    /// <param name="committedSeq">The volume's committed seq, at least <paramref name="lastSeq"/>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The seq up to which changes may be archived. Beyond it only the root has changed, as it does with each
+    /// marker.</returns>
+    public async Task<ulong> ReachAsync(ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
+    {
+        if (lastSeq <= _reached)
+            return lastSeq;
+
+        // A marker written by another mover is sufficient.
+        var (reached, _) = await InspectAsync(cancellationToken) ?? throw Diverged();
+        _reached = Math.Max(_reached, reached);
+        if (lastSeq <= _reached
+            || !await _volume.ListChangesAsync(_reached + 1, lastSeq, cancellationToken)
+                .AnyAsync(change => change.Ino != InodeState.RootIno, cancellationToken))
+            return Math.Min(lastSeq, _reached);
+
+        await MarkAsync(committedSeq, cancellationToken);
+        return lastSeq;
+    }
+
+    /// <summary>Writes a marker with a committed seq to the volume and the store.</summary>
+    public async Task MarkAsync(ulong committedSeq, CancellationToken cancellationToken)
+    {
+        if (committedSeq <= _reached)
+            return;
+
+        // A new marker would hide a rollback of the store.
+        if (await FindStoreRollbackAsync(cancellationToken) is not null)
+            throw new StoreException($"The archive {_store.Name} was rolled back.");
+        var seqs = await ListReachedAsync(_store, Number, cancellationToken);
+        await ClaimAsync(cancellationToken);
+        var mark = new EpochMarker(_life, committedSeq);
+        await _store.WriteTextAsync(
+            ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
+        await _volume.SetMarkAsync(mark, cancellationToken);
+        await ConfirmAsync(mark.Seq, cancellationToken);
+        foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))
+            await _store.DiscardAsync(KeyOf(seq), cancellationToken);
+    }
+
+    /// <summary>Finds out whether the store has lost what was written to it, as by a restore from a backup.</summary>
+    /// <returns>The seq of the volume's marker if the store has no record of it; otherwise null.</returns>
+    public async Task<ulong?> FindStoreRollbackAsync(CancellationToken cancellationToken)
+    {
+        // Read the volume first, because a marker is announced in the store before it is set on the volume.
+        var mark = await _volume.FindMarkAsync(cancellationToken);
+        if (mark.Life != _life || mark.Seq == 0
+            || (await ListReachedAsync(_store, Number, cancellationToken)).Any(seq => seq >= mark.Seq))
+            return null;
+        string? text = await _store.ReadTextAsync(ArchiveKeys.Announced(Number), cancellationToken);
+        return ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong announced) && announced >= mark.Seq
+            ? null
+            : mark.Seq;
+    }
+
+    /// <summary>Records the seq of the volume's marker in the store.</summary>
+    public async Task ConfirmAsync(ulong seq, CancellationToken cancellationToken)
+    {
+        await _store.WriteTextAsync(KeyOf(seq), "The volume has come so far.\n", cancellationToken);
+        await _store.FlushAsync(cancellationToken);
+        _reached = Math.Max(_reached, seq);
+    }
+
+    private static async Task<IReadOnlyList<ulong>> ListReachedAsync(
+        ArchiveView store, ulong number, CancellationToken cancellationToken)
+    {
+        string folder = ArchiveKeys.Reached(number);
+        var seqs = new List<ulong>();
+        await foreach (var found in store.ListAsync(folder, cancellationToken))
+        {
+            if (ulong.TryParse(found.Key.AsSpan(folder.Length), CultureInfo.InvariantCulture, out ulong seq))
+                seqs.Add(seq);
+        }
+
+        return seqs;
+    }
+
+    // The store's greatest seq and the volume's marker; null: the number is not this volume's.
+    private async Task<(ulong Reached, EpochMarker Mark)?> InspectAsync(CancellationToken cancellationToken)
+    {
+        // Read the store first, because other movers write the volume first.
+        var seqs = await ListReachedAsync(_store, Number, cancellationToken);
+        var stored = new EpochMarker(_life, seqs.DefaultIfEmpty().Max());
+        var mark = await _volume.FindMarkAsync(cancellationToken);
+        return mark.Life > _life || (seqs.Count > 0 && mark.IsBefore(stored))
+            || (mark.Life == _life && await _volume.IsInheritedAsync(mark, cancellationToken))
+            || await _claims.IsTakenAsync(cancellationToken)
+                ? null
+                : (stored.Seq, mark);
+    }
+
+    private StoreException Diverged() => new(
+        $"The volume has diverged from a clone that uses the archive {_store.Name} too, and needs a number of its own "
+        + "there. A running archiver gets it automatically; repeat any other command.");
+
+    private string KeyOf(ulong seq) => ArchiveKeys.Reached(Number) + seq.ToString(CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,59 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Planning;
+
+/// <summary>Matches files against the patterns of archive.exclude.</summary>
+internal sealed class ExcludedPaths(IReadOnlyList<string> patterns)
+{
+    private readonly IReadOnlyList<string> _ofNames = [.. patterns.Where(
+        pattern => !pattern.Contains('/', StringComparison.Ordinal))];
+    private readonly IReadOnlyList<string> _ofPaths = [.. patterns.Where(
+        pattern => pattern.Contains('/', StringComparison.Ordinal))
+        .Select(pattern => pattern.TrimStart('/'))];
+
+    /// <summary>Whether any pattern matches whole paths.</summary>
+    public bool NeedsPaths => _ofPaths.Count > 0;
+
+    /// <summary>Checks whether a file is excluded, which requires that all of its hard links match.</summary>
+    /// <param name="names">The last components of its paths.</param>
+    /// <param name="paths">Paths from the root of the volume; empty unless they are needed.</param>
+    /// <param name="rules">The volume's <see cref="VolumeNames.Shared"/> rules.</param>
+    public bool Covers(IReadOnlyCollection<string> names, IReadOnlyCollection<string> paths, NameRules rules)
+    {
+        return (_ofNames.Count > 0 && names.Count > 0 && names.All(name => IsLike(_ofNames, name)))
+            || (paths.Count > 0 && paths.All(path =>
+                IsLike(_ofPaths, path.TrimStart('/')) || IsLike(_ofNames, path[(path.LastIndexOf('/') + 1)..])));
+
+        bool IsLike(IEnumerable<string> patterns, string name) => patterns.Any(pattern => rules.Matches(name, pattern));
+    }
+
+    /// <summary>Checks whether a file of a volume is excluded.</summary>
+    public async Task<bool> CoversAsync(
+        IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
+    {
+        if (!file.Inode.IsFile || _ofNames.Count + _ofPaths.Count == 0)
+            return false;
+        var paths = NeedsPaths ? await volume.ListPathsAsync(file.Inode.Ino, cancellationToken) : [];
+        var rules = (await volume.GetNamesAsync(cancellationToken)).Shared;
+        return Covers([.. file.Links.Select(link => RecordText.Decode(link.Name))], paths, rules);
+    }
+
+    /// <summary>What archiving does with an inode under these patterns.</summary>
+    public async Task<FilePlan> PlanAsync(
+        IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
+    {
+        if (file.IsDamaged)
+            return FilePlan.ForMarked(file);
+        var plan = FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false);
+        return plan.Step == FileStep.Copy && await CoversAsync(volume, file, cancellationToken)
+            ? FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: true)
+            : plan;
+    }
+}

@@ -1,0 +1,14 @@
+using System;
+using System.Threading;
+
+namespace ScoutFs.Archiver.Primitives;
+
+/// <summary>The only source of random values, so that a simulation can repeat a run.</summary>
+internal static class UniqueIds
+{
+    /// <summary>Replaces the system's generator for the current asynchronous flow.</summary>
+    public static AsyncLocal<Func<Guid>?> Source { get; } = new();
+
+    /// <summary>A version 4 UUID.</summary>
+    public static Guid New() => Source.Value?.Invoke() ?? Guid.NewGuid();
+}

@@ -1,0 +1,311 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Recalling;
+
+/// <summary>Recalls file data from its copies. Thread-safe.</summary>
+/// <remarks>Only offline blocks are staged, so a file that was changed after its release keeps those changes. Each
+/// stage call names the data_version, which guarantees that the blocks are still offline. Data moves in
+/// windows of <see cref="ContentsPiece.MaxBytes"/>, each locked from its download until it is staged, so overlapping
+/// calls fetch each byte once.</remarks>
+internal sealed class ContentsRecall
+{
+    private const int ParallelWindows = 4;
+    private const ulong BlockBytes = 4096;
+
+    private readonly IArchiveVolume _volume;
+    private readonly RecallSources _sources;
+    private readonly KeyedLock<(ulong Ino, ulong Window)> _windows = new();
+    private readonly MapCache _maps = new();
+
+    /// <summary>Creates an instance that recalls from the given archive.</summary>
+    public ContentsRecall(IArchiveVolume volume, ContentsArchive archive) =>
+        (_volume, _sources) = (volume, new RecallSources(archive));
+
+    /// <summary>Receives the bytes of each step of a file that is recalled by itself, for a progress line.</summary>
+    public Action<ulong>? Staged { get; init; }
+
+    /// <summary>The source of its buffers.</summary>
+    public BufferPool Buffers { get; init; } = BufferPool.Shared;
+
+    /// <summary>The volume that it stages to.</summary>
+    public IArchiveVolume Volume => _volume;
+
+    /// <summary>The stores that it reads.</summary>
+    public RecallSources Sources => _sources;
+
+    /// <summary>Recalls the offline blocks in a range of a file.</summary>
+    /// <param name="ino">The file.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="length">Bytes.</param>
+    /// <param name="cancellationToken">Cancels the recall. Blocks already staged stay online.</param>
+    /// <returns>The number of bytes recalled; null if the archive has no copy of the file.</returns>
+    /// <exception cref="DamagedCopyException">The copy is corrupt.</exception>
+    public async Task<ulong?> RecallAsync(
+        ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
+    {
+        ulong recalled = 0;
+        var budget = RetryBudget.Begin();
+        while (true)
+        {
+            try
+            {
+                if (await _volume.DescribeAsync([ino], cancellationToken)
+                    is not [{ Inode: { OfflineBlocks: > 0 } inode } found])
+                    return recalled;
+                if (OfflineCopy.Of(found) is not { } copy)
+                    return null;
+                var missing = await ListMissingAsync(inode, offset, length, cancellationToken);
+                var windows = missing.SelectMany(CutAtWindows).GroupBy(part => WindowOf(part.Offset))
+                    .Select(parts => parts.ToList());
+                await MoveAsync(inode, copy, windows, isOptional: false, bytes => recalled += bytes, cancellationToken);
+                return recalled;
+            }
+            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Gone)
+            {
+                return recalled;
+            }
+            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed && budget.TrySpend())
+            {
+                // A process wrote to another part of the file. Retry, because this range is still offline.
+            }
+        }
+    }
+
+    /// <summary>Recalls pieces that no process waits for yet. It stops at EOF, and when buffers are scarce.</summary>
+    /// <param name="ino">The file.</param>
+    /// <param name="pieces">Their indexes, ascending. Each is requested only when its download can start.</param>
+    /// <param name="staged">Receives the bytes of each step.</param>
+    /// <param name="cancellationToken">Cancels the recall. Blocks already staged stay online.</param>
+    public async Task PrefetchAsync(
+        ulong ino, IEnumerable<ulong> pieces, Action<ulong> staged, CancellationToken cancellationToken)
+    {
+        _ = RetryBudget.Begin();
+        if (await _volume.DescribeAsync([ino], cancellationToken) is not [{ Inode: { OfflineBlocks: > 0 } inode } found]
+            || OfflineCopy.Of(found) is not { } copy)
+            return;
+        var windows = pieces.Select(piece => piece * ContentsPiece.MaxBytes).TakeWhile(offset => offset < inode.Size)
+            .Select(offset => new List<FileExtent> { new(offset, ContentsPiece.MaxBytes, true) });
+        await MoveAsync(inode, copy, windows, isOptional: true, staged, cancellationToken);
+    }
+
+    /// <summary>Whether a file has neither online blocks nor holes.</summary>
+    public static bool IsAllOffline(InodeState inode) =>
+        inode.OnlineBlocks == 0 && inode.OfflineBlocks == RoundUp(inode.Size) / BlockBytes;
+
+    private async Task<IReadOnlyList<FileExtent>> ListMissingAsync(
+        InodeState inode, ulong offset, ulong length, CancellationToken cancellationToken)
+    {
+        ulong end = Math.Min(offset + length, inode.Size);
+        if (offset >= end)
+            return [];
+
+        // The common case: a wholly offline file needs no extent listing.
+        return IsAllOffline(inode)
+            ? [new FileExtent(offset, end - offset, true)]
+            : await ListOfflineAsync(inode, offset, end, cancellationToken);
+    }
+
+    private async Task<List<FileExtent>> ListOfflineAsync(
+        InodeState inode, ulong offset, ulong end, CancellationToken cancellationToken)
+    {
+        var extents = await _volume.ListExtentsAsync(inode.Ino, offset, end - offset, cancellationToken);
+        return
+        [
+            .. from extent in extents
+               where extent.IsOffline
+               let start = Math.Max(extent.Offset, offset)
+               let stop = Math.Min(extent.End, end)
+               where start < stop
+               select new FileExtent(start, stop - start, true),
+        ];
+    }
+
+    // Windows are downloaded in parallel and staged in order. A locked window waits only for lower ones, so overlapping
+    // calls cannot deadlock.
+    private async Task MoveAsync(
+        InodeState inode,
+        CopyRecord copy,
+        IEnumerable<List<FileExtent>> windows,
+        bool isOptional,
+        Action<ulong> staged,
+        CancellationToken cancellationToken)
+    {
+        int capacity = (int)Math.Min(ContentsPiece.MaxBytes, RoundUp(Math.Max(inode.Size, copy.Size)));
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var running = new Queue<Task>();
+        var last = Task.CompletedTask;
+        IDisposable? held = null;
+        try
+        {
+            foreach (var wanted in windows)
+            {
+                var key = (inode.Ino, WindowOf(wanted[0].Offset));
+                held = _windows.TryEnter(key);
+                if (held is null && isOptional)
+                    continue;
+
+                // Another call may have staged the window since it was listed.
+                bool isStale = held is null || isOptional || inode.Size > ContentsPiece.MaxBytes;
+                held ??= await _windows.EnterAsync(key, cancellationToken);
+                ulong end = Math.Min(wanted[^1].End, inode.Size);
+                var parts = isStale ? await ListOfflineAsync(inode, wanted[0].Offset, end, cancellationToken) : wanted;
+                if (parts.Count == 0)
+                {
+                    held.Dispose();
+                    continue;
+                }
+
+                if (await RentAsync() is not { } buffer)
+                    break;
+                running.Enqueue(last = MoveWindowAsync(last, held, buffer, parts));
+                held = null;
+                if (running.Count == ParallelWindows)
+                    await running.Dequeue();
+            }
+
+            while (running.TryDequeue(out var next))
+                await next;
+        }
+        finally
+        {
+            held?.Dispose();
+            await ending.CancelAsync();
+            await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        async Task<BufferPool.Rental?> RentAsync()
+        {
+            while (true)
+            {
+                if (Buffers.TryRent(capacity, isForRecall: true) is { } buffer)
+                    return buffer;
+                if (!running.TryDequeue(out var oldest))
+                    return isOptional ? null : Buffers.Rent(capacity);
+                await oldest;
+            }
+        }
+
+        async Task MoveWindowAsync(Task previous, IDisposable locked, BufferPool.Rental buffer, List<FileExtent> parts)
+        {
+            using (locked)
+            using (buffer)
+            {
+                // Each window may come from another store, so damage in all of them need not be a loss.
+                var (start, end) = (WindowOf(parts[0].Offset), ending.Token);
+                await Task.Run(
+                    () => _sources.ReadAsync(
+                        inode.Ino, copy, from => FillAsync(inode.Ino, copy, from, start, buffer.Memory, end), end),
+                    end);
+                await previous;
+                foreach (var part in Join(parts))
+                {
+                    var data = buffer.Memory.Slice((int)(part.Offset - start), (int)part.Length);
+                    await _volume.StageAsync(inode.Ino, inode.DataVersion, part.Offset, data, cancellationToken);
+                    RetryBudget.Current?.Refill();
+                    staged(part.Length);
+                    Staged?.Invoke(part.Length);
+                }
+            }
+        }
+    }
+
+    // Assembles a window from its pieces, with zeros in the gaps.
+    private async Task FillAsync(
+        ulong ino, CopyRecord copy, ContentsArchive from, ulong start, Memory<byte> window, CancellationToken end)
+    {
+        try
+        {
+            var pieces = await _maps.GetAsync(from, copy, () => ReadMapAsync(ino, copy, from, end), end);
+            int next = FirstPieceFrom(pieces, start);
+            int filled = 0;
+            while (next < pieces.Count && pieces[next].Offset < start + ContentsPiece.MaxBytes)
+            {
+                var piece = pieces[next++];
+                if (piece.Offset < start || piece.End > start + (ulong)window.Length)
+                    throw new DamagedCopyException($"{copy.MapKey} is damaged.");
+                int at = (int)(piece.Offset - start);
+                window.Span[filled..at].Clear();
+                await from.ReadPieceAsync(copy, piece, window[at..], end);
+                filled = at + (int)piece.Length;
+            }
+
+            window.Span[filled..].Clear();
+        }
+        catch (DamagedCopyException) when (copy.MapSha256 is null)
+        {
+            // A map without a checksum may be the cause.
+            _ = _maps.Remove(from, copy);
+            throw;
+        }
+        catch (IOException exception)
+        {
+            throw new StoreException(
+                $"{copy.Key} in {from.Store.Name} cannot be read: {exception.Message}", inner: exception);
+        }
+    }
+
+    // Finding the segments of an object takes up to three round trips, so it overlaps the read of the map.
+    private async Task<IReadOnlyList<ContentsPiece>> ReadMapAsync(
+        ulong ino, CopyRecord copy, ContentsArchive from, CancellationToken cancellationToken)
+    {
+        if (copy.Bytes < SegmentedStore.MinResumableBytes)
+            return await _sources.ReadMapAsync(ino, copy, from, cancellationToken);
+        var locating = LocateAsync();
+        var reading = _sources.ReadMapAsync(ino, copy, from, cancellationToken);
+        await locating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await reading;
+
+        async Task LocateAsync() =>
+            await (await from.Store.OpenAsync(copy.Key, 0, 1, cancellationToken)).DisposeAsync();
+    }
+
+    private static IEnumerable<FileExtent> Join(List<FileExtent> parts)
+    {
+        var run = parts[0];
+        foreach (var part in parts.Skip(1))
+        {
+            if (part.Offset != run.End)
+                yield return run;
+            run = part.Offset == run.End ? run with { Length = run.Length + part.Length } : part;
+        }
+
+        yield return run;
+    }
+
+    private static IEnumerable<FileExtent> CutAtWindows(FileExtent extent)
+    {
+        for (ulong at = extent.Offset; at < extent.End;)
+        {
+            ulong stop = Math.Min(extent.End, WindowOf(at) + ContentsPiece.MaxBytes);
+            yield return extent with { Offset = at, Length = stop - at };
+            at = stop;
+        }
+    }
+
+    private static ulong WindowOf(ulong offset) => offset / ContentsPiece.MaxBytes * ContentsPiece.MaxBytes;
+
+    private static int FirstPieceFrom(IReadOnlyList<ContentsPiece> pieces, ulong offset)
+    {
+        ulong window = WindowOf(offset);
+        var (low, high) = (0, pieces.Count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = pieces[middle].End <= window ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    private static ulong RoundUp(ulong bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
+}

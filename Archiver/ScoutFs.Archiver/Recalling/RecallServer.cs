@@ -1,0 +1,492 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Recalling;
+
+/// <summary>Recalls the data that processes on this node wait for.</summary>
+/// <remarks>The node reports each waiter immediately. A failed read is logged and retried as long as a process waits.
+/// Only permanently lost data ends the wait, with EIO, and data that cannot fit, with ENOSPC.</remarks>
+internal sealed class RecallServer : IDisposable
+{
+    // A recall for a change checks after this much whether the change still waits.
+    private const ulong StepBytes = 4 * ContentsPiece.MaxBytes;
+    private const ulong MaxReadBytes = 1 << 20;
+    private const ulong BlockBytes = 4096;
+
+    // How often the same data is staged again for one operation.
+    private const int MaxRestarts = 5;
+    private const int MaxAbsences = 20;
+    private const int Eio = 5;
+    private const int Enospc = 28;
+
+    // In place of an inode number: recalls that are still queued.
+    private const ulong AllFiles = 0;
+
+    // The node reports each waiter only once. List them again periodically, to retry those that were not served.
+    private static readonly TimeSpan RelistInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AbsencePause = TimeSpan.FromMilliseconds(50);
+
+    private readonly IArchiveVolume _volume;
+    private readonly ContentsRecall _recall;
+    private readonly MoverReport _report;
+    private readonly Metric _failures;
+    private readonly TimeProvider _time;
+    private readonly Lock _mutex = new();
+    private readonly SemaphoreSlim _changed = new(0);
+    private readonly RecallReadahead _readahead;
+
+    // Limits the steps of recalls that have given up their slot in the queue.
+    private readonly SemaphoreSlim _longSteps;
+
+    // Files for which the node shows a reason.
+    private readonly ConcurrentDictionary<ulong, bool> _explained = new();
+
+    // Guarded by _mutex.
+    private readonly RecallQueue _queue;
+
+    /// <summary>Creates a server for one volume.</summary>
+    public RecallServer(
+        IArchiveVolume volume,
+        RecallSettings settings,
+        ContentsArchive contents,
+        MoverReport report,
+        TimeProvider time)
+    {
+        _volume = volume;
+        _recall = new ContentsRecall(volume, contents);
+        _queue = new RecallQueue(settings);
+        _report = report;
+        _failures = report.Counter("recall_failures", "Recalls that ended with EIO because every copy is lost.");
+        _time = time;
+        int half = Math.Max(1, settings.ParallelCount / 2);
+        _longSteps = new SemaphoreSlim(half);
+        _readahead = new RecallReadahead(_recall, half, (ino, bytes) =>
+        {
+            report.Prefetch(bytes);
+            Space.AddRecalled(ino);
+        });
+    }
+
+    /// <summary>Requests for free space, which the releaser serves.</summary>
+    public SpaceRequests Space { get; } = new();
+
+    /// <summary>Called after a recall has failed because every copy is lost.</summary>
+    public Func<CancellationToken, Task>? OnCopiesLost { get; init; }
+
+    /// <summary>The numbers of queued and running recalls.</summary>
+    public (int Waiting, int Running) Count
+    {
+        get
+        {
+            lock (_mutex)
+                return (_queue.WaitingCount, _queue.RunningCount);
+        }
+    }
+
+    /// <summary>Serves recalls until it is canceled or the volume stops responding.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var serving = ServeAsync(ending.Token);
+        try
+        {
+            while (await WatchAsync(cancellationToken))
+            {
+                // Each iteration lists all waiters again.
+            }
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await serving;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _changed.Dispose();
+        _longSteps.Dispose();
+    }
+
+    // Returns false if the node ended the stream.
+    private async Task<bool> WatchAsync(CancellationToken cancellationToken)
+    {
+        using var time = new CancellationTokenSource(RelistInterval, _time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);
+        try
+        {
+            await foreach (var program in _volume.WatchWaitingAsync(end.Token))
+            {
+                ulong piece = program.IsChange ? RecallRequest.ForChange : program.Offset / ContentsPiece.MaxBytes;
+                var request = new RecallRequest(program.Ino, piece, program.Program, program.SinceMs);
+                lock (_mutex)
+                    _queue.Add(request);
+                _ = _changed.Release();
+            }
+
+            return false;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return true;
+        }
+    }
+
+    private async Task ServeAsync(CancellationToken cancellationToken)
+    {
+        var running = new List<Task>();
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            _ = running.RemoveAll(recall => recall.IsCompleted);
+            while (Take() is { } request)
+                running.Add(Task.Run(() => RecallAsync(request, cancellationToken), CancellationToken.None));
+            try
+            {
+                await _changed.WaitAsync(cancellationToken);
+            }
+            catch (OperationCanceledException)
+            {
+                break;
+            }
+        }
+
+        await Task.WhenAll(running);
+        await _readahead.WaitAsync();
+    }
+
+    private RecallRequest? Take()
+    {
+        lock (_mutex)
+            return _queue.Take();
+    }
+
+    private async Task RecallAsync(RecallRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            bool fits = request.Piece == RecallRequest.ForChange
+                ? await RecallForChangeAsync(request, cancellationToken)
+                : await RecallForReadAsync(request.Ino, request.Piece, cancellationToken);
+            if (!fits)
+                await RefuseAsync(request.Ino, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // The node reports the same waiters to the next server.
+        }
+        catch (VolumeCallException exception)
+        {
+            _report.Warn($"Processes wait for inode {request.Ino}: {exception.Message} Retrying within a minute.");
+        }
+        finally
+        {
+            lock (_mutex)
+                _queue.End(request);
+            _ = _changed.Release();
+        }
+    }
+
+    // Returns false if not even one read fits.
+    private async Task<bool> RecallForReadAsync(ulong ino, ulong piece, CancellationToken cancellationToken)
+    {
+        ulong start = piece * ContentsPiece.MaxBytes;
+        var (offset, length, isFull) = (start, (ulong)ContentsPiece.MaxBytes, false);
+        var waits = new HashSet<(ulong Offset, long SinceMs)>();
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                if (await TryRecallAsync(ino, offset, length, attempt, ReadAheadAsync, cancellationToken))
+                    return true;
+                await Task.Delay(Pause, _time, cancellationToken);
+            }
+            catch (VolumeCallException exception) when (exception.IsNoSpace)
+            {
+                // What was staged may be what fills the volume. Reading ahead would only fill it again.
+                Space.AddRecalled(ino);
+                await WaitForSpaceAsync(ino, exception, cancellationToken);
+                if (!isFull)
+                {
+                    isFull = true;
+                    continue;
+                }
+
+                // Not even the piece fits, so skip the part that has been read. A read may end in the next piece.
+                var readers = (await _volume.ListWaitingAsync(ino, cancellationToken))
+                    .Where(one => !one.IsChange && one.Offset >= start && one.Offset < start + length + MaxReadBytes)
+                    .ToList();
+                if (readers.Count == 0)
+                {
+                    await ExplainAsync(ino, "", cancellationToken);
+                    return true;
+                }
+
+                var reader = readers.MinBy(one => one.Offset);
+                offset = reader.Offset;
+                if (waits.Add((offset, reader.SinceMs)) && waits.Count(wait => wait.Offset == offset) > MaxRestarts)
+                    return false;
+            }
+        }
+
+        // A small file needs no further calls.
+        async Task ReadAheadAsync(ulong recalled)
+        {
+            if (isFull || (piece == 0 && recalled < ContentsPiece.MaxBytes))
+                return;
+            var space = await _volume.GetSpaceAsync(cancellationToken);
+            _readahead.Advance(ino, piece, space.FreeBlocks, cancellationToken);
+        }
+    }
+
+    // A change needs its data online all at once, so the file is held until the change can run. Returns false if the
+    // data does not fit.
+    private async Task<bool> RecallForChangeAsync(RecallRequest request, CancellationToken cancellationToken)
+    {
+        ulong ino = request.Ino;
+        try
+        {
+            bool isAlone = false;
+            while (true)
+            {
+                if (await FindChangeAsync(ino, cancellationToken) is not { } change
+                    || await _volume.DescribeAsync([ino], cancellationToken) is not [{ Inode: var inode }])
+                    return true;
+                var space = await _volume.GetSpaceAsync(cancellationToken);
+                if (change.IsWrite && inode.OnlineBlocks + inode.OfflineBlocks > space.TotalBlocks)
+                    return false;
+
+                // A small file does not wait for the recall of a large one, unless the volume is full.
+                ulong free = inode.Size <= ContentsPiece.MaxBytes ? ulong.MaxValue : space.FreeBlocks;
+                if (Space.TryHold(ino, inode.OfflineBlocks, isAlone ? 0 : free))
+                {
+                    if (await RecallHeldAsync(request, cancellationToken) is { } fits)
+                        return fits;
+                    Space.EndHold(ino);
+                    isAlone = true;
+                }
+
+                Detach(request);
+                await ExplainAsync(ino, "Waiting for the recall of another file. Both do not fit.", cancellationToken);
+                await Task.Delay(Pause, _time, cancellationToken);
+            }
+        }
+        finally
+        {
+            Space.EndHold(ino);
+        }
+    }
+
+    // Returns whether the data fits, or null if this file must make way for another.
+    private async Task<bool?> RecallHeldAsync(RecallRequest request, CancellationToken cancellationToken)
+    {
+        ulong ino = request.Ino;
+        var (offset, missing, exhausted) = (0UL, ulong.MaxValue, 0L);
+        var (attempt, restarts, absences, isStepDone) = (1, 0, 0, false);
+        while (await _volume.DescribeAsync([ino], cancellationToken) is [{ Inode.OfflineBlocks: > 0 and var offline }])
+        {
+            // The file is lost, cold or not in this archive.
+            if (isStepDone && offline == missing)
+                break;
+            if (offline != missing)
+                (missing, exhausted) = (offline, Space.ExhaustedCount);
+
+            // An operation is not listed for a moment after each stage call.
+            if (await FindChangeAsync(ino, cancellationToken) is { } change)
+            {
+                // The mover of another node does not know about the hold, and may have released the file.
+                ulong next = change.Offset / ContentsPiece.MaxBytes * ContentsPiece.MaxBytes;
+                if (next < offset && ++restarts > MaxRestarts)
+                    return false;
+                (offset, absences) = (next, 0);
+            }
+            else if (++absences > MaxAbsences)
+            {
+                break;
+            }
+            else
+            {
+                isStepDone = false;
+                await Task.Delay(AbsencePause, _time, cancellationToken);
+                continue;
+            }
+
+            try
+            {
+                isStepDone = await TryStepAsync(request, offset, offline, attempt++, cancellationToken);
+                if (!isStepDone)
+                    await Task.Delay(Pause, _time, cancellationToken);
+            }
+            catch (VolumeCallException exception) when (exception.IsNoSpace)
+            {
+                if (!Space.IsHeldLongest(ino))
+                    return null;
+
+                // The first of these passes may have begun before the volume was full.
+                if (Space.ExhaustedCount - exhausted >= 2)
+                    return false;
+                isStepDone = false;
+                await WaitForSpaceAsync(ino, exception, cancellationToken);
+            }
+        }
+
+        return true;
+    }
+
+    // The recall of a whole large file may take hours, so it leaves its slot to others.
+    private async Task<bool> TryStepAsync(
+        RecallRequest request, ulong offset, ulong offlineBlocks, int attempt, CancellationToken cancellationToken)
+    {
+        if (offlineBlocks * BlockBytes <= ContentsPiece.MaxBytes)
+            return await TryRecallAsync(request.Ino, offset, StepBytes, attempt, null, cancellationToken);
+        Detach(request);
+        await _longSteps.WaitAsync(cancellationToken);
+        try
+        {
+            return await TryRecallAsync(request.Ino, offset, StepBytes, attempt, null, cancellationToken);
+        }
+        finally
+        {
+            _ = _longSteps.Release();
+        }
+    }
+
+    private void Detach(RecallRequest request)
+    {
+        lock (_mutex)
+            _queue.Detach(request);
+        _ = _changed.Release();
+    }
+
+    private async Task<WaitingProgram?> FindChangeAsync(ulong ino, CancellationToken cancellationToken) =>
+        (await _volume.ListWaitingAsync(ino, cancellationToken))
+        .Where(one => one.IsChange).Cast<WaitingProgram?>().FirstOrDefault();
+
+    private async Task WaitForSpaceAsync(ulong ino, Exception cause, CancellationToken cancellationToken)
+    {
+        string name = await _volume.NameAsync(ino, cancellationToken);
+        _report.Warn($"{name} waits for free space to be recalled: {cause.Message}");
+        await ExplainAsync(ino, "The volume is full. Waiting for free space.", cancellationToken);
+        await Space.RequestAsync(Pause, _time, cancellationToken);
+    }
+
+    private async Task RefuseAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        _report.Warn(
+            $"{await _volume.NameAsync(ino, cancellationToken)} cannot be recalled: the data that an operation needs "
+            + "at once does not fit on the volume. Waiting processes get ENOSPC. Unpin or delete other files.");
+        await ExplainAsync(ino, "", cancellationToken);
+        await _volume.FailWaitingAsync(ino, Enospc, cancellationToken);
+
+        // The part that was staged keeps the volume full.
+        await Space.RequestAsync(Pause, _time, cancellationToken);
+    }
+
+    private async Task<bool> TryRecallAsync(
+        ulong ino,
+        ulong offset,
+        ulong length,
+        int attempt,
+        Func<ulong, Task>? afterSuccess,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await _recall.RecallAsync(ino, offset, length, cancellationToken) is not { } recalled)
+            {
+                _report.Warn(
+                    $"A process waits for inode {ino}, whose data is not in this archive. Recall it from the archive "
+                    + "that has it, or end the wait with \"scoutfs recalls --fail EIO\". If a repair marked the file "
+                    + "as damaged, restore it.");
+                await ExplainAsync(
+                    ino,
+                    "This archive does not have the file's data. If a repair marked the file, restore it.",
+                    cancellationToken);
+                return true;
+            }
+
+            // The file returns to the release index later, in a batch from the change feed.
+            if (recalled > 0)
+            {
+                _report.Recall(recalled);
+                Space.AddRecalled(ino);
+            }
+
+            await ExplainAsync(ino, "", cancellationToken);
+            await ExplainAsync(AllFiles, "", cancellationToken);
+            if (afterSuccess is not null)
+                await afterSuccess(recalled);
+            return true;
+        }
+        catch (DamagedCopyException exception)
+        {
+            _report.Warn($"Inode {ino} cannot be recalled: {exception.Message} Waiting processes get EIO.");
+            await FailAsync(ino, cancellationToken);
+            return true;
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            _report.Warn($"Inode {ino} cannot be recalled: {exception.Message} Waiting processes get EIO.");
+            await FailAsync(ino, cancellationToken);
+            return true;
+        }
+        catch (StoreException exception) when (exception.IsCold)
+        {
+            // A restore takes hours, so free the slot for other recalls. Waiters are listed again every minute.
+            _report.Warn($"Processes wait for inode {ino}: {exception.Message} Its restore was requested.");
+            await ExplainAsync(
+                ino, "The copy is being restored from cold storage, which can take hours.", cancellationToken);
+            return attempt > 1;
+        }
+        catch (StoreException exception)
+        {
+            _report.Warn($"Processes wait for inode {ino}: {exception.Message} Retrying until it succeeds.");
+            await ExplainAsync(ino, $"The store is unavailable: {exception.Message}", cancellationToken);
+            await ExplainAsync(AllFiles, $"Earlier recalls are being retried: {exception.Message}", cancellationToken);
+            return false;
+        }
+        catch (VolumeCallException exception) when (!exception.IsNoSpace)
+        {
+            _report.Warn($"Processes wait for inode {ino}: {exception.Message} Retrying until it succeeds.");
+            await ExplainAsync(ino, $"The recall is being retried: {exception.Message}", cancellationToken);
+            return exception.Fault == VolumeFault.Gone;
+        }
+    }
+
+    // An empty reason removes the last one, and costs no call when there was none.
+    private async Task ExplainAsync(ulong ino, string reason, CancellationToken cancellationToken)
+    {
+        if (reason.Length > 0)
+            _explained[ino] = true;
+        else if (!_explained.TryRemove(ino, out _))
+            return;
+        await _volume.ExplainWaitingAsync(ino, reason, cancellationToken);
+    }
+
+    private async Task FailAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        _failures.Add(1);
+        try
+        {
+            await _volume.FailWaitingAsync(ino, Eio, cancellationToken);
+            if (OnCopiesLost is not null)
+                await OnCopiesLost(cancellationToken);
+        }
+        catch (Exception exception) when (exception is VolumeCallException or StoreException)
+        {
+            _report.Warn(exception.Message);
+        }
+    }
+}

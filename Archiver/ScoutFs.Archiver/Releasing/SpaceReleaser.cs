@@ -1,0 +1,485 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Releasing;
+
+/// <summary>Releases archived files when the volume is filling up. Not thread-safe.</summary>
+/// <remarks>A file is released only right after its required copies have been read and verified, and only if they match
+/// its current data. The release names the data_version, so it fails if the file changes at the last moment.</remarks>
+internal sealed class SpaceReleaser(
+    IArchiveVolume volume,
+    ulong fsid,
+    ReleaseSettings settings,
+    IReadOnlyList<string> exclude,
+    ContentsArchive contents,
+    MoverReport report,
+    TimeProvider time)
+{
+    // Files released in one call. In cluster mode, the latency of a call is mostly lock waits.
+    private const int FilesOfCall = 64;
+    private const int ParallelCount = 4;
+    private const ulong BlockBytes = 4096;
+    private const int UrgentPercent = 97;
+
+    // A call frees nothing before all of its copies are read, so it takes no further file after 1 GiB.
+    private const ulong BlocksOfCall = 1 << 18;
+
+    private readonly IArchiveVolume _volume = volume;
+    private readonly ReplicationBacklog _backlog = new(fsid);
+    private readonly ReleaseSettings _settings = settings;
+    private readonly ExcludedPaths _excluded = new(exclude);
+    private readonly CopyRepair _repair = new(volume, fsid, contents);
+
+    // By cause, so that many pinned files do not delay a few that wait for replication.
+    private readonly SkippedFiles _kept = new(time);
+    private readonly SkippedFiles _recent = new(time);
+    private readonly SkippedFiles _lackingCopies = new(time);
+
+    /// <summary>Whether a blocked operation needs the online data of a file.</summary>
+    public Func<ulong, bool> IsHeld { get; init; } = _ => false;
+
+    /// <summary>Releases files of the given shards until enough space is free or no candidate is left.</summary>
+    /// <returns>Files that were released.</returns>
+    public async Task<int> ReleaseAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken)
+    {
+        var space = await _volume.GetSpaceAsync(cancellationToken);
+        if (space.UsedPercent < _settings.StartPercent || await IsRefusedAsync(cancellationToken))
+            return 0;
+        foreach (var skipped in (SkippedFiles[])[_kept, _recent, _lackingCopies])
+            skipped.BeginPass(space.UsedPercent >= UrgentPercent);
+        var (count, isEnough) = await ReleaseAsync(space, _settings, shards, cancellationToken);
+        bool hasMinAge = _settings.MinAge > TimeSpan.Zero
+            || _settings.Policies.Any(policy => policy.MinAge > TimeSpan.Zero);
+        if (count == 0 && !isEnough && hasMinAge
+            && _settings.EmergencyPercent > 0 && space.UsedPercent >= _settings.EmergencyPercent)
+        {
+            report.Warn(
+                $"The volume is {_settings.EmergencyPercent} % full or more (release.emergencyPercent): recently used "
+                + "files are released, too.");
+            (count, isEnough) = await ReleaseAsync(space, _settings.WithoutMinAge(), shards, cancellationToken);
+        }
+
+        if (count == 0 && !isEnough && _settings.StopPercent > 0)
+        {
+            report.Warn(
+                $"The volume is {space.UsedPercent:0} % full, and no file may be released any more: the others lack "
+                + "required copies, are too small, were used recently, are pinned or are kept by a policy (release.*, "
+                + "policies).");
+        }
+
+        return count;
+    }
+
+    /// <summary>Releases files that have a copy, whatever their age and size and however full the volume is.</summary>
+    public async Task ReleaseNowAsync(IEnumerable<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        if (await IsRefusedAsync(cancellationToken))
+            return;
+        var indexed = files.Where(file => file.Tag?.Copy is not null).Select(file => new IndexedFile(
+            ReleaseIndex.ClassOf(file.Tag!.Copy!.Size), (ulong)Math.Max(file.Tag.Used, 0), file.Inode.Ino));
+        var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
+        await Parallel.ForEachAsync(
+            indexed.Chunk(FilesOfCall),
+            Concurrency.Of(ParallelCount, cancellationToken),
+            async (some, cancellation) => _ = await ReleaseAsync(some, null, ulong.MaxValue, check, cancellation));
+    }
+
+    /// <summary>Returns recalled files to the release index before the change feed lists them.</summary>
+    public async Task IndexAsync(IEnumerable<ulong> recalled, CancellationToken cancellationToken)
+    {
+        foreach (ulong[] batch in recalled.Chunk(VolumeQueries.BatchInodes))
+        {
+            var changes = new List<TagChange>();
+            foreach (var file in await _volume.PeekEachAsync(
+                batch, (ino, exception) => WarnAsync(ino, exception, cancellationToken), cancellationToken))
+            {
+                if (file is not { Tag: { Copy: not null } tag, HasNewVersion: false, IsIndexed: false }
+                    || !file.HasReleasableData)
+                    continue;
+                var used = tag with { Used = Math.Max(time.GetUtcNow().ToUnixTimeSeconds(), tag.Used + 1) };
+                changes.Add(new TagChange(file.Inode.Ino, used, ReleaseIndex.AttributeOf(used), null));
+            }
+
+            // A file that fails here is still in the change feed.
+            if (changes.Count > 0)
+                _ = await _volume.SetTagsAsync(changes, cancellationToken);
+        }
+    }
+
+    /// <summary>Whether a file that changed at or after a seq may be released once it has been archived.</summary>
+    public async Task<bool> HasFutureCandidateAsync(ulong firstSeq, CancellationToken cancellationToken)
+    {
+        ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        if (firstSeq > committed)
+            return false;
+        ulong minSize = _settings.Loosest().MinSize;
+        var changed = _volume.ListChangesAsync(firstSeq, committed, cancellationToken).Select(change => change.Ino);
+        await foreach (ulong[] batch in changed.Chunk(VolumeQueries.BatchInodes).WithCancellation(cancellationToken))
+        {
+            var files = await _volume.PeekEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
+            var online = files.Where(file => file is { Inode: { IsFile: true } inode, HasReleasableData: true }
+                && inode.Size >= minSize && !IsHeld(inode.Ino)).ToList();
+            if ((await KeptFiles.FindAsync(_volume, online, cancellationToken)).Count < online.Count)
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
+    public IAsyncEnumerable<IndexedFile> ListCandidatesAsync(CancellationToken cancellationToken) =>
+        ReorderAsync(ListIndexedAsync(_settings, cancellationToken), isDry: true, cancellationToken);
+
+    private async Task<bool> IsRefusedAsync(CancellationToken cancellationToken)
+    {
+        if (await LinuxReaders.WhyNotReleaseAsync(_volume, _settings, cancellationToken) is not { } reason)
+            return false;
+        report.Warn(reason);
+        return true;
+    }
+
+    private async Task<(int Count, bool IsEnough)> ReleaseAsync(
+        VolumeSpace space, ReleaseSettings settings, IReadOnlySet<int> shards, CancellationToken cancellationToken)
+    {
+        var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
+        bool isEmergency = !ReferenceEquals(settings, _settings);
+        var own = ListIndexedAsync(settings, cancellationToken)
+            .Where(file => shards.Contains(ShardAssignment.ShardOf(file.Ino)) && !_kept.Contains(file.Ino)
+                && !_lackingCopies.Contains(file.Ino) && (isEmergency || !_recent.Contains(file.Ino)));
+        await using var candidates = ReorderAsync(own, isDry: false, cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
+        var next = new List<IndexedFile>();
+        var (count, freeAtLeast) = (0, space.FreeBlocks);
+        while (ExcessOf(space.TotalBlocks, Math.Max(space.FreeBlocks, freeAtLeast)) is > 0 and ulong excess)
+        {
+            while (next.Count < FilesOfCall * ParallelCount && await candidates.MoveNextAsync())
+                next.Add(candidates.Current);
+            if (next.Count == 0)
+                return (count, false);
+
+            // The other movers release from their shards at the same time.
+            ulong wanted = (ulong)Math.Ceiling(Math.Min(excess, 1e18) * shards.Count / ShardAssignment.Count);
+            var (examined, released, blocks) =
+                await ReleaseRoundAsync(next, settings, wanted, check, cancellationToken);
+            next.RemoveRange(0, examined);
+            (count, freeAtLeast) = (count + released, freeAtLeast + blocks);
+
+            // Ends the pass, and rules out an emergency pass.
+            if (await IsRefusedAsync(cancellationToken))
+                break;
+            if (released == 0 || _settings.StopPercent == 0)
+                continue;
+
+            // Freed space becomes visible only with the next commit.
+            await _volume.SyncAsync(cancellationToken);
+            space = await _volume.GetSpaceAsync(cancellationToken);
+        }
+
+        return (count, true);
+    }
+
+    // The blocks that are in use beyond stopPercent.
+    private ulong ExcessOf(ulong totalBlocks, ulong freeBlocks)
+    {
+        ulong used = totalBlocks - Math.Min(totalBlocks, freeBlocks);
+        ulong allowed = totalBlocks * (ulong)_settings.StopPercent / 100;
+        return _settings.StopPercent == 0 ? ulong.MaxValue : used - Math.Min(used, allowed);
+    }
+
+    // Releases from the start of a list. Calls are concurrent only as far as they cannot free more than is wanted.
+    private async Task<(int Examined, int Count, ulong Blocks)> ReleaseRoundAsync(
+        List<IndexedFile> files, ReleaseSettings settings, ulong wanted, CopyCheck check, CancellationToken end)
+    {
+        var calls = new List<List<IndexedFile>>();
+        var (inAll, inCall) = (0UL, BlocksOfCall);
+        foreach (var file in files)
+        {
+            ulong most = ReleaseIndex.MaxBlocksOf(file.SizeClass);
+            inAll += most;
+            if (inAll > wanted)
+                break;
+            if (inCall >= BlocksOfCall || calls[^1].Count == FilesOfCall)
+            {
+                calls.Add([]);
+                inCall = 0;
+            }
+
+            calls[^1].Add(file);
+            inCall += most;
+        }
+
+        if (calls.Count < 2)
+        {
+            return await ReleaseAsync(
+                [.. files.Take(FilesOfCall)], settings, Math.Min(wanted, BlocksOfCall), check, end);
+        }
+
+        var results = new ConcurrentQueue<(int Examined, int Count, ulong Blocks)>();
+        await Parallel.ForEachAsync(calls, Concurrency.Of(ParallelCount, end), async (some, token) =>
+            results.Enqueue(await ReleaseAsync(some, settings, ulong.MaxValue, check, token)));
+        return results.Aggregate(
+            (sum, one) => (sum.Examined + one.Examined, sum.Count + one.Count, sum.Blocks + one.Blocks));
+    }
+
+    // A read is not a change, so the index misses it. Such a file is reindexed by its atime when it comes up.
+    private async IAsyncEnumerable<IndexedFile> ReorderAsync(
+        IAsyncEnumerable<IndexedFile> indexed, bool isDry, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var next = new PriorityQueue<IndexedFile, (int, ulong, ulong)>();
+        await foreach (var files in indexed.Chunk(FilesOfCall).WithCancellation(cancellationToken))
+        {
+            var found = await DescribeAsync(files, cancellationToken);
+            var moves = new List<TagChange>();
+            var kept = await KeptFiles.FindAsync(_volume, found.Values, cancellationToken);
+            foreach (ulong ino in kept.Keys)
+                _kept.Add(ino);
+            foreach (var file in files.Where(file => !kept.ContainsKey(file.Ino)))
+            {
+                var placed = file;
+                if (found.TryGetValue(file.Ino, out var now) && MoveOf(file, now) is { } move)
+                {
+                    moves.Add(move);
+                    placed = file with { Used = (ulong)move.Tag.Used };
+                }
+
+                next.Enqueue(placed, RankOf(placed));
+            }
+
+            if (!isDry && moves.Count > 0)
+                _ = await _volume.SetTagsAsync(moves, cancellationToken);
+            while (next.TryPeek(out _, out var rank) && rank.CompareTo(RankOf(files[^1])) <= 0)
+                yield return next.Dequeue();
+        }
+
+        while (next.TryDequeue(out var file, out _))
+            yield return file;
+    }
+
+    private (int, ulong, ulong) RankOf(IndexedFile file) =>
+        (_settings.IsLargestFirst ? -file.SizeClass : 0, file.Used, file.Ino);
+
+    private TagChange? MoveOf(IndexedFile file, InodeDescription found)
+    {
+        string attribute = ReleaseIndex.AttributeOf(file.SizeClass, file.Used);
+        if (found.Tag is not { Copy: { } copy } tag || copy.Version != found.Inode.DataVersion
+            || ReleaseIndex.AttributeOf(tag) != attribute)
+            return null;
+        var moved = tag with { Used = FilePlan.LastUse(found.Inode, tag.Used, time.GetUtcNow()) };
+        return moved.Used > (long)file.Used
+            ? new TagChange(file.Ino, moved, ReleaseIndex.AttributeOf(moved), attribute)
+            : null;
+    }
+
+    private async Task<Dictionary<ulong, InodeDescription>> DescribeAsync(
+        IEnumerable<IndexedFile> files, CancellationToken cancellationToken)
+    {
+        var found = await _volume.DescribeEachAsync(
+            [.. files.Select(file => file.Ino).Distinct()],
+            (ino, exception) => WarnAsync(ino, exception, cancellationToken),
+            cancellationToken);
+        return found.ToDictionary(file => file.Inode.Ino);
+    }
+
+    private async Task WarnAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
+        report.Warn($"{await _volume.NameAsync(ino, cancellationToken)} cannot be released: {exception.Message}");
+
+    private async IAsyncEnumerable<IndexedFile> ListIndexedAsync(
+        ReleaseSettings settings, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var loosest = settings.Loosest();
+        ulong lastUsed = (ulong)Math.Max(0, (time.GetUtcNow() - loosest.MinAge).ToUnixTimeSeconds());
+        int firstClass = ReleaseIndex.ClassOf(loosest.MinSize);
+        var classes = Enumerable.Range(firstClass, ReleaseIndex.LastClass - firstClass + 1);
+        if (_settings.IsLargestFirst)
+        {
+            foreach (int sizeClass in classes.Reverse())
+            {
+                await foreach (var file in _volume.ListIndexAsync(sizeClass, lastUsed, cancellationToken))
+                    yield return file;
+            }
+
+            yield break;
+        }
+
+        var open = new List<IAsyncEnumerator<IndexedFile>>();
+        var next = new PriorityQueue<IAsyncEnumerator<IndexedFile>, (ulong Used, ulong Ino)>();
+        try
+        {
+            foreach (int sizeClass in classes)
+            {
+                open.Add(_volume.ListIndexAsync(sizeClass, lastUsed, cancellationToken)
+                    .GetAsyncEnumerator(cancellationToken));
+                await AdvanceAsync(open[^1]);
+            }
+
+            while (next.TryDequeue(out var source, out _))
+            {
+                yield return source.Current;
+                await AdvanceAsync(source);
+            }
+        }
+        finally
+        {
+            foreach (var source in open)
+                await source.DisposeAsync();
+        }
+
+        async ValueTask AdvanceAsync(IAsyncEnumerator<IndexedFile> source)
+        {
+            if (await source.MoveNextAsync())
+                next.Enqueue(source, (source.Current.Used, source.Current.Ino));
+        }
+    }
+
+    /// <summary>Releases files in their order where that is safe, until the wanted blocks are reached.</summary>
+    /// <returns>How many were examined and released, and blocks that became free.</returns>
+    private async Task<(int Examined, int Count, ulong Blocks)> ReleaseAsync(
+        IReadOnlyCollection<IndexedFile> files,
+        ReleaseSettings? settings,
+        ulong wanted,
+        CopyCheck check,
+        CancellationToken cancellationToken)
+    {
+        var copies = new RequiredCopies(check.NewRound(), _repair, contents, _backlog);
+        var found = await DescribeAsync(files, cancellationToken);
+        var releases = new Dictionary<ulong, FileRelease>();
+        var (examined, planned) = (0, 0UL);
+        foreach (var file in files.TakeWhile(_ => planned < wanted))
+        {
+            examined++;
+            if (!IsHeld(file.Ino) && found.TryGetValue(file.Ino, out var now)
+                && await PlanAsync(file, now, settings, copies, cancellationToken) is { } release)
+            {
+                releases[file.Ino] = release;
+                planned += release.FreedBlocks;
+            }
+        }
+
+        await NoteDataSeqsAsync([.. releases.Keys.Select(ino => found[ino])], cancellationToken);
+
+        // Checked last: a file may have been pinned or moved while its copies were being verified.
+        var latest = await _volume.DescribeAsync(releases.Keys, cancellationToken);
+        var kept = await KeptFiles.FindAsync(_volume, latest, cancellationToken);
+        foreach (var file in latest)
+        {
+            if (kept.ContainsKey(file.Inode.Ino) || IsHeld(file.Inode.Ino)
+                || await FindPolicyAsync(file.Inode.Ino, cancellationToken) is not { KeptBy: null })
+                _ = releases.Remove(file.Inode.Ino);
+        }
+
+        foreach (var (ino, exception) in await _volume.ReleaseAsync(releases.Values, cancellationToken))
+        {
+            _ = releases.Remove(ino);
+            if (exception.Fault == VolumeFault.Lost)
+                throw exception;
+
+            // A failed file must not prevent the release of the others.
+            if (exception.Fault == VolumeFault.Refused)
+                await WarnAsync(ino, exception, cancellationToken);
+        }
+
+        ulong blocks = 0;
+        foreach (var release in releases.Values)
+        {
+            blocks += release.FreedBlocks;
+            report.Release(release.FreedBlocks * BlockBytes);
+        }
+
+        return (examined, releases.Count, blocks);
+    }
+
+    // An offline file needs its data_seq in its tag: see OfflineCopy. It counts only if its transaction has ended.
+    private async Task NoteDataSeqsAsync(List<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        var stale = files.Where(file => file.Tag!.DataSeq != file.Inode.DataSeq)
+            .ToDictionary(file => file.Inode.Ino, file => file.Inode);
+        if (stale.Count == 0)
+            return;
+        await _volume.SyncAsync(cancellationToken);
+        var changes =
+            from file in await _volume.DescribeAsync(stale.Keys, cancellationToken)
+            where !file.HasNewVersion && file.Inode.DataSeq == stale[file.Inode.Ino].DataSeq
+            select new TagChange(file.Inode.Ino, file.Tag! with { DataSeq = file.Inode.DataSeq }, null, null);
+        _ = await _volume.SetTagsAsync([.. changes], cancellationToken);
+    }
+
+    /// <summary>The settings for a file; null if its paths are unknown, and so it must stay online.</summary>
+    public async Task<ReleaseSettings?> FindPolicyAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _settings.ForFileAsync(_volume, ino, cancellationToken);
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            return null;
+        }
+    }
+
+    private async Task<FileRelease?> PlanAsync(
+        IndexedFile file,
+        InodeDescription found,
+        ReleaseSettings? settings,
+        RequiredCopies copies,
+        CancellationToken cancellationToken)
+    {
+        string attribute = ReleaseIndex.AttributeOf(file.SizeClass, file.Used);
+        var (inode, tag) = (found.Inode, found.Tag);
+        try
+        {
+            bool isCurrent = tag is not null && ReleaseIndex.AttributeOf(tag) == attribute;
+            if (!isCurrent || inode.OnlineBlocks == 0)
+            {
+                await _volume.RemoveXattrAsync(file.Ino, attribute, cancellationToken);
+                return null;
+            }
+
+            bool isExcluded = await _excluded.CoversAsync(_volume, found, cancellationToken);
+            var policy = await (settings ?? _settings).ForFileAsync(_volume, file.Ino, cancellationToken);
+            if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, time.GetUtcNow())
+                is not null || inode.OnlineBlocks <= policy.KeptBlocks)
+            {
+                // A file whose data has changed returns with its new copy, and must not be left out then.
+                if (isExcluded || policy.KeptBy is not null || inode.Size < policy.MinSize
+                    || inode.OnlineBlocks <= policy.KeptBlocks)
+                    _kept.Add(file.Ino);
+                else if (!found.HasNewVersion)
+                    _recent.Add(file.Ino);
+                return null;
+            }
+
+            if (await copies.WhyNotReleaseAsync(file.Ino, tag!.Copy!, policy, WarnFaultAsync, cancellationToken)
+                is not { } reason)
+                return new FileRelease(inode, tag.Copy!, found.Released, attribute, policy.KeptBlocks);
+            _lackingCopies.Add(file.Ino);
+            if (reason.Length > 0)
+                report.Warn($"A file is not released. {reason}");
+            return null;
+        }
+        catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
+        {
+            return null;
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+        {
+            report.Warn($"Inode {file.Ino} cannot be released: {exception.Message}");
+            return null;
+        }
+
+        async Task WarnFaultAsync(string fault) =>
+            report.Warn($"{await _volume.NameAsync(file.Ino, cancellationToken)} {fault}");
+    }
+}

@@ -1,0 +1,79 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Replication;
+
+/// <summary>Repairs the bad copies of a file: from another store, or else from the online file. Thread-safe.</summary>
+/// <param name="volume">The volume.</param>
+/// <param name="fsid">Its number in the archive.</param>
+/// <param name="contents">The first store.</param>
+internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArchive contents)
+{
+    /// <summary>Repairs what a check has found.</summary>
+    /// <returns>A message for each bad copy, and whether it was repaired; and the copy that the file has now.</returns>
+    public async Task<(IReadOnlyList<(string Message, bool IsRepaired)> Faults, CopyRecord Copy)> RepairAsync(
+        CopyCheck check, ulong ino, CopyRecord copy, IEnumerable<CopyFinding> findings, CancellationToken cancellation)
+    {
+        var faults = new List<(string, bool)>();
+        var left = new List<(CopyFinding Found, CopyFinding Repair)>();
+        foreach (var found in findings)
+        {
+            if (found.State == CopyState.Unavailable && !check.Unavailable.ContainsKey(found.Store))
+                faults.Add((found.Message, false));
+            if (found.State != CopyState.Bad)
+                continue;
+            var repair = await check.RepairAsync(found.Store, copy, cancellation);
+            if (repair.State == CopyState.Good)
+                faults.Add(($"{found.Message} It was repaired from another store.", true));
+            else
+                left.Add((found, repair));
+        }
+
+        // The online file does not help a store that fails to take a copy which the first store has.
+        bool isWanted = left.Exists(one => one.Found.Store.IsFirst || one.Repair.State == CopyState.Bad)
+            || (left.Count > 0 && findings.Any(found => found is { Store.IsFirst: true, State: CopyState.Cold }));
+        var (fresh, advice) = isWanted ? await CopyAgainAsync(ino, copy, cancellation) : (null, "");
+        foreach (var (found, failed) in left)
+        {
+            var repair = fresh is null ? failed
+                : found.Store.IsFirst ? failed with { State = CopyState.Good }
+                : await check.RepairAsync(found.Store, fresh, cancellation);
+            faults.Add(repair.State switch
+            {
+                CopyState.Good => ($"{found.Message} It is copied again.", true),
+                CopyState.Bad => ($"{found.Message}{advice}", false),
+                _ => ($"{found.Message} It cannot be repaired now: {repair.Message}", false),
+            });
+        }
+
+        return (faults, fresh ?? copy);
+    }
+
+    /// <summary>Copies a file into the first store again, if it is online and still has the data of a copy.</summary>
+    /// <returns>The new copy; or null, and a sentence to append to the fault.</returns>
+    public async Task<(CopyRecord? Copy, string Advice)> CopyAgainAsync(
+        ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await volume.DescribeAsync([ino], cancellationToken) is not [var file])
+                return (null, "");
+            if (file.Inode.OfflineBlocks > 0)
+                return (null, " The file is offline: restore that object from a backup.");
+            if (file.Tag is not { } tag || tag.Copy != copy || file.Inode.DataVersion != copy.Version)
+                return (null, " It is of an earlier version of the file.");
+            return await new DataComparer(volume, contents).CheckAsync(file.Inode, copy, cancellationToken) is false
+                ? (null, " The file's data is corrupt too: restore that object from a backup.")
+                : (await contents.RepairAsync(fsid, file.Inode, tag, cancellationToken), "");
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            return (null, $" The file cannot be copied again: {exception.Message}");
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+
+namespace ScoutFs.Archiver.Replication;
+
+/// <summary>Copies file data from store to store. Only data with the right checksum is written. Thread-safe.</summary>
+/// <param name="contents">The first store.</param>
+/// <param name="readsBack">What was written is read once and compared.</param>
+internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
+{
+    /// <summary>Whether a store has copies that share one key. Their data is not read.</summary>
+    public Task<bool> HasAsync(
+        ArchiveStore target, IReadOnlyList<CopyRecord> copies, CancellationToken cancellationToken) =>
+        copies[0].IsMember
+            ? new ContainerTransfer(target, copies[0].Key, readsBack).HasAsync(copies, cancellationToken)
+            : contents.ForStore(target).IsThereAsync(copies[0], cancellationToken);
+
+    /// <summary>Writes copies that share one key into a store. They are durable after its next flush.</summary>
+    /// <returns>Those that are missing or damaged in every store.</returns>
+    /// <exception cref="StoreException">The target failed, or a store that may have them is unavailable or cold; then
+    /// the restore has been requested.</exception>
+    public async Task<IReadOnlyList<CopyRecord>> CopyAsync(
+        ArchiveStore target, IReadOnlyList<CopyRecord> copies, CancellationToken cancellationToken)
+    {
+        if (copies[0].IsMember)
+            return await new ContainerTransfer(target, copies[0].Key, readsBack).CopyAsync(copies, cancellationToken);
+
+        // Records of one key differ if a repair found the holes of the file elsewhere. The last one describes it.
+        var copy = copies[^1];
+        var sources = target.Set.InReadOrder.OrderBy(store => store == target).ToList();
+        bool isNew = await target.FindLengthAsync(copy.Key, cancellationToken) is null;
+        var maps = new List<IReadOnlyList<ContentsPiece>>();
+        while (true)
+        {
+            int tried = maps.Count;
+            try
+            {
+                maps.Add(await StoreFallback.ReadAsync(sources, ReadOtherMapAsync, RestoreAsync));
+                _ = await StoreRetry.UntilItFitsAsync(() => WriteAsync(maps[^1]));
+                break;
+            }
+            catch (Exception exception) when (StoreFallback.IsLoss(exception))
+            {
+                // A damaged checksum in a map makes the data of every store look damaged.
+                if (maps.Count == tried || !copy.IsMapped)
+                    return copies;
+            }
+        }
+
+        if (await contents.ForStore(target, readsBack).ReadBackAsync(copy, null, cancellationToken) is { } fault)
+        {
+            // It would be taken for a finished copy. A repaired one may have pieces that no other store has.
+            if (isNew)
+                await target.DiscardAsync(copy.Key, cancellationToken);
+            throw new StoreException($"{fault} It was written just now. Check the store.");
+        }
+
+        return [];
+
+        Task RestoreAsync(ArchiveStore store) => contents.ForStore(store).RequestRestoreAsync(copy, cancellationToken);
+
+        async Task<IReadOnlyList<ContentsPiece>> ReadOtherMapAsync(ArchiveStore store)
+        {
+            var map = await contents.ForStore(store).ReadMapAsync(copy, cancellationToken);
+            return maps.Exists(map.SequenceEqual) ? throw new DamagedCopyException($"{copy.Key} is damaged.") : map;
+        }
+
+        async Task<bool> WriteAsync(IReadOnlyList<ContentsPiece> pieces)
+        {
+            using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            using var rental = BufferPool.Shared.Rent((int)Math.Min(copy.Bytes, ContentsPiece.MaxBytes));
+            var buffer = rental.Memory;
+            await using var writer = target.Create(copy.Key, (long)copy.Bytes);
+            foreach (var piece in pieces)
+            {
+                var data = await StoreFallback.ReadAsync(
+                    sources,
+                    async store =>
+                    {
+                        await contents.ForStore(store).ReadPieceAsync(copy, piece, buffer, cancellationToken);
+                        return buffer[..(int)piece.Length];
+                    },
+                    RestoreAsync);
+                if (copy.IsMapped)
+                    whole.AppendData(data.Span);
+                await writer.WriteAsync(data, cancellationToken);
+            }
+
+            if (copy.IsMapped)
+            {
+                if (Convert.ToHexStringLower(whole.GetHashAndReset()) != copy.Sha256)
+                    throw new DamagedCopyException($"{copy.Key} is not the copy that its record describes.");
+                await target.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
+            }
+
+            // An object that another process has made meanwhile stays, and is read back in place of this one.
+            if (isNew)
+                isNew = await writer.TryCompleteNewAsync(cancellationToken);
+            else
+                await writer.CompleteAsync(cancellationToken);
+            return true;
+        }
+    }
+}

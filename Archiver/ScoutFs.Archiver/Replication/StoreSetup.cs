@@ -1,0 +1,185 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Archiver.Replication;
+
+/// <summary>Makes the configured stores the stores of one archive, for "init". Not thread-safe.</summary>
+internal sealed class StoreSetup(
+    IReadOnlyList<StoreSettings> settings, Func<StoreSettings, IObjectStore> open, TimeProvider time) : IDisposable
+{
+    private readonly IReadOnlyList<StoreSettings> _settings = settings;
+    private readonly List<Found> _found = [];
+    private readonly List<string> _unavailable = [];
+
+    /// <summary>The mark of the archive, after <see cref="InspectAsync"/>; a new one if no store has any.</summary>
+    public StoreMark Mark { get; private set; } =
+        new() { Format = StoreMark.CurrentFormat, Id = UniqueIds.New().ToString("n") };
+
+    /// <summary>A message for each store that cannot be set up now.</summary>
+    public IReadOnlyList<string> Unavailable => _unavailable;
+
+    /// <summary>Names of the stores that the labels list and the configuration no longer has. A store that is
+    /// configured under another name is still there.</summary>
+    public IEnumerable<string> Removed => _found.SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
+        .Except(_settings.Select(store => _found.Find(one => one.Settings == store)?.Label?.Name ?? store.Name));
+
+    /// <summary>Reads all stores, and changes nothing.</summary>
+    /// <param name="replaced">Names of stores that may be empty although they have been in use.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="NodeException">The stores cannot form one archive.</exception>
+    public async Task InspectAsync(IReadOnlyCollection<string> replaced, CancellationToken cancellationToken)
+    {
+        if (replaced.Except(_settings.Select(store => store.Name)).FirstOrDefault() is { } unknown)
+            throw new NodeException($"The configuration has no store \"{unknown}\".", ExitCodes.Usage);
+        foreach (var settings in _settings)
+        {
+            IObjectStore? store = null;
+            try
+            {
+                store = open(settings);
+                var mark = await FindMarkAsync(store, cancellationToken);
+                _found.Add(new Found(settings, store, mark, await StoreLabel.ReadAsync(store, cancellationToken)));
+            }
+            catch (StoreException exception)
+            {
+                store?.Dispose();
+                if (_settings.Count == 1)
+                    throw;
+                _unavailable.Add($"The store \"{settings.Name}\" is unavailable: {exception.Message}");
+            }
+        }
+
+        var marked = _found.FindAll(store => store.Mark is not null);
+        if (marked.Count == 0 && _unavailable.Count > 0)
+            throw new NodeException($"{_unavailable[0]} It may hold the archive, so nothing was changed.");
+        if (marked.Find(store => store.Mark!.Id != marked[0].Mark!.Id) is { } other)
+        {
+            throw new NodeException(
+                $"{marked[0].Store.Name} and {other.Store.Name} hold different archives, which cannot be joined. "
+                + "Nothing was changed. A store that is added to an archive must be empty.");
+        }
+
+        // An empty directory may be the mount point of a disk that is not mounted.
+        var known = marked.SelectMany(store => store.Label?.Stores.Split(' ') ?? []).Except(replaced).ToList();
+        foreach (var empty in _found.FindAll(store => store.Mark is null && known.Contains(store.Settings.Name)))
+        {
+            _unavailable.Add(
+                $"The store \"{empty.Settings.Name}\" has been in use, but {empty.Store.Name} holds no archive. Mount "
+                + $"its disk. If it was replaced, run \"scoutfs-archiver init --replace {empty.Settings.Name}\".");
+            _ = _found.Remove(empty);
+            empty.Store.Dispose();
+        }
+
+        Mark = marked.Select(store => store.Mark!).MaxBy(mark => mark.Format) ?? Mark;
+    }
+
+    /// <summary>Refuses to remove stores while an offline file has no copy in the remaining ones.</summary>
+    /// <param name="volume">The archived volume.</param>
+    /// <param name="abandoned">Names of stores that may be removed all the same.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="NodeException">There is such a file.</exception>
+    public async Task RequireRemovableAsync(
+        IArchiveVolume volume, IReadOnlyCollection<string> abandoned, CancellationToken cancellationToken)
+    {
+        using var remaining = new StoreSet(
+            null, [.. _found.Where(store => store.Mark is not null).Select(store => store.Settings)], open, time);
+        if (Removed.Except(abandoned).FirstOrDefault() is not { } name
+            || await OfflineCoverage.FindUncoveredAsync(volume, remaining.All, cancellationToken) is not { } ino)
+            return;
+        throw new NodeException(NameText.Escape(
+            $"{await volume.NameAsync(ino, cancellationToken)} is offline, and none of the available stores has its "
+            + $"data. Nothing was changed. Put the store \"{name}\" back into the configuration until "
+            + "\"scoutfs-archiver verify\" finds no fault. If that store is lost, run "
+            + $"\"scoutfs-archiver init --abandon {name}\"."));
+    }
+
+    /// <summary>Marks and labels the available stores.</summary>
+    /// <returns>Their locations, and whether each is new.</returns>
+    /// <exception cref="NodeException">Two of them are the same location.</exception>
+    public async Task<IReadOnlyList<(string Location, bool IsNew)>> ApplyAsync(CancellationToken cancellationToken)
+    {
+        await RequireDistinctAsync(cancellationToken);
+        string[] names = [.. _settings.Select(store => store.Name)];
+        foreach (var (settings, store, mark, label) in _found)
+        {
+            store.Protect();
+            if (mark is null)
+                await Mark.WriteAsync(store, cancellationToken);
+            var wanted = StoreLabel.Of(settings.Name, names);
+            if (label != wanted && (label is not null || names.Length > 1))
+                await wanted.WriteAsync(store, cancellationToken);
+        }
+
+        if (_found.Count > 1)
+            await CopyNotesAsync(cancellationToken);
+        return [.. _found.Select(store => (store.Store.Name, store.Mark is null))];
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _found.ForEach(store => store.Store.Dispose());
+
+    private static async Task<StoreMark?> FindMarkAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await StoreMark.ReadAsync(store, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            return null;
+        }
+    }
+
+    private async Task RequireDistinctAsync(CancellationToken cancellationToken)
+    {
+        foreach (var (index, one) in _found.SkipLast(1).Index())
+        {
+            string key = $"probe-{UniqueIds.New():n}";
+            await one.Store.WriteTextAsync(key, "probe\n", cancellationToken);
+            try
+            {
+                foreach (var other in _found.Skip(index + 1))
+                {
+                    if (await other.Store.FindLengthAsync(key, cancellationToken) is null)
+                        continue;
+                    throw new NodeException(
+                        $"The stores \"{one.Settings.Name}\" ({one.Store.Name}) and \"{other.Settings.Name}\" "
+                        + $"({other.Store.Name}) are the same location, which is one copy. Nothing was changed.",
+                        ExitCodes.Usage);
+                }
+            }
+            finally
+            {
+                await one.Store.DiscardAsync(key, cancellationToken);
+            }
+        }
+    }
+
+    // Before an archiver starts on a new first store, that needs the volume's last seq and its heirs.
+    private async Task CopyNotesAsync(CancellationToken cancellationToken)
+    {
+        if (_found[0].Settings != _settings[0])
+            return;
+        using var stores = new StoreSet(
+            Mark.Id, [.. _found.Select(store => store.Settings)], open, time);
+        foreach (var source in stores.All.Skip(1))
+        {
+            foreach (ulong fsid in await VolumeRecord.ListNumbersAsync(source, cancellationToken))
+                await StoreNotes.CopyAsync(source, stores.First, fsid, cancellationToken);
+        }
+    }
+
+    private sealed record Found(StoreSettings Settings, IObjectStore Store, StoreMark? Mark, StoreLabel? Label);
+}

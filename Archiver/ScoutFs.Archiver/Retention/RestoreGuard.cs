@@ -1,0 +1,86 @@
+using System;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Retention;
+
+/// <summary>Holds a <see cref="RestoreLease"/> during one restore.</summary>
+/// <param name="volume">The volume that gets the files.</param>
+/// <param name="store">The first store.</param>
+/// <param name="number">That volume's number in the archive.</param>
+/// <param name="source">Number of the volume whose catalogue is read.</param>
+/// <param name="time">The clock.</param>
+internal sealed class RestoreGuard(
+    IArchiveVolume volume, ArchiveView store, ulong number, ulong source, TimeProvider time)
+{
+    /// <summary>How long a lease lasts after its last renewal.</summary>
+    public static readonly TimeSpan Duration = TimeSpan.FromDays(2);
+
+    private static readonly TimeSpan BetweenRenewals = TimeSpan.FromHours(1);
+
+    /// <summary>Must be set before the first file is created. Otherwise the lease is deleted at the end.</summary>
+    public bool HasBorrowed { get; set; }
+
+    /// <summary>Runs a restore. The records that it reads keep their copies while files borrow them.</summary>
+    public async Task RunAsync(Func<Task> restore, CancellationToken cancellationToken)
+    {
+        ulong seq = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        var lease = new RestoreLease($"{ArchiveKeys.Restores(source)}{UniqueIds.New():n}", number, seq, 0);
+        using var end = new CancellationTokenSource();
+        var renewing = Task.CompletedTask;
+        try
+        {
+            await RenewAsync(lease, cancellationToken);
+            renewing = KeepAsync(lease, end.Token);
+            await restore();
+        }
+        finally
+        {
+            await end.CancelAsync();
+            await renewing;
+
+            // The cleaners of another volume cannot see which files still borrow, so that lease is left to expire.
+            if (!HasBorrowed)
+                await TryAsync(() => store.DeleteAsync(lease.Key, CancellationToken.None));
+            else if (source == number)
+                await TryAsync(() => lease.WriteAsync(store, CancellationToken.None));
+        }
+    }
+
+    private static async Task TryAsync(Func<Task> change)
+    {
+        try
+        {
+            await change();
+        }
+        catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
+        {
+            // The stored lease stays valid until it expires.
+        }
+    }
+
+    private Task RenewAsync(RestoreLease lease, CancellationToken cancellationToken) =>
+        (lease with { Until = (time.GetUtcNow() + Duration).ToUnixTimeSeconds() }).WriteAsync(store, cancellationToken);
+
+    private async Task KeepAsync(RestoreLease lease, CancellationToken end)
+    {
+        try
+        {
+            while (true)
+            {
+                await Task.Delay(BetweenRenewals, time, end);
+                await TryAsync(() => RenewAsync(lease, end));
+            }
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        {
+            // The restore has ended.
+        }
+    }
+}

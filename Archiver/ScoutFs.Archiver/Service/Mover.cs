@@ -1,0 +1,635 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Archiving;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Health;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Recalling;
+using ScoutFs.Archiver.Releasing;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Verifying;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Service;
+
+/// <summary>Archives, releases, recalls and cleans concurrently until it is canceled.</summary>
+/// <remarks>Each task logs its failures and retries with backoff, so a temporary outage of a store or node stops
+/// nothing permanently. All state needed after a crash is on the volume and in the store.</remarks>
+internal sealed class Mover : IDisposable
+{
+    private const int MaxPassesOnce = 4;
+    private const int MaxPending = 100_000;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
+    // Polling for the newest changes forces all nodes to commit, so poll infrequently.
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWaitForSpace = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxReviewDelay = TimeSpan.FromDays(1);
+    private static readonly TimeSpan RetryMaintenance = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RetryFailed = TimeSpan.FromMinutes(10);
+
+    private readonly IArchiveVolume _volume;
+    private readonly ArchiveView _store;
+    private readonly ArchiverSettings _settings;
+    private readonly MoverReport _report;
+    private readonly TimeProvider _time;
+    private readonly ContentsArchive _contents;
+    private readonly RecallServer _recalls;
+    private readonly StrongBox<long> _reservedBlocks = new();
+
+    // Serializes the updates of the epoch by the change feed and by copies of large files.
+    private readonly SemaphoreSlim _marking = new(1);
+
+    // Set by joining, before the work on a mount begins.
+    private ChangePositions _positions = new();
+    private VolumeEpoch? _life;
+    private MoverGroup? _group;
+    private LargeFileQueue? _large;
+    private SharedCopies? _shared;
+    private CatalogueUpkeep? _catalogue;
+
+    // Replaced as a whole.
+    private volatile IReadOnlySet<int> _shares = new HashSet<int>();
+
+    /// <summary>Creates a mover for one volume and one archive.</summary>
+    public Mover(
+        IArchiveVolume volume, ArchiveView store, ArchiverSettings settings, MoverReport report, TimeProvider time)
+    {
+        _volume = volume;
+        _store = store;
+        _settings = settings;
+        _report = report;
+        _time = time;
+        Health = new HealthMonitor(volume, store, settings, time);
+        _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
+        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time) { OnCopiesLost = NoteLossAsync };
+        Copies = new StoreMaintenance(volume, _contents, settings, report, time);
+    }
+
+    /// <summary>Replication, scrub and the health of the stores.</summary>
+    public StoreMaintenance Copies { get; }
+
+    /// <summary>The verdict of <c>status</c>. It is kept current only if there is a metrics address.</summary>
+    public HealthMonitor Health { get; }
+
+    /// <summary>The numbers of queued and running recalls.</summary>
+    public (int Waiting, int Running) Recalls => _recalls.Count;
+
+    /// <summary><see cref="RunOnceAsync"/> could not repair the catalogue.</summary>
+    public bool HasGaps { get; private set; }
+
+    /// <summary>Files that could not be archived.</summary>
+    public int FailedCount => _positions.ListCauses().Count;
+
+    /// <summary>Changes before this time are archived or failed; null: unknown.</summary>
+    public DateTimeOffset? ArchivedUntil =>
+        _group?.ArchivedUntil is > 0 and long seconds ? DateTimeOffset.FromUnixTimeSeconds(seconds) : null;
+
+    /// <summary>Runs until it is canceled.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            using var mount = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            await RepeatAsync(_volume.ReopenAsync, endsWhenDone: true, mount.Token);
+
+            // Recalls only read the store, so they need not wait for the join.
+            await Task.WhenAll(
+                KeepAsync(_recalls.RunAsync, mount),
+                KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
+                _settings.MetricsAddress is null ? Task.CompletedTask : KeepAsync(Health.RunAsync, mount),
+                ShareWorkAsync(mount));
+        }
+
+        await LeaveAsync();
+    }
+
+    /// <summary>Archives all changes made so far, releases files if necessary, and returns.</summary>
+    /// <remarks>Failures are thrown.</remarks>
+    public async Task RunOnceAsync(CancellationToken cancellationToken)
+    {
+        var began = _time.GetUtcNow();
+        await JoinAsync(cancellationToken);
+        await _volume.SyncAsync(cancellationToken);
+        HasGaps = !await _catalogue!.RepairAsync(cancellationToken);
+        _ = await BeginReviewAsync(cancellationToken);
+        var archiver = MakeArchiver(_large);
+        ulong reached = await SettleAsync(archiver, cancellationToken);
+        var pending = await ListPendingAsync(reached, cancellationToken);
+        _ = await archiver.ArchiveBusyAsync(_life!.Number, _positions, pending, MarkAsync, cancellationToken);
+        await DrainLargeAsync(cancellationToken);
+
+        await _catalogue.MergeOnceAsync(cancellationToken);
+
+        // Before the replication, which passes the progress and the failures on.
+        _group!.ArchivedUntil = began.ToUnixTimeSeconds();
+        await _group.BeatAsync(_positions, cancellationToken);
+
+        // The release index shows the new copies only after a sync, or some seconds later.
+        await _volume.SyncAsync(cancellationToken);
+        await Copies.SyncAsync(cancellationToken);
+        if (await IsUncheckedAsync(cancellationToken))
+            await CheckEpochAsync(cancellationToken);
+        if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
+        {
+            _ = await SettleAsync(archiver, cancellationToken);
+            await Copies.SyncAsync(cancellationToken);
+        }
+
+        await LeaveAsync();
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _recalls.Dispose();
+        _marking.Dispose();
+        Copies.Dispose();
+    }
+
+    // Volume-wide work is done by the running mover whose name sorts first.
+    private bool IsLeader() => _group!.Alive is [var first, ..] && first == _settings.Name;
+
+    private bool LeadsReplication() => _group!.LeadsReplication;
+
+    private ChangeArchiver MakeArchiver(LargeFileQueue? large = null, Action? sliceUploaded = null) =>
+        new(_volume, _store, _settings.Archive, _contents, _report, _time)
+        {
+            LargeFiles = large,
+            Sharing = sliceUploaded is null ? _shared : null,
+            Uploaded = sliceUploaded,
+            ReservedBlocks = _reservedBlocks,
+        };
+
+    // The owner of the changes has written their marker, and notes the files that fail.
+    private async Task ArchiveSharedAsync(
+        IReadOnlyList<ChangedInode> changes, Action uploaded, CancellationToken cancellationToken)
+    {
+        await _life!.RequireCurrentAsync(cancellationToken);
+        await MakeArchiver(sliceUploaded: uploaded).ArchiveNowAsync(_life.Number, new(), changes, cancellationToken);
+    }
+
+    private Task ArchiveLargeAsync(CancellationToken cancellationToken) =>
+        MakeArchiver().ArchiveLargeAsync(_life!.Number, _large!, () => _shares, MarkAsync, cancellationToken);
+
+    private Task DrainLargeAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        Enumerable.Range(0, _settings.Archive.ParallelCount).Select(_ => ArchiveLargeAsync(cancellationToken)));
+
+    private async Task ServeLargeAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var changed = _large!.Changed;
+            await ArchiveLargeAsync(cancellationToken);
+            await changed.WaitAsync(cancellationToken);
+        }
+    }
+
+    private SpaceReleaser MakeReleaser() =>
+        new(_volume, _life!.Number, _settings.Release, _settings.Archive.Exclude, _contents, _report, _time)
+        {
+            IsHeld = _recalls.Space.IsHeld,
+        };
+
+    private async Task<ExclusionReview> BeginReviewAsync(CancellationToken cancellationToken)
+    {
+        var review = new ExclusionReview(_volume, _store, _settings.Archive.Exclude, _report);
+        if (review.NeedsRepeating)
+            await review.ReviewAsync(_shares, cancellationToken);
+        await review.ApplyPolicyAsync(_life!.Number, _positions, cancellationToken);
+        return review;
+    }
+
+    // A review takes a tenth of the time at most.
+    private async Task ReviewAsync(CancellationToken cancellationToken)
+    {
+        var review = await BeginReviewAsync(cancellationToken);
+        var delay = _settings.Archive.MaxDelay;
+        while (review.NeedsRepeating)
+        {
+            await Task.Delay(delay < MaxReviewDelay ? delay : MaxReviewDelay, _time, cancellationToken);
+            long start = _time.GetTimestamp();
+            await review.ReviewAsync(_shares, cancellationToken);
+            var rest = _time.GetElapsedTime(start) * 9;
+            delay = rest > _settings.Archive.MaxDelay ? rest : _settings.Archive.MaxDelay;
+        }
+    }
+
+    // Tagged files reappear in the feed after the commit. Passes are limited because a busy volume never settles.
+    private async Task<ulong> SettleAsync(ChangeArchiver archiver, CancellationToken cancellationToken)
+    {
+        for (int passes = 0; ;)
+        {
+            var space = await _volume.GetSpaceAsync(cancellationToken);
+            _positions.Commit(space.CommittedSeq);
+            var (count, _) = await PassAsync(archiver, space.CommittedSeq, space.CommittedSeq, cancellationToken);
+            await DrainLargeAsync(cancellationToken);
+            if (count == 0 ? _positions.IsSettled : ++passes == MaxPassesOnce)
+                return space.CommittedSeq;
+
+            // Only other nodes' commits have to be waited for.
+            await (count > 0 ? _volume.SyncAsync(cancellationToken) : Task.Delay(Pause, _time, cancellationToken));
+        }
+    }
+
+    // Lists the newest changes after a seq, which include those of files that are never quiet.
+    private async Task<List<ChangedInode>> ListPendingAsync(ulong seq, CancellationToken cancellationToken)
+    {
+        var shares = _shares;
+        ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        return await _volume.ListChangesAsync(seq + 1, committed, cancellationToken)
+            .Concat(_volume.ListUncommittedAsync(committed, cancellationToken))
+            .Where(change => change.Ino != InodeState.RootIno && shares.Contains(ShardAssignment.ShardOf(change.Ino)))
+            .TakeLast(MaxPending)
+            .ToListAsync(cancellationToken);
+    }
+
+    private async Task MarkAsync(CancellationToken cancellationToken)
+    {
+        await _marking.WaitAsync(cancellationToken);
+        try
+        {
+            await _volume.SyncAsync(cancellationToken);
+            await _life!.MarkAsync((await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
+        }
+        finally
+        {
+            _ = _marking.Release();
+        }
+    }
+
+    private async Task ShareWorkAsync(CancellationTokenSource mount)
+    {
+        await KeepAsync(JoinAsync, mount, endsWhenDone: true);
+        await Task.WhenAll(
+            KeepAsync(token => GuardAsync(mount, token), mount),
+            KeepAsync(BeatAsync, mount),
+            KeepAsync(ArchiveAsync, mount),
+            Task.WhenAll(
+                Enumerable.Range(0, _settings.Archive.ParallelCount).Select(_ => KeepAsync(ServeLargeAsync, mount))),
+            KeepAsync(token => _shared!.HelpAsync(token), mount),
+            KeepAsync(ReviewAsync, mount, endsWhenDone: true),
+            KeepAsync(ReleaseAsync, mount),
+            KeepAsync(token => _catalogue!.RunAsync(IsLeader, token), mount),
+            KeepAsync(token => _catalogue!.HelpAsync(IsLeader, token), mount),
+            KeepAsync(AwaitEpochCheckAsync, mount, endsWhenDone: true),
+            KeepAsync(Copies.RepairAsync, mount, endsWhenDone: true),
+            KeepAsync(token => Copies.ScrubAsync(LeadsReplication, token), mount, endsWhenDone: true),
+            Task.WhenAll(_store.Set.All.Skip(1).Select(replica => KeepAsync(
+                token => Copies.ReplicateAsync(replica, LeadsReplication, () => _shares, token), mount))));
+    }
+
+    // Ends all work when "init" has changed the stores or given the volume to another archive, or a clone has taken its
+    // number. Joining says why.
+    private async Task GuardAsync(CancellationTokenSource mount, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(PollInterval, _time, cancellationToken);
+            if (await ArchiveAccess.FindRefusalAsync(_volume, _store, cancellationToken) is not null
+                || await _life!.HasEndedAsync(cancellationToken))
+                break;
+            await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
+        }
+
+        await mount.CancelAsync();
+    }
+
+    private async Task JoinAsync(CancellationToken cancellationToken)
+    {
+        await ArchiveAccess.RequireAsync(_volume, _store, cancellationToken);
+        var life = await VolumeEpoch.FindAsync(_volume, _store, cancellationToken);
+        if (life.Notice is { } notice)
+            _report.Warn(notice);
+        await life.BeginAsync(cancellationToken);
+        if ((await _volume.GetNamesAsync(cancellationToken)).IsUnstored)
+        {
+            await _volume.SetXattrAsync(
+                InodeState.RootIno, VolumeNames.CaseXattr, VolumeNames.Ignore.ToArray(), cancellationToken);
+            _report.Inform("Policies and archive.exclude now ignore case, for all archivers of this volume.");
+        }
+
+        if (_group is null || life.Number != _life?.Number)
+            (_positions, _group) = (new ChangePositions(), new MoverGroup(_store, life.Number, _settings.Name, _time));
+        _life = life;
+        Copies.Join(life.Number);
+
+        // Anything that the previous mount had not committed is lost, including tags.
+        _positions.Lose();
+        await WriteVolumeRecordAsync(cancellationToken);
+        await MaintenanceTimes.NoteBeganAsync(_store, life.Number, _time, cancellationToken);
+        _group.MountId = _volume.MountId;
+        await _group.BeatAsync(_positions, cancellationToken);
+        _shares = _group.Shares;
+        _large = new LargeFileQueue(_positions);
+        _ = _large.Reach(_group.ArchivedUntil);
+        _shared = new SharedCopies(_store, life.Number, _settings.Name, _time)
+        {
+            Helpers = () => _group.Helpers,
+            Archive = ArchiveSharedAsync,
+            SliceBytes = _settings.Archive.SharedSliceSize,
+        };
+        _catalogue = new CatalogueUpkeep(_volume, _store, life, Copies, _settings.Clean, _report, _time);
+        await _catalogue.NoteClockAsync(cancellationToken);
+    }
+
+    private async Task LeaveAsync()
+    {
+        if (_group is null)
+            return;
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
+        try
+        {
+            await _group.LeaveAsync(_positions, timeout.Token);
+        }
+        catch (Exception exception) when (exception is StoreException or OperationCanceledException)
+        {
+            // The other movers take over after the heartbeat timeout.
+        }
+    }
+
+    private async Task BeatAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(MoverGroup.Interval, _time, cancellationToken);
+            var before = _group!.Alive;
+            await _group.BeatAsync(_positions, cancellationToken);
+            _shares = _group.Shares;
+            if (!_group.Alive.SequenceEqual(before))
+                _report.Inform($"Archivers running: {string.Join(", ", _group.Alive)}.");
+        }
+    }
+
+    private async Task ArchiveAsync(CancellationToken cancellationToken)
+    {
+        var archiver = MakeArchiver(_large);
+        var quiet = new ChangeDebouncer(_settings.Archive.Quiet);
+        var busy = new BusyFiles(_settings.Archive.MaxDelay, _settings.Archive.BusyInterval);
+        long start = _time.GetTimestamp();
+        long retried = start;
+        while (true)
+        {
+            var space = await _volume.GetSpaceAsync(cancellationToken);
+            _positions.Commit(space.CommittedSeq);
+            ulong limit = quiet.Observe(_time.GetElapsedTime(start), space.CommittedSeq);
+            var until = _time.GetUtcNow() - _settings.Archive.Quiet - PollInterval;
+            var (count, reached) = await PassAsync(archiver, limit, space.CommittedSeq, cancellationToken);
+            if (limit > 0)
+                _group!.ArchivedUntil = _large!.Reach(until.ToUnixTimeSeconds());
+            await ForgetResolvedAsync(reached, cancellationToken);
+            var now = _time.GetElapsedTime(start);
+            foreach (ulong ino in _large!.TakeCopiedBusy())
+                busy.Finish(ino, now);
+            if (limit > 0 && busy.IsPollDue(now))
+            {
+                var overdue = busy.Poll(now, await ListPendingAsync(limit, cancellationToken));
+                foreach (ulong ino in await archiver.ArchiveBusyAsync(
+                    _life!.Number, _positions, overdue, MarkAsync, cancellationToken))
+                    busy.Finish(ino, now);
+            }
+
+            if (_time.GetElapsedTime(retried) > RetryFailed)
+            {
+                retried = _time.GetTimestamp();
+                await archiver.RetryAsync(_life!.Number, _positions, reached, cancellationToken);
+            }
+
+            if (count < ChangeArchiver.BatchInodes)
+                await Task.Delay(PollInterval, _time, cancellationToken);
+        }
+    }
+
+    // A failed file that was deleted, or changed and then archived, need not wait for the next retry to leave the list.
+    private async Task ForgetResolvedAsync(ulong reached, CancellationToken cancellationToken)
+    {
+        foreach (var file in _positions.ListCauses().Take(MoverGroup.MaxListedFailures))
+        {
+            try
+            {
+                var inode = await _volume.FindInodeAsync(file.Ino, cancellationToken);
+                if (inode is null)
+                    await _volume.SyncAsync(cancellationToken);
+                if (inode is null || (inode.MetaSeq > file.Seq && inode.MetaSeq <= reached))
+                    _positions.Recover(file.Ino, file.Seq);
+            }
+            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+            {
+                // It is still unreadable.
+            }
+        }
+    }
+
+    private async Task<(int Count, ulong Reached)> PassAsync(
+        ChangeArchiver archiver, ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
+    {
+        ulong reached;
+        await _marking.WaitAsync(cancellationToken);
+        try
+        {
+            if (await _life!.FindStoreRollbackAsync(cancellationToken) is { } markSeq)
+            {
+                await _life.ClaimAsync(cancellationToken);
+                archiver.ForgetRecorded();
+                await RepairStoreAsync(markSeq, cancellationToken);
+            }
+
+            reached = await _life.ReachAsync(lastSeq, committedSeq, cancellationToken);
+            await archiver.RecordRootAsync(_life, _shares, cancellationToken);
+        }
+        finally
+        {
+            _ = _marking.Release();
+        }
+
+        return (await archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken), reached);
+    }
+
+    // Until the mark is confirmed the rollback is found again, so an interruption loses nothing.
+    private async Task RepairStoreAsync(ulong markSeq, CancellationToken cancellationToken)
+    {
+        _report.Warn($"The archive {_store.Name} was rolled back. It is compared with the volume and repaired.");
+        _ = await Copies.FillFirstAsync(cancellationToken);
+        var check = new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Warn, _time)
+        {
+            IsQuick = true,
+            RecordedSeq = markSeq,
+        };
+        await check.RunAsync(_positions, cancellationToken);
+        await WriteVolumeRecordAsync(cancellationToken);
+        await _volume.SyncAsync(cancellationToken);
+        await _life.ConfirmAsync(markSeq, cancellationToken);
+        _report.Warn($"After the rollback {check.FaultCount} faults were found, and {check.RepairedCount} repaired.");
+    }
+
+    // After a rollback of the volume, its offline files may name copies that have expired.
+    private async Task<bool> IsUncheckedAsync(CancellationToken cancellationToken) =>
+        _life!.Number != (await _volume.GetSpaceAsync(cancellationToken)).Fsid
+        && (await MaintenanceTimes.ReadAsync(_store, _life.Number, cancellationToken)).Checked is null;
+
+    private async Task CheckEpochAsync(CancellationToken cancellationToken)
+    {
+        var check = new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Warn, _time)
+        {
+            IsQuick = true,
+        };
+        await check.RunAsync(new ChangePositions(), cancellationToken);
+        await check.NoteTimeAsync(cancellationToken);
+    }
+
+    private async Task AwaitEpochCheckAsync(CancellationToken cancellationToken)
+    {
+        while (await IsUncheckedAsync(cancellationToken))
+        {
+            bool isLeader = IsLeader();
+            if (isLeader)
+                await CheckEpochAsync(cancellationToken);
+            await Task.Delay(isLeader ? RetryMaintenance : PollInterval, _time, cancellationToken);
+        }
+    }
+
+    // For "status". Recalls may run before this mover has joined.
+    private async Task NoteLossAsync(CancellationToken cancellationToken)
+    {
+        var life = _life ?? await VolumeEpoch.FindAsync(_volume, _store, cancellationToken);
+        await ScrubState.SetLostFilesAsync(_store, life.Number, hasLostFiles: true, cancellationToken);
+    }
+
+    private Task WriteVolumeRecordAsync(CancellationToken cancellationToken) => VolumeRecord.WriteAsync(
+        _store, _life!.Number, _settings.Volume, _time.GetUtcNow().ToUnixTimeSeconds(), cancellationToken);
+
+    private async Task ReleaseAsync(CancellationToken cancellationToken)
+    {
+        var releaser = MakeReleaser();
+        long? stuckSince = null;
+        while (true)
+        {
+            // The release index and the free space show a change only after a sync, or some seconds later.
+            var recalled = _recalls.Space.TakeRequest();
+            if (recalled is not null)
+            {
+                await releaser.IndexAsync(recalled, cancellationToken);
+                await _volume.SyncAsync(cancellationToken);
+            }
+
+            int count = await releaser.ReleaseAsync(_shares, cancellationToken);
+            bool isStuck = count == 0 && recalled is not null && _recalls.Space.HasHeld;
+            stuckSince = isStuck ? stuckSince ?? _time.GetTimestamp() : null;
+            if (stuckSince is { } since && !await ExpectsSpaceAsync(releaser, since, cancellationToken))
+                _recalls.Space.NotifyExhausted();
+            if (count > 0)
+            {
+                if (recalled is not null)
+                    await _volume.SyncAsync(cancellationToken);
+                _recalls.Space.NotifyFreed();
+            }
+            else if (recalled is not null)
+            {
+                // Limits the rate of passes while nothing can be released.
+                await Task.Delay(Pause, _time, cancellationToken);
+            }
+
+            await _recalls.Space.WaitForRequestAsync(count > 0 ? Pause : BetweenReleases, _time, cancellationToken);
+        }
+    }
+
+    // Other movers may still release their files, and files that are not archived yet may become candidates.
+    private async Task<bool> ExpectsSpaceAsync(
+        SpaceReleaser releaser, long stuckSince, CancellationToken cancellationToken) =>
+        _time.GetElapsedTime(stuckSince) < _settings.Archive.Quiet + MaxWaitForSpace
+        && (_shares.Count < ShardAssignment.Count
+            || await releaser.HasFutureCandidateAsync(_positions.FirstOpen(_shares), cancellationToken));
+
+    // Retries a task while the mount lasts. A lost mount or an unexpected exception cancels all tasks of the mount.
+    private async Task KeepAsync(
+        Func<CancellationToken, Task> work, CancellationTokenSource mount, bool endsWhenDone = false)
+    {
+        try
+        {
+            await RepeatAsync(TryAsync, endsWhenDone, mount.Token);
+        }
+        catch
+        {
+            await mount.CancelAsync();
+            throw;
+        }
+
+        async Task TryAsync(CancellationToken cancellationToken)
+        {
+            try
+            {
+                await work(cancellationToken);
+            }
+            catch (VolumeCallException)
+            {
+                if (await HasMountEndedAsync(cancellationToken))
+                    await mount.CancelAsync();
+                throw;
+            }
+        }
+    }
+
+    private async Task<bool> HasMountEndedAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await _volume.GetSpaceAsync(cancellationToken);
+            return false;
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Lost)
+        {
+            return true;
+        }
+    }
+
+    private async Task RepeatAsync(
+        Func<CancellationToken, Task> work, bool endsWhenDone, CancellationToken cancellationToken)
+    {
+        var delay = Pause;
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            long start = _time.GetTimestamp();
+            try
+            {
+                await work(cancellationToken);
+                if (endsWhenDone)
+                    return;
+            }
+            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception exception) when (exception is StoreException or VolumeCallException or IOException
+                or DamagedCopyException)
+            {
+                _report.Warn($"{exception.Message} Retrying until it succeeds.");
+            }
+
+            // Reset the backoff if the task ran for a while before it failed.
+            delay = _time.GetElapsedTime(start) > MaxBackoff ? Pause : delay;
+            try
+            {
+                await Task.Delay(delay, _time, cancellationToken);
+            }
+            catch (OperationCanceledException)
+            {
+                return;
+            }
+
+            delay = delay * 2 > MaxBackoff ? MaxBackoff : delay * 2;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Hosts;
+
+namespace ScoutFs.Archiver.Sessions;
+
+/// <summary>All that commands use of their host. A simulation overrides it.</summary>
+internal class ArchiverHost
+{
+    /// <summary>The clock.</summary>
+    public virtual TimeProvider Time => TimeProvider.System;
+
+    /// <summary>This process.</summary>
+    public virtual ProcessIdentity Process => ProcessIdentity.Current;
+
+    /// <inheritdoc cref="ArchiverConfiguration.Read(string?)"/>
+    public virtual ArchiverSettings ReadSettings(string? file) => ArchiverConfiguration.Read(file);
+
+    /// <inheritdoc cref="StoreSettings.Open"/>
+    public virtual IObjectStore OpenStore(StoreSettings settings) => settings.Open();
+
+    /// <summary>Connects to the daemon of a mount point, for the archive with some ID.</summary>
+    public virtual async Task<IArchiveVolume> OpenVolumeAsync(
+        string mountPoint, string archiveId, CancellationToken cancellationToken) =>
+        await MountedVolume.OpenAsync(mountPoint, archiveId, cancellationToken);
+
+    /// <inheritdoc cref="NameLock.Take"/>
+    public virtual IDisposable? TakeNameLock(string name, ulong fsid, string store) =>
+        NameLock.Take(StateDirectory.Prepare("archivers"), name, fsid, store);
+
+    /// <inheritdoc cref="LocationChecks.RequireOffVolumeAsync"/>
+    public virtual Task RequireOffVolumeAsync(string store, string volume, CancellationToken cancellationToken) =>
+        LocationChecks.RequireOffVolumeAsync(store, volume, cancellationToken);
+
+    /// <inheritdoc cref="StoreSet.OpenAsync"/>
+    public async Task<StoreSet> OpenStoresAsync(ArchiverSettings settings, CancellationToken cancellationToken)
+    {
+        var stores = await StoreSet.OpenAsync(settings.Stores, OpenStore, Time, cancellationToken);
+        stores.Process = Process;
+        return stores;
+    }
+}

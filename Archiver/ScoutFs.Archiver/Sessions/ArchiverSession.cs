@@ -1,0 +1,158 @@
+using System;
+using System.CommandLine;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Archiver.Sessions;
+
+/// <summary>The configuration, volume and stores that most commands need.</summary>
+internal sealed class ArchiverSession(ArchiverSettings settings, IArchiveVolume volume, StoreSet stores) : IDisposable
+{
+    /// <summary>The configuration.</summary>
+    public ArchiverSettings Settings { get; } = settings;
+
+    /// <summary>The mounted volume.</summary>
+    public IArchiveVolume Volume { get; } = volume;
+
+    /// <summary>All stores of the archive. At least one was available when the session began.</summary>
+    public StoreSet Stores { get; } = stores;
+
+    /// <summary>The clock.</summary>
+    public TimeProvider Time => Stores.Time;
+
+    /// <summary>The first store, which the archiver writes to; or see <see cref="CombineStoresAsync"/>.</summary>
+    public ArchiveView Store { get; private set; } = stores.First;
+
+    /// <summary>The option that all commands have.</summary>
+    public static Option<string?> ConfigOption() => new("--config")
+    {
+        Description = $"Configuration file. [default: {ArchiverConfiguration.DefaultFile}]",
+        HelpName = "FILE",
+    };
+
+    /// <summary>Reads the configuration, and opens the stores and the volume.</summary>
+    /// <param name="host">The host.</param>
+    /// <param name="file">The configuration file; null: the default.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <param name="volume">A mount point that overrides the configured one.</param>
+    public static async Task<ArchiverSession> OpenAsync(
+        ArchiverHost host, string? file, CancellationToken cancellationToken, string? volume = null)
+    {
+        var settings = host.ReadSettings(file);
+        if (volume is not null)
+            settings = settings with { Volume = volume };
+        var stores = await host.OpenStoresAsync(settings, cancellationToken);
+        try
+        {
+            return new ArchiverSession(
+                settings, await host.OpenVolumeAsync(settings.Volume, stores.ArchiveId, cancellationToken), stores);
+        }
+        catch
+        {
+            stores.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>The volume's number in the archive. A rollback of volume or store is reported.</summary>
+    public async Task<ulong> FindNumberAsync(CancellationToken cancellationToken) =>
+        (await FindEpochAsync(cancellationToken)).Number;
+
+    /// <summary>The same for a command that writes to the archive or releases files.</summary>
+    public async Task<VolumeEpoch> BeginEpochAsync(CancellationToken cancellationToken)
+    {
+        var epoch = await FindEpochAsync(cancellationToken);
+        await epoch.BeginAsync(cancellationToken);
+        return epoch;
+    }
+
+    /// <summary>The same for a command that records deletions.</summary>
+    public async Task<ulong> ClaimNumberAsync(CancellationToken cancellationToken)
+    {
+        var epoch = await BeginEpochAsync(cancellationToken);
+        await epoch.ClaimAsync(cancellationToken);
+        return epoch.Number;
+    }
+
+    /// <summary>Prints the <see cref="PathWarnings"/> of the configuration.</summary>
+    public async Task WarnOfPathsAsync(CancellationToken cancellationToken)
+    {
+        foreach (string warning in PathWarnings.List(Settings, await Volume.GetNamesAsync(cancellationToken)))
+            Warn(warning);
+    }
+
+    /// <summary>Makes <see cref="Store"/> the union of all available stores.</summary>
+    public async Task CombineStoresAsync(CancellationToken cancellationToken) =>
+        Store = await UnionStore.OfAvailableAsync(Stores, Warn, cancellationToken);
+
+    /// <summary>Fails unless this configuration may change the archive and the tags on the volume.</summary>
+    public Task RequireAccessAsync(CancellationToken cancellationToken) =>
+        ArchiveAccess.RequireAsync(Volume, Store, cancellationToken);
+
+    /// <summary>Creates a replicator for the volume's number in the archive.</summary>
+    public Replicator MakeReplicator(ulong number, Action<string> report) => new(
+        Volume,
+        number,
+        new ContentsArchive(Volume, Store, Settings.Archive.ReadsBack),
+        Settings.Archive,
+        report,
+        Time);
+
+    /// <summary>Copies back what the first store has lost. Until then that data would look unused.</summary>
+    /// <exception cref="StoreException">An available store still has records that the first one lacks.</exception>
+    public async Task FillFirstAsync(ulong number, CancellationToken cancellationToken)
+    {
+        using var replicator = MakeReplicator(number, Warn);
+        foreach (var (store, fault) in await replicator.FillFirstAsync(cancellationToken))
+        {
+            if (store.Fault is null)
+                throw new StoreException($"The first store cannot be filled from \"{store.Label.Name}\": {fault}");
+        }
+    }
+
+    /// <summary>Brings all stores up to date, and reports those for which that fails.</summary>
+    /// <returns>Whether all are complete.</returns>
+    public async Task<bool> ReplicateAsync(ulong number, CancellationToken cancellationToken)
+    {
+        using var replicator = MakeReplicator(number, Warn);
+        var faults = await replicator.SyncAsync(cancellationToken);
+        foreach (var (store, fault) in faults)
+            Warn(Replicator.Describe(store, fault));
+        foreach (string notice in Stores.All.Select(store => store.Notice).OfType<string>())
+            Warn(notice);
+        return faults.Count == 0 && replicator.LostCount == 0;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Volume.Dispose();
+        Stores.Dispose();
+    }
+
+    private static void Warn(string message) => Console.Error.WriteLine(NameText.Escape(message));
+
+    private async Task<VolumeEpoch> FindEpochAsync(CancellationToken cancellationToken)
+    {
+        var epoch = await VolumeEpoch.FindAsync(Volume, Store, cancellationToken);
+        if (epoch.Notice is { } notice)
+            await Console.Error.WriteLineAsync(notice);
+        if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
+        {
+            await Console.Error.WriteLineAsync(
+                $"The archive {Store.Name} was rolled back. \"scoutfs-archiver run\" repairs it from the volume.");
+        }
+
+        return epoch;
+    }
+}

@@ -1,0 +1,71 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Client;
+using ScoutFs.Hosting;
+
+namespace ScoutFs.Archiver.Sessions;
+
+/// <summary>Refuses places for an archive or a rebuild that would cost data.</summary>
+internal static class LocationChecks
+{
+    /// <summary>Refuses a mount point that does not exist. The volume need not be mounted there yet.</summary>
+    public static void RequireMountPoint(string volume)
+    {
+        if (!Directory.Exists(volume))
+        {
+            throw new NodeException(
+                $"There is no directory {volume}. Mount the volume there, or correct its path.", ExitCodes.Usage);
+        }
+    }
+
+    /// <summary>Refuses a store directory on the archived volume, through any of its mounts.</summary>
+    public static async Task RequireOffVolumeAsync(string store, string volume, CancellationToken cancellationToken)
+    {
+        string relative = Path.GetRelativePath(volume, store);
+        bool isBelow = !Path.IsPathRooted(relative) && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
+        if (isBelow || (await FindFsidAsync(store, cancellationToken) is { } fsid
+            && fsid == await FindFsidAsync(volume, cancellationToken)))
+        {
+            throw new NodeException(
+                $"The archive {store} is on the volume {volume}, and would be lost with it. Choose a directory on "
+                + "another disk, outside the volume.",
+                ExitCodes.Usage);
+        }
+    }
+
+    /// <summary>Refuses a volume that has files, unless an earlier rebuild from the same volume made them.</summary>
+    public static async Task RequireRebuildTargetAsync(
+        IArchiveVolume volume, ArchiveView store, ulong lost, ulong target, CancellationToken cancellationToken)
+    {
+        // Windows creates two folders on every drive.
+        if (await volume.ListDirectoryAsync(InodeState.RootIno, cancellationToken).AnyAsync(
+                entry => !OperatingSystem.IsWindows()
+                    || entry.Name.ToUpperInvariant() is not ("SYSTEM VOLUME INFORMATION" or "$RECYCLE.BIN"),
+                cancellationToken)
+            && !await VolumeRecord.IsHeirAsync(store, lost, target, cancellationToken))
+        {
+            throw new NodeException(
+                $"The volume at {volume.MountPoint} is not empty. Nothing was changed. Rebuild into a new volume.");
+        }
+    }
+
+    private static async Task<ulong?> FindFsidAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var volume = await ScoutFsVolume.OpenAsync(path, cancellationToken);
+            return volume.Fsid;
+        }
+        catch (ScoutFsException exception) when (exception.Error == ScoutFsError.NotMounted)
+        {
+            return null;
+        }
+    }
+}

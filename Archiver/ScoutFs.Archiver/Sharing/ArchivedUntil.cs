@@ -1,0 +1,45 @@
+using System;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+
+namespace ScoutFs.Archiver.Sharing;
+
+/// <summary>The time before which a store has all changes of a volume, in seconds since 1970; 0: unknown.</summary>
+/// <remarks>The first store has it in the movers' records. Replication writes it to the others.</remarks>
+internal static class ArchivedUntil
+{
+    /// <summary>Reads it.</summary>
+    public static async Task<long> ReadAsync(ArchiveView store, ulong fsid, CancellationToken cancellationToken)
+    {
+        // Each mover knows only its own shards. One that has exited has left its shards to the others.
+        var movers = (await MoverGroup.ReadAllAsync(store, fsid, cancellationToken)).Movers.Values;
+        long until = movers.Where(mover => !mover.HasEnded).Min(mover => (long?)mover.ArchivedUntil)
+            ?? movers.Max(mover => (long?)mover.ArchivedUntil)
+            ?? 0;
+        string? text = await store.ReadTextAsync(KeyOf(fsid), cancellationToken);
+        return long.TryParse(text, CultureInfo.InvariantCulture, out long copied) ? Math.Max(until, copied) : until;
+    }
+
+    /// <summary>Runs the replication of a volume to a store, and notes there how far a successful one has come.
+    /// </summary>
+    public static async Task<bool> ReplicateAsync(
+        ArchiveStore replica, ulong fsid, Func<Task<bool>> replicate, CancellationToken cancellationToken)
+    {
+        long until = await ReadAsync(replica.Set.First, fsid, cancellationToken);
+        var unarchived = await UnarchivedFiles.ReadAsync(replica.Set.First, fsid, cancellationToken);
+        if (!await replicate())
+            return false;
+        await unarchived.CopyToAsync(replica, fsid, cancellationToken);
+        string text = until.ToString(CultureInfo.InvariantCulture);
+        if (until > 0 && await replica.ReadTextAsync(KeyOf(fsid), cancellationToken) != text)
+            await replica.WriteTextAsync(KeyOf(fsid), text, cancellationToken);
+        return true;
+    }
+
+    private static string KeyOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "archived-until";
+}

@@ -1,0 +1,222 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text.Json;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+
+namespace ScoutFs.Archiver.Sharing;
+
+/// <summary>Tracks the movers of a volume through their records in the store. Not thread-safe.</summary>
+/// <param name="store">Where the records are.</param>
+/// <param name="fsid">The volume.</param>
+/// <param name="name">This mover.</param>
+/// <param name="time">The clock.</param>
+internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, TimeProvider time)
+{
+    /// <summary>The heartbeat interval.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    /// <summary>A mover that is silent for so long is presumed dead. A store may be slow.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(40);
+
+    /// <summary>Failed files that a record names. It is rewritten at each beat.</summary>
+    public const int MaxListedFailures = 100;
+
+    private readonly ArchiveView _store = store;
+    private readonly string _folder = StoreKeys.Movers(fsid);
+    private readonly string _name = name;
+    private readonly TimeProvider _time = time;
+    private readonly Dictionary<string, (ulong Beat, long Since)> _others = new(StringComparer.Ordinal);
+    private ulong _beat = (ulong)time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long _archivedUntil;
+    private bool _hasJoined;
+
+    /// <summary>The shards assigned to this mover.</summary>
+    public IReadOnlySet<int> Shares { get; private set; } = new HashSet<int>();
+
+    /// <summary>As in <see cref="MoverRecord"/>.</summary>
+    public ulong MountId { get; set; }
+
+    /// <summary>Names of all movers that are alive.</summary>
+    public IReadOnlyList<string> Alive { get; private set; } = [];
+
+    /// <summary>The others that know shared copies, which came with archive format 5. Thread-safe.</summary>
+    public IReadOnlyList<string> Helpers { get; private set; } = [];
+
+    /// <summary>This mover is the first of those that can replicate and scrub.</summary>
+    public bool LeadsReplication { get; private set; }
+
+    /// <summary>As in <see cref="MoverRecord"/>. Thread-safe.</summary>
+    public long ArchivedUntil
+    {
+        get => Volatile.Read(ref _archivedUntil);
+        set => Volatile.Write(ref _archivedUntil, value);
+    }
+
+    /// <summary>Writes a heartbeat, merges the progress of the other movers, and reassigns the shards.</summary>
+    public async Task BeatAsync(ChangePositions positions, CancellationToken cancellationToken)
+    {
+        var alive = new List<string> { _name };
+        var dead = new List<string>();
+        var helpers = new List<string>();
+        bool leadsReplication = true;
+        foreach (var (name, record) in await ListAsync(_store, _folder, cancellationToken))
+        {
+            positions.Learn(record.Positions);
+            if (!_hasJoined)
+                ArchivedUntil = Math.Max(ArchivedUntil, record.ArchivedUntil);
+            if (name == _name)
+            {
+                if (!_hasJoined)
+                    positions.Inherit(record.Failed ?? []);
+                continue;
+            }
+
+            long now = _time.GetTimestamp();
+            bool isNew = !_others.TryGetValue(name, out var seen) || seen.Beat != record.Beat;
+            if (isNew)
+                _others[name] = (record.Beat, now);
+            if (!record.HasEnded && (isNew || _time.GetElapsedTime(seen.Since, now) < Timeout))
+            {
+                alive.Add(name);
+                if (record.Format >= StoreMark.MergeFormat)
+                    helpers.Add(name);
+                leadsReplication &= !record.Replicates || string.CompareOrdinal(_name, name) < 0;
+                continue;
+            }
+
+            positions.Inherit(record.Failed ?? []);
+            dead.Add(KeyOf(name));
+        }
+
+        _hasJoined = true;
+        await WriteAsync(positions, hasEnded: false, cancellationToken);
+
+        // Their positions and failures are now in this mover's own record.
+        foreach (string key in dead)
+            await _store.DiscardAsync(key, cancellationToken);
+        LeadsReplication = leadsReplication;
+        Helpers = helpers;
+        Alive = [.. alive.Order(StringComparer.Ordinal)];
+        Shares = Enumerable.Range(0, ShardAssignment.Count)
+            .Where(share => ShardAssignment.MoverOf(share, alive) == _name)
+            .ToHashSet();
+    }
+
+    /// <summary>Reads the combined positions of a volume's movers, and their records by name.</summary>
+    public static async Task<(ChangePositions Positions, IReadOnlyDictionary<string, MoverRecord> Movers)> ReadAllAsync(
+        ArchiveView store, ulong fsid, CancellationToken cancellationToken)
+    {
+        var positions = new ChangePositions();
+        var movers = await ListAsync(store, StoreKeys.Movers(fsid), cancellationToken);
+        foreach (var record in movers.Values)
+            positions.Learn(record.Positions);
+        return (positions, movers);
+    }
+
+    /// <summary>Lists the running movers of the given volumes. It may wait for the full heartbeat timeout.</summary>
+    public static async Task<IReadOnlyList<string>> FindRunningAsync(
+        ArchiveView store,
+        IReadOnlyCollection<ulong> fsids,
+        TimeProvider time,
+        CancellationToken cancellationToken,
+        int belowFormat = int.MaxValue)
+    {
+        var first = await ReadBeatsAsync();
+        var last = first;
+        for (var waited = TimeSpan.Zero; last.Count > 0 && waited < Timeout; waited += Interval)
+        {
+            await Task.Delay(Interval, time, cancellationToken);
+            last = await ReadBeatsAsync();
+            if (last.Except(first).Select(mover => mover.Name).ToList() is { Count: > 0 } running)
+                return running;
+        }
+
+        return [];
+
+        async Task<List<(string Name, ulong Beat)>> ReadBeatsAsync()
+        {
+            var beats = new List<(string, ulong)>();
+            foreach (string folder in fsids.Select(StoreKeys.Movers))
+            {
+                var records = await ListAsync(store, folder, cancellationToken);
+                beats.AddRange(records.Where(mover => !mover.Value.HasEnded && mover.Value.Format < belowFormat)
+                    .Select(mover => (mover.Key, mover.Value.Beat)));
+            }
+
+            return beats;
+        }
+    }
+
+    /// <summary>Marks this mover as exited, so that the others take over its shards immediately.</summary>
+    public Task LeaveAsync(ChangePositions positions, CancellationToken cancellationToken) =>
+        WriteAsync(positions, hasEnded: true, cancellationToken);
+
+    private static async Task<SortedDictionary<string, MoverRecord>> ListAsync(
+        ArchiveView store, string folder, CancellationToken cancellationToken)
+    {
+        var records = new SortedDictionary<string, MoverRecord>(StringComparer.Ordinal);
+        await foreach (var found in store.ListAsync(folder, cancellationToken))
+        {
+            // A stray file may be an editor's backup of a record, which would look like a mover that has died.
+            string name = Path.GetFileNameWithoutExtension(found.Key[folder.Length..]);
+            if (found.Key == $"{folder}{name}.json" && name is [not '.', ..]
+                && name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_' or '.')
+                && await ReadAsync(store, found.Key, cancellationToken) is { } record)
+                records[name] = record;
+        }
+
+        return records;
+    }
+
+    private string KeyOf(string name) => $"{_folder}{name}.json";
+
+    private static async Task<MoverRecord?> ReadAsync(
+        ArchiveView store, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var stream = await store.OpenAsync(key, 0, null, cancellationToken);
+            return await JsonSerializer.DeserializeAsync(stream, CatalogueJson.Default.MoverRecord, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            // Another mover has taken it over just now.
+            return null;
+        }
+        catch (Exception exception) when (exception is JsonException or IOException)
+        {
+            return null;
+        }
+    }
+
+    private async Task WriteAsync(ChangePositions positions, bool hasEnded, CancellationToken cancellationToken)
+    {
+        var failed = positions.ListCauses();
+        var record = new MoverRecord
+        {
+            Beat = ++_beat,
+            Positions = positions.ToDurable(),
+            HasEnded = hasEnded,
+            Replicates = true,
+            Format = StoreMark.CurrentFormat,
+            Time = _time.GetUtcNow().ToUnixTimeSeconds(),
+            Host = _store.Set.Process.Host,
+            MountId = MountId,
+            ProcessId = _store.Set.Process.Id,
+            ArchivedUntil = ArchivedUntil,
+            FailedCount = failed.Count,
+            Failed = [.. failed.Take(MaxListedFailures)],
+            Hang = _store.Set.First.Hang,
+        };
+        await using var writer = _store.Create(KeyOf(_name), 0);
+        await writer.WriteAsync(
+            JsonSerializer.SerializeToUtf8Bytes(record, CatalogueJson.Default.MoverRecord), cancellationToken);
+        await writer.CompleteAsync(cancellationToken);
+    }
+}

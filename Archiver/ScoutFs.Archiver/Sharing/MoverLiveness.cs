@@ -1,0 +1,42 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+
+namespace ScoutFs.Archiver.Sharing;
+
+/// <summary>Tells running movers from the records that killed ones leave behind.</summary>
+internal static class MoverLiveness
+{
+    private const int WatchSeconds = 12;
+
+    /// <summary>Names of the movers that are running. It takes seconds if a record is old, because the mover's clock
+    /// may be wrong, and only a new heartbeat tells.</summary>
+    public static async Task<IReadOnlyList<string>> ListAliveAsync(
+        ArchiveView store,
+        ulong number,
+        IReadOnlyDictionary<string, MoverRecord> movers,
+        TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        long now = time.GetUtcNow().ToUnixTimeSeconds();
+        var self = store.Set.Process;
+        var names = movers.Where(one => !one.Value.HasEnded)
+            .Where(one => one.Value.Host != self.Host || !self.HasExited(one.Value.ProcessId))
+            .Select(one => one.Key).ToList();
+        var silent = names.FindAll(name => Math.Abs(now - movers[name].Time) > MoverGroup.Timeout.TotalSeconds);
+        for (int second = 0; second < WatchSeconds && silent.Count > 0; second++)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
+            var (_, later) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
+            _ = silent.RemoveAll(name => later.TryGetValue(name, out var record) && record.Beat != movers[name].Beat);
+        }
+
+        return [.. names.Except(silent)];
+    }
+}

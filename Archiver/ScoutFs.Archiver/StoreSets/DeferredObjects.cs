@@ -1,0 +1,155 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.StoreSets;
+
+/// <summary>Lets a rebuild or restore work although the archive cannot be written. Its heir mark, rebuild mark or lease
+/// is then kept as a note on the volume, and is read from there.</summary>
+/// <remarks>A store that cannot be written cannot be cleaned either. The volume's archivers and commands deliver the
+/// notes as soon as they can write, and before they clean.</remarks>
+/// <param name="volume">The volume that gets the files.</param>
+/// <param name="source">The archive, for reading.</param>
+/// <param name="targets">The stores that are to have these objects; none: they are always deferred.</param>
+internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source, IReadOnlyList<ArchiveView> targets)
+    : ArchiveView(source.Set)
+{
+    private const string NotePrefix = "deferred.";
+
+    private volatile bool _hasDeferred;
+    private volatile string? _fault;
+
+    /// <inheritdoc/>
+    public override string Name => source.Name;
+
+    /// <summary>An object was kept on the volume.</summary>
+    public bool HasDeferred => _hasDeferred;
+
+    /// <summary>Why a store did not take an object; null: none has refused.</summary>
+    public string? Fault => _fault;
+
+    /// <summary>Writes the objects that a volume has kept into the first store.</summary>
+    public static async Task DeliverAsync(IArchiveVolume volume, ArchiveView store, CancellationToken cancellation)
+    {
+        var deferred = await ListAsync(volume, cancellation);
+        if (deferred.Count == 0)
+            return;
+        foreach (var (_, key, text) in deferred)
+            await store.WriteTextAsync(key, text, cancellation);
+        await store.FlushAsync(cancellation);
+        await volume.ChangeNotesAsync(null, deferred.Select(one => one.Note), cancellation);
+    }
+
+    /// <inheritdoc/>
+    public override IObjectWriter Create(string key, long expectedBytes) =>
+        MayDefer(key) ? new Writer(this, key) : source.Create(key, expectedBytes);
+
+    /// <inheritdoc/>
+    public override async Task<Stream> OpenAsync(
+        string key, long offset, long? length, CancellationToken cancellationToken) =>
+        await FindAsync(key, cancellationToken) is { } bytes
+            ? new MemoryStream(bytes, writable: false)
+            : await source.OpenAsync(key, offset, length, cancellationToken);
+
+    /// <inheritdoc/>
+    public override async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken) =>
+        (await FindAsync(key, cancellationToken))?.Length ?? await source.FindLengthAsync(key, cancellationToken);
+
+    /// <inheritdoc/>
+    public override async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        await ReplaceNoteAsync(key, null, cancellationToken);
+        foreach (var target in targets)
+            await target.DeleteAsync(key, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override Task FlushAsync(CancellationToken cancellationToken) =>
+        HasDeferred ? Task.CompletedTask : source.FlushAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(source);
+
+    // A note is an xattr, so its key is untrusted.
+    private static bool MayDefer(string key) => StoreKeys.FsidOf(key) is not null && key.Split('/') switch
+    {
+        [_, _, "rebuilt"] => true,
+        [_, _, "heirs" or "restores", { Length: > 0 } name] => name.All(char.IsAsciiHexDigit),
+        _ => false,
+    };
+
+    private static async Task<List<(string Note, string Key, string Text)>> ListAsync(
+        IArchiveVolume volume, CancellationToken cancellationToken) =>
+    [
+        .. from note in await volume.ListNotesAsync(cancellationToken)
+           where note.StartsWith(NotePrefix, StringComparison.Ordinal)
+           let words = note[NotePrefix.Length..].Split('=')
+           where words.Length == 2 && MayDefer(words[0])
+           select (note, words[0], Uri.UnescapeDataString(words[1])),
+    ];
+
+    private async Task<byte[]?> FindAsync(string key, CancellationToken cancellationToken) =>
+        MayDefer(key) && (await ListAsync(volume, cancellationToken)).Find(one => one.Key == key).Text is { } text
+            ? Encoding.UTF8.GetBytes(text)
+            : null;
+
+    private async Task WriteAsync(string key, string text, CancellationToken cancellationToken)
+    {
+        bool isStored = targets.Count > 0;
+        foreach (var target in targets)
+        {
+            try
+            {
+                await target.WriteTextAsync(key, text, cancellationToken);
+                await target.FlushAsync(cancellationToken);
+            }
+            catch (StoreException exception)
+            {
+                (isStored, _fault) = (false, exception.Message);
+            }
+        }
+
+        await ReplaceNoteAsync(key, isStored ? null : text, cancellationToken);
+        if (!isStored)
+            _hasDeferred = true;
+    }
+
+    private async Task ReplaceNoteAsync(string key, string? text, CancellationToken cancellationToken)
+    {
+        string? note = text is null ? null : $"{NotePrefix}{key}={Uri.EscapeDataString(text)}";
+        var old = (await ListAsync(volume, cancellationToken)).FindAll(one => one.Key == key && one.Note != note);
+        if (note is not null || old.Count > 0)
+            await volume.ChangeNotesAsync(note, old.Select(one => one.Note), cancellationToken);
+    }
+
+    private sealed class Writer(DeferredObjects objects, string key) : IObjectWriter
+    {
+        private readonly List<byte> _bytes = [];
+
+        public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+        {
+            _bytes.AddRange(bytes.Span);
+            return ValueTask.CompletedTask;
+        }
+
+        public Task CompleteAsync(CancellationToken cancellationToken) =>
+            objects.WriteAsync(key, Encoding.UTF8.GetString([.. _bytes]), cancellationToken);
+
+        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
+        {
+            if (await objects.FindLengthAsync(key, cancellationToken) is not null)
+                return false;
+            await CompleteAsync(cancellationToken);
+            return true;
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}

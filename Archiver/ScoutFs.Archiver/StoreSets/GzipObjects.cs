@@ -1,0 +1,130 @@
+using System;
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.StoreSets;
+
+/// <summary>Checks and copies catalogue parts and container indexes, by the checksum in their name, or else by
+/// the one that gzip keeps in them.</summary>
+internal static class GzipObjects
+{
+    private const int BufferBytes = 1 << 16;
+
+    // Header and trailer of gzip. The last four bytes are the length of the uncompressed data.
+    private const int MinBytes = 18;
+
+    /// <summary>Reads an object and returns its SHA-256.</summary>
+    /// <exception cref="DamagedCopyException">It is damaged or truncated.</exception>
+    /// <exception cref="StoreException">It is missing, or the store is unavailable.</exception>
+    public static async Task<byte[]> VerifyAsync(IObjectStore store, string key, CancellationToken cancellationToken)
+    {
+        long length = await store.FindLengthAsync(key, cancellationToken)
+            ?? throw new StoreException($"{key} is missing in {store.Name}.", isMissing: true);
+        if (PartName.TryParse(key) is { Hash: { } expected })
+        {
+            await using var part = await store.OpenAsync(key, 0, null, cancellationToken);
+            byte[] hash = await SHA256.HashDataAsync(part, cancellationToken);
+            if (PartName.HashOf(hash) == expected)
+                return hash;
+        }
+        else if (length >= MinBytes)
+        {
+            try
+            {
+                var (hash, bytes) = await DecompressAsync(store, key, cancellationToken);
+
+                // GZipStream takes a truncated stream for a complete one.
+                byte[] trailer = new byte[sizeof(uint)];
+                await using var end = await store.OpenAsync(
+                    key, length - trailer.Length, trailer.Length, cancellationToken);
+                await end.ReadExactlyAsync(trailer, cancellationToken);
+                if (bytes > 0 && BinaryPrimitives.ReadUInt32LittleEndian(trailer) == unchecked((uint)bytes))
+                    return hash;
+            }
+            catch (Exception exception) when (exception is InvalidDataException or IOException)
+            {
+                // Damage, unless a gateway has answered.
+            }
+        }
+
+        await store.RequireAvailableAsync(cancellationToken);
+        throw new DamagedCopyException($"{key} in {store.Name} is damaged.");
+    }
+
+    /// <summary>Whether a store has an object undamaged.</summary>
+    public static async Task<bool> IsIntactAsync(IObjectStore store, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await VerifyAsync(store, key, cancellationToken);
+            return true;
+        }
+        catch (Exception exception) when (StoreFallback.IsLoss(exception))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Copies an object that <see cref="VerifyAsync"/> has returned a hash for, and reads it back.</summary>
+    public static async Task CopyAsync(
+        IObjectStore source, IObjectStore target, string key, byte[] hash, CancellationToken cancellationToken)
+    {
+        using var copied = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        try
+        {
+            await using var stream = await source.OpenAsync(key, 0, null, cancellationToken);
+            await using var writer = target.Create(key, 0);
+            for (int count; (count = await stream.ReadAsync(buffer, cancellationToken)) > 0;)
+            {
+                copied.AppendData(buffer, 0, count);
+                await writer.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+            }
+
+            if (!copied.GetHashAndReset().AsSpan().SequenceEqual(hash))
+                throw new StoreException($"Two reads of {key} in {source.Name} returned different data.");
+
+            // A part that arrives after another replicator has removed its tombstone would be copied back as lost.
+            if (await source.FindLengthAsync(key, cancellationToken) is null)
+                throw new StoreException($"{key} was deleted in {source.Name} while it was copied.", isMissing: true);
+            await writer.CompleteAsync(cancellationToken);
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+
+        await target.FlushAsync(cancellationToken);
+        if (!await IsIntactAsync(target, key, cancellationToken))
+            throw new StoreException($"{target.Name} acknowledged the write of {key}, but does not return it intact.");
+    }
+
+    private static async Task<(byte[] Hash, long Bytes)> DecompressAsync(
+        IObjectStore store, string key, CancellationToken cancellationToken)
+    {
+        using var sha256 = SHA256.Create();
+        await using var stream = await store.OpenAsync(key, 0, null, cancellationToken);
+        await using var hashed = new CryptoStream(stream, sha256, CryptoStreamMode.Read, leaveOpen: true);
+        await using var gzip = new GZipStream(hashed, CompressionMode.Decompress, leaveOpen: true);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        try
+        {
+            long bytes = 0;
+            for (int count; (count = await gzip.ReadAsync(buffer, cancellationToken)) > 0;)
+                bytes += count;
+            await hashed.CopyToAsync(Stream.Null, cancellationToken);
+            return (sha256.Hash!, bytes);
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+}

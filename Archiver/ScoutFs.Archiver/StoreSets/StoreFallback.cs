@@ -1,0 +1,54 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.ExceptionServices;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.StoreSets;
+
+/// <summary>Reads from the first of several stores that can deliver.</summary>
+internal static class StoreFallback
+{
+    /// <summary>Whether a failure proves that a store has no good copy.</summary>
+    public static bool IsLoss(Exception exception) =>
+        exception is DamagedCopyException or StoreException { IsMissing: true };
+
+    /// <summary>Tries the stores in their order.</summary>
+    /// <param name="stores">At least one. The failure of an only store is passed on unchanged.</param>
+    /// <param name="read">Reads from one.</param>
+    /// <param name="restore">Requests the restore from a cold storage class; called only if no store delivers.</param>
+    /// <exception cref="DamagedCopyException">The copy is missing or damaged in every store.</exception>
+    /// <exception cref="StoreException">A store that may have it is cold or unavailable.</exception>
+    public static async Task<T> ReadAsync<T>(
+        IEnumerable<ArchiveStore> stores, Func<ArchiveStore, Task<T>> read, Func<ArchiveStore, Task>? restore = null)
+    {
+        var failures = new List<(ArchiveStore Store, Exception Cause)>();
+        foreach (var store in stores)
+        {
+            try
+            {
+                return await read(store);
+            }
+            catch (Exception exception) when (exception is DamagedCopyException or StoreException or IOException
+                or UnauthorizedAccessException)
+            {
+                failures.Add((store, exception));
+                if (!IsLoss(exception) && exception is not StoreException { IsCold: true })
+                    store.HasFailed = true;
+            }
+        }
+
+        var cold = failures.Find(failure => failure.Cause is StoreException { IsCold: true }).Store;
+        if (cold is not null && restore is not null)
+            await restore(cold);
+        if (failures is [var only])
+            ExceptionDispatchInfo.Throw(only.Cause);
+        string message = string.Join(
+            " ", failures.Select(failure => $"Store \"{failure.Store.Label.Name}\": {failure.Cause.Message}"));
+        throw failures.TrueForAll(failure => IsLoss(failure.Cause))
+            ? new DamagedCopyException(message)
+            : new StoreException(message) { IsCold = cold is not null };
+    }
+}

@@ -1,0 +1,111 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.StoreSets;
+
+/// <summary>The stores of an archive. Each holds the same keys and is a complete archive. Thread-safe.</summary>
+/// <remarks>Code that works on one store is given <see cref="First"/>, and finds the others with
+/// <see cref="ArchiveView.Set"/>.</remarks>
+internal sealed class StoreSet : IDisposable
+{
+    // How long the start waits for a store before it asks the next.
+    private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LastOpenTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly List<StoreConnection> _connections = [];
+
+    /// <summary>The stores of a known archive. None is contacted yet.</summary>
+    /// <param name="archiveId">Its <see cref="StoreMark.Id"/>; null: the caller has checked the stores.</param>
+    /// <param name="stores">At least one.</param>
+    /// <param name="open">Connects to one.</param>
+    /// <param name="time">The clock for bandwidth limits and timeouts.</param>
+    public StoreSet(
+        string? archiveId,
+        IReadOnlyList<StoreSettings> stores,
+        Func<StoreSettings, IObjectStore> open,
+        TimeProvider time)
+    {
+        (ArchiveId, Time) = (archiveId ?? "", time);
+        string[] names = [.. stores.Select(store => store.Name)];
+        _connections.AddRange(
+            stores.Select(store => new StoreConnection(store.Location, archiveId, () => open(store))));
+        All = [.. stores.Zip(_connections, (store, connection) =>
+            new ArchiveStore(this, StoreLabel.Of(store.Name, names), connection, store))];
+    }
+
+    /// <summary>The <see cref="StoreMark.Id"/> that all have.</summary>
+    public string ArchiveId { get; }
+
+    /// <summary>The clock.</summary>
+    public TimeProvider Time { get; }
+
+    /// <summary>The process that uses the stores.</summary>
+    public ProcessIdentity Process { get; set; } = ProcessIdentity.Current;
+
+    /// <summary>In the order of the configuration.</summary>
+    public IReadOnlyList<ArchiveStore> All { get; }
+
+    /// <summary>The store that the archiver writes to.</summary>
+    public ArchiveStore First => All[0];
+
+    /// <summary>In the order in which to read: those that were available when last used come first.</summary>
+    public IReadOnlyList<ArchiveStore> InReadOrder => [.. All.OrderBy(store => store.HasFailed)];
+
+    /// <summary>Copies that a recall found missing or damaged in a store, by key, with their file.</summary>
+    public ConcurrentDictionary<string, (ulong Ino, CopyRecord Copy)> Suspects { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Opens the archive of the first store that responds.</summary>
+    /// <exception cref="StoreException">None does; the message is about the first.</exception>
+    public static async Task<StoreSet> OpenAsync(
+        IReadOnlyList<StoreSettings> stores,
+        Func<StoreSettings, IObjectStore> open,
+        TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        var faults = new List<StoreException>();
+        foreach (var store in stores)
+        {
+            try
+            {
+                var mark = await Task.Run(() => ReadMarkAsync(store), cancellationToken).WaitAsync(
+                    store == stores[^1] ? LastOpenTimeout : OpenTimeout, time, cancellationToken);
+                var set = new StoreSet(mark.Id, stores, open, time);
+                foreach (var (failed, fault) in set.All.Zip(faults))
+                {
+                    failed.HasFailed = true;
+                    if (fault.InnerException is TimeoutException)
+                        failed.SetUnresponsive(fault.Message);
+                }
+
+                return set;
+            }
+            catch (StoreException exception)
+            {
+                faults.Add(exception);
+            }
+            catch (TimeoutException exception)
+            {
+                faults.Add(new StoreException($"{store.Location} does not respond.", inner: exception));
+            }
+        }
+
+        throw faults[0];
+
+        async Task<StoreMark> ReadMarkAsync(StoreSettings settings)
+        {
+            using var store = open(settings);
+            return await StoreMark.ReadAsync(store, cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _connections.ForEach(connection => connection.Close());
+}

@@ -1,0 +1,39 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.StoreSets;
+
+/// <summary>Notes of the data objects that were not read back when they were written, or were found bad later.
+/// </summary>
+/// <remarks>Every other object has been verified, so a release may trust it once it is cold. Only stores that may be
+/// cold have notes. They are outside contents/, and stay as long as their object.</remarks>
+internal static class UnverifiedCopies
+{
+    private const string Bad = "bad\n";
+
+    /// <summary>Writes the note of an object. It is durable after the next flush.</summary>
+    public static Task AddAsync(ArchiveView store, string key, CancellationToken cancellationToken) =>
+        store.MayBeCold
+            ? store.WriteTextAsync(KeyOf(key), "unverified\n", cancellationToken)
+            : Task.CompletedTask;
+
+    /// <summary>Writes the note of an object that was found bad.</summary>
+    public static Task AddBadAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        store.WriteTextAsync(KeyOf(key), Bad, cancellationToken);
+
+    /// <summary>Whether an object was found bad. It may have been repaired since.</summary>
+    public static async Task<bool> WasBadAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        await store.ReadTextAsync(KeyOf(key), cancellationToken) == Bad;
+
+    /// <summary>Whether an object has a note.</summary>
+    public static async Task<bool> ContainsAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        await store.ReadTextAsync(KeyOf(key), cancellationToken) is not null;
+
+    /// <summary>Deletes the note of an object that was deleted.</summary>
+    public static Task ForgetAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        store.DiscardAsync(KeyOf(key), cancellationToken);
+
+    private static string KeyOf(string key) => key.Replace("/contents/", "/unverified/", StringComparison.Ordinal);
+}

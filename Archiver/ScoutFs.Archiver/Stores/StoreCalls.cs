@@ -1,0 +1,109 @@
+using System;
+using System.Buffers;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>Common sequences of calls to a store.</summary>
+internal static class StoreCalls
+{
+    /// <summary>Reads a small object of text; null when it does not exist.</summary>
+    public static async Task<string?> ReadTextAsync(
+        this IObjectStore store, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var reader = new StreamReader(await store.OpenAsync(key, 0, null, cancellationToken));
+            return await reader.ReadToEndAsync(cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Reads one as JSON; null when it does not exist or is malformed.</summary>
+    public static async Task<T?> TryReadJsonAsync<T>(
+        this IObjectStore store, string key, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+        where T : class => TryParse(await store.ReadTextAsync(key, cancellationToken), type);
+
+    /// <summary>Parses JSON; null when there is none or it is malformed.</summary>
+    public static T? TryParse<T>(string? text, JsonTypeInfo<T> type)
+        where T : class
+    {
+        try
+        {
+            return string.IsNullOrEmpty(text) ? null : JsonSerializer.Deserialize(text, type);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Writes one. It is durable after the next flush.</summary>
+    public static async Task WriteTextAsync(
+        this IObjectStore store, string key, string text, CancellationToken cancellationToken)
+    {
+        await using var writer = store.Create(key, text.Length);
+        await writer.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
+        await writer.CompleteAsync(cancellationToken);
+    }
+
+    /// <summary>Writes one unless its key is taken. It is durable after the next flush.</summary>
+    /// <returns>Whether the key now has this text.</returns>
+    public static async Task<bool> TryWriteNewTextAsync(
+        this IObjectStore store, string key, string text, CancellationToken cancellationToken)
+    {
+        await using var writer = store.Create(key, text.Length);
+        await writer.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
+        return await writer.TryCompleteNewAsync(cancellationToken)
+            || await store.ReadTextAsync(key, cancellationToken) == text;
+    }
+
+    /// <summary>Passes an object to a consumer, chunk by chunk, and returns its SHA-256.</summary>
+    public static async Task<byte[]> ReadHashedAsync(
+        this IObjectStore store, string key, Action<ReadOnlyMemory<byte>>? consume, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var buffer = MemoryPool<byte>.Shared.Rent(1 << 20);
+        await using var stream = await store.OpenAsync(key, 0, null, cancellationToken);
+        for (int count; (count = await stream.ReadAsync(buffer.Memory, cancellationToken)) > 0;)
+        {
+            hash.AppendData(buffer.Memory.Span[..count]);
+            consume?.Invoke(buffer.Memory[..count]);
+        }
+
+        return hash.GetHashAndReset();
+    }
+
+    /// <summary>Lists the keys in a folder, without the folder.</summary>
+    public static ValueTask<List<string>> ListNamesAsync(
+        this IObjectStore store, string folder, CancellationToken cancellationToken) =>
+        store.ListAsync(folder, cancellationToken).Select(
+            found => found.Key[folder.Length..]).ToListAsync(cancellationToken);
+
+    /// <summary>Deletes an object that does no harm if it stays.</summary>
+    /// <returns>False: the credentials may not delete it.</returns>
+    public static async Task<bool> DiscardAsync(
+        this IObjectStore store, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await store.DeleteAsync(key, cancellationToken);
+            return true;
+        }
+        catch (StoreException exception) when (exception.IsDenied)
+        {
+            return false;
+        }
+    }
+}

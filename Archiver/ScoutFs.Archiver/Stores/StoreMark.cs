@@ -1,0 +1,136 @@
+using System;
+using System.IO;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>The object <see cref="Key"/>, which marks a store as an archive and identifies that archive.</summary>
+/// <remarks>Only an administrator creates it: a directory without it may be an empty mount point.</remarks>
+internal sealed record StoreMark
+{
+    /// <summary>The key of the mark.</summary>
+    public const string Key = "scoutfs-archive.json";
+
+    /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
+    public const int CurrentFormat = 5;
+
+    /// <summary>The first format with a <see cref="Catalogue.CatalogueProof"/>.</summary>
+    public const int ProofFormat = 3;
+
+    /// <summary>The first format with an indexed catalogue.</summary>
+    public const int IndexFormat = 4;
+
+    /// <summary>The first format in which containers are merged.</summary>
+    public const int MergeFormat = 5;
+
+    /// <summary>Version of the archive's format.</summary>
+    [JsonPropertyName("format")]
+    public required int Format { get; init; }
+
+    /// <summary>Identifies the archive, even after it has been moved.</summary>
+    [JsonPropertyName("id")]
+    public required string Id { get; init; }
+
+    /// <summary>Small files may be stored in containers.</summary>
+    [JsonIgnore]
+    public bool AllowsContainers => Format >= 2;
+
+    /// <summary>Reads the mark of a store.</summary>
+    /// <exception cref="StoreException">There is no archive (<c>IsMissing</c>), or it has a newer format, whose objects
+    /// this version could mistake for garbage.</exception>
+    public static async Task<StoreMark> ReadAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var stream = await store.OpenAsync(Key, 0, null, cancellationToken);
+            var mark = await JsonSerializer.DeserializeAsync(
+                stream, StoreMarkJson.Default.StoreMark, cancellationToken);
+            return mark is { Format: >= 1 and <= CurrentFormat }
+                ? mark
+                : throw new StoreException(
+                    $"The archive {store.Name} has format {mark?.Format}, but this version supports formats 1 to "
+                    + $"{CurrentFormat}. Upgrade scoutfs-archiver.");
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            throw new StoreException(
+                $"There is no archive in {store.Name}. Is its disk mounted? To create an archive, run "
+                + "\"scoutfs-archiver init\".",
+                isMissing: true,
+                exception);
+        }
+        catch (Exception exception) when (exception is JsonException or IOException)
+        {
+            throw new StoreException($"{Key} in {store.Name} cannot be read: {exception.Message}", inner: exception);
+        }
+    }
+
+    /// <summary>Whether the catalogues of an archive have a <see cref="Catalogue.CatalogueProof"/>.</summary>
+    public static async Task<bool> HasProofAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        await ReadFormatAsync(store, cancellationToken) >= ProofFormat;
+
+    /// <summary>Whether catalogue parts are written with a <see cref="Format.BlockTable"/> and <see
+    /// cref="Catalogue.IndexEntries"/>.
+    /// </summary>
+    public static async Task<bool> HasIndexAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        await ReadFormatAsync(store, cancellationToken) >= IndexFormat;
+
+    /// <summary>The format in which to read and write the catalogue.</summary>
+    public static async Task<int> ReadFormatAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ReadAsync(store, cancellationToken)).Format;
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            // The loss of the mark must not switch the proof off.
+            return ProofFormat;
+        }
+    }
+
+    /// <summary>Whether a stored mark is that of the same archive, in a later format that this program knows.</summary>
+    public static bool IsUpgrade(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
+    {
+        return Parse(before) is { } old && Parse(after) is { Format: <= CurrentFormat } now
+            && now.Id == old.Id && now.Format > old.Format;
+
+        static StoreMark? Parse(ReadOnlySpan<byte> json) =>
+            StoreCalls.TryParse(Encoding.UTF8.GetString(json), StoreMarkJson.Default.StoreMark);
+    }
+
+    /// <summary>Writes a new mark unless the store has one.</summary>
+    /// <returns>False if the store already was an archive.</returns>
+    public static async Task<bool> MakeAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await ReadAsync(store, cancellationToken);
+            return false;
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            var mark = new StoreMark { Format = CurrentFormat, Id = UniqueIds.New().ToString("n") };
+            await mark.WriteAsync(store, cancellationToken);
+            return true;
+        }
+    }
+
+    /// <summary>Writes this mark to a store and flushes it.</summary>
+    public async Task WriteAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        await store.WriteTextAsync(
+            Key, JsonSerializer.Serialize(this, StoreMarkJson.Default.StoreMark), cancellationToken);
+        await store.FlushAsync(cancellationToken);
+    }
+}
+
+/// <summary>Serializes <see cref="StoreMark"/>.</summary>
+[JsonSerializable(typeof(StoreMark))]
+internal sealed partial class StoreMarkJson : JsonSerializerContext;

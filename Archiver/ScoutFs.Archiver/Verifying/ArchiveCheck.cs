@@ -1,0 +1,488 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Verifying;
+
+/// <summary>Compares volume, catalogue and store, and repairs the archive from the volume. For one run.</summary>
+/// <remarks>Volume and catalogue are both read in the order of inode numbers, a batch at a time. Changes that no mover
+/// has reached yet are not faults. Movers may run at the same time.</remarks>
+internal sealed class ArchiveCheck
+{
+    private readonly IArchiveVolume _volume;
+    private readonly ArchiveView _store;
+    private readonly ulong _fsid;
+    private readonly ContentsArchive _contents;
+    private readonly CopyRepair _repair;
+    private readonly InheritedCopies _inherited;
+    private readonly ExcludedPaths _excluded;
+    private readonly int _countParallel;
+    private readonly Action<string> _report;
+    private readonly TimeProvider _time;
+    private readonly HashSet<string> _gaps = [];
+
+    // Bad copies of deleted files and earlier versions, by inode number. They are repaired last.
+    private readonly ConcurrentDictionary<ulong, (CopyRecord Copy, IReadOnlyList<CopyFinding> Findings)> _earlier = [];
+
+    // Read before the catalogue is listed: a file that was tagged up to here has its record in the listed parts.
+    private ulong _committedSeq;
+
+    // Set when the run begins.
+    private CopyCheck? _copies;
+    private bool _hasKnownLosses;
+    private SortedSet<ulong>? _groups;
+
+    // The parts that the other stores were last brought up to.
+    private IReadOnlyList<string>? _replicated;
+
+    // Interlocked.
+    private long _copyCount;
+    private long _bytes;
+    private long _faultCount;
+    private long _countRepaired;
+    private long _onlineCount;
+
+    // Set from any thread, and never reset.
+    private bool _hasLostFiles;
+    private bool _hasBadCopies;
+    private bool _isIncomplete;
+
+    /// <summary>Creates a check for a volume and its number in the archive.</summary>
+    public ArchiveCheck(
+        IArchiveVolume volume,
+        ArchiveView store,
+        ulong fsid,
+        ArchiveSettings settings,
+        Action<string> report,
+        TimeProvider time)
+    {
+        (_volume, _store, _fsid, _report, _time) = (volume, store, fsid, report, time);
+        _contents = new ContentsArchive(volume, store, settings.ReadsBack);
+        _repair = new CopyRepair(volume, fsid, _contents);
+        _inherited = new InheritedCopies(store, fsid);
+        _excluded = new ExcludedPaths(settings.Exclude);
+        _countParallel = settings.ParallelCount;
+    }
+
+    /// <summary>Copies are checked by their length only, and online data is not read.</summary>
+    public bool IsQuick { get; init; }
+
+    /// <summary>The inodes of a corrupt leaf are reported as faults. Otherwise the check fails, so that an automatic
+    /// repair is repeated later.</summary>
+    public bool ToleratesCorruption { get; init; }
+
+    /// <summary>Inodes other than files are expected in the catalogue up to this seq, whatever the positions say. They
+    /// have no tag that would show that they were recorded.</summary>
+    public ulong RecordedSeq { get; init; }
+
+    /// <summary>Brings the other stores up to date, so that they are checked too; null: they only serve for
+    /// repairs.</summary>
+    public Replicator? Replicator { get; init; }
+
+    /// <summary>Copies that were checked, counting each store.</summary>
+    public long CountCopies => Volatile.Read(ref _copyCount);
+
+    /// <summary>Their bytes.</summary>
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>Faults that were found.</summary>
+    public long FaultCount => Volatile.Read(ref _faultCount);
+
+    /// <summary>Of these, repaired ones.</summary>
+    public long RepairedCount => Volatile.Read(ref _countRepaired);
+
+    /// <summary>Online files that were compared with their checksums.</summary>
+    public long OnlineCount => Volatile.Read(ref _onlineCount);
+
+    /// <summary>Everything that this process has found so far.</summary>
+    public CheckTotals Totals => new(CountCopies, Bytes, FaultCount, RepairedCount, OnlineCount)
+    {
+        HasLostFiles = _hasLostFiles,
+        IsIncomplete = _isIncomplete,
+        OmitsStore = _copies?.Unavailable.Count > 0,
+    };
+
+    /// <summary>A message for each missing or damaged catalogue part that it has met.</summary>
+    public IEnumerable<string> Gaps => _gaps.Select(gap => $"{gap} Run \"scoutfs-archiver verify\" without a path.");
+
+    /// <summary>Checks everything, and records the outcome for <c>status</c>.</summary>
+    /// <param name="positions">How far the movers were before this call.</param>
+    /// <param name="cancellationToken">Cancels the check. Completed repairs are kept.</param>
+    public async Task RunAsync(ChangePositions positions, CancellationToken cancellationToken)
+    {
+        await BeginAsync(checksParts: true, cancellationToken);
+        await using var snapshot = await CatalogueSnapshot.TakeAsync(_store, _fsid, KeyRanges.None, cancellationToken);
+        ulong low = 0;
+        foreach (ulong high in await snapshot.SliceAsync(0, cancellationToken))
+        {
+            await CheckRangeAsync(snapshot, low, high, positions, null, cancellationToken);
+            low = high + 1;
+        }
+
+        await EndAsync(cancellationToken);
+        await RecordOutcomeAsync(Totals, cancellationToken);
+    }
+
+    /// <summary>Prepares for <see cref="CheckRangeAsync"/> or <see cref="CheckFilesAsync"/>.</summary>
+    /// <param name="checksParts">Whether to read the whole catalogue in every store.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task BeginAsync(bool checksParts, CancellationToken cancellationToken)
+    {
+        if (Replicator is not null)
+            _ = await Replicator.FillFirstAsync(cancellationToken);
+        _copies = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
+        var faults = checksParts ? await CatalogueReplicas.RepairAsync(_copies, _fsid, cancellationToken) : [];
+        foreach (var (message, isRepaired) in faults)
+            Report(message, isRepaired);
+        if (checksParts)
+            await ForwardRepair.RunAsync(_store, _fsid, Report, cancellationToken);
+        _hasKnownLosses = await KnownLosses.HasAnyAsync(_store, _fsid, cancellationToken);
+    }
+
+    /// <summary>Checks some inodes that exist.</summary>
+    public async Task CheckFilesAsync(
+        CatalogueSnapshot snapshot,
+        IReadOnlyCollection<ulong> inos,
+        ChangePositions positions,
+        CancellationToken cancellationToken)
+    {
+        await SelectAsync(snapshot, KeyRanges.Of(inos), cancellationToken);
+        var recorded = await snapshot.ReadInodesAsync(ReportOnce, cancellationToken)
+            .ToDictionaryAsync(records => records[0].Ino, records => records[^1], null, cancellationToken);
+
+        // A state that is older than the catalogue's would be recorded over it.
+        var files = await DescribeAsync(inos, cancellationToken);
+        await CheckBatchAsync(files.Values, recorded, positions, cancellationToken);
+        await RepairEarlierAsync(snapshot, cancellationToken);
+    }
+
+    /// <summary>Checks the inodes and the records in an inclusive range. The checkpoint receives the inode number
+    /// below which all is done.</summary>
+    public async Task CheckRangeAsync(
+        CatalogueSnapshot snapshot,
+        ulong low,
+        ulong high,
+        ChangePositions positions,
+        Action<ulong>? checkpoint,
+        CancellationToken cancellationToken)
+    {
+        await SelectAsync(snapshot, KeyRanges.Between(low, high), cancellationToken);
+        await using var catalogue = snapshot.ReadInodesAsync(ReportOnce, cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
+        bool hasMore = await catalogue.MoveNextAsync();
+        _groups ??= await _volume.ListGroupsAsync(_committedSeq, cancellationToken);
+        var batches = _volume.ListInodesOfAsync(_groups, low, high, ToleratesCorruption, cancellationToken);
+        await foreach (ulong[] inos in batches)
+        {
+            var files = await DescribeAsync(inos, cancellationToken);
+            var recorded = await ReadUpToAsync(inos[^1], files);
+            await CheckBatchAsync(files.Values, recorded, positions, cancellationToken);
+            if (_earlier.IsEmpty && inos[^1] < high)
+                checkpoint?.Invoke(inos[^1] + 1);
+        }
+
+        _ = await ReadUpToAsync(ulong.MaxValue, []);
+        await RepairEarlierAsync(snapshot, cancellationToken);
+
+        async Task<Dictionary<ulong, InodeRecord>> ReadUpToAsync(ulong ino, Dictionary<ulong, InodeDescription> files)
+        {
+            var recorded = new Dictionary<ulong, InodeRecord>();
+            for (; hasMore && catalogue.Current[0].Ino <= ino; hasMore = await catalogue.MoveNextAsync())
+            {
+                var last = catalogue.Current[^1];
+                if (files.ContainsKey(last.Ino))
+                    recorded[last.Ino] = last;
+                else if (last.Copy is { } copy)
+                    await CheckEarlierAsync(last.Ino, copy, cancellationToken);
+            }
+
+            return recorded;
+        }
+    }
+
+    /// <summary>Reports the stores that were left out, and replicates the repairs.</summary>
+    public async Task EndAsync(CancellationToken cancellationToken)
+    {
+        foreach (var (store, fault) in _copies!.Unavailable.Where(_ => Replicator is not null))
+            Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
+        if (RepairedCount > 0)
+            _ = await SyncAsync(cancellationToken);
+    }
+
+    /// <summary>Records the time of a run that has examined every inode.</summary>
+    public Task NoteTimeAsync(CancellationToken cancellationToken) => NoteTimeAsync(Totals, cancellationToken);
+
+    /// <summary>The same for the work of several processes.</summary>
+    public Task NoteTimeAsync(CheckTotals all, CancellationToken cancellationToken) => all.IsIncomplete
+        ? Task.CompletedTask
+        : MaintenanceTimes.NoteCheckedAsync(_store, _fsid, !IsQuick && !all.OmitsStore, _time, cancellationToken);
+
+    /// <summary>Clears the known losses that a check of every inode has not found again. A quick check does not see
+    /// damage, so it clears none.</summary>
+    public async Task RecordOutcomeAsync(CheckTotals all, CancellationToken cancellationToken)
+    {
+        if (all.IsIncomplete || IsQuick)
+            return;
+        if (!all.HasLostFiles && (await ScrubState.ReadAsync(_store, _fsid, cancellationToken)).HasLostFiles)
+            await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: false, cancellationToken);
+        if (!all.OmitsStore && all.Faults == all.Repaired)
+            await KnownLosses.ClearBadCopiesAsync(_store, _fsid, cancellationToken);
+    }
+
+    private async Task SelectAsync(CatalogueSnapshot snapshot, KeyRanges inodes, CancellationToken cancellationToken)
+    {
+        _committedSeq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        await snapshot.RefreshAsync(inodes, cancellationToken);
+        if (_replicated?.SequenceEqual(snapshot.Parts) == true)
+            return;
+
+        // After this, a store that lacks data of these parts has lost it.
+        foreach (var (store, fault) in await SyncAsync(cancellationToken))
+            _copies!.Omit(store, fault);
+        _replicated = snapshot.Parts;
+    }
+
+    private async Task<Dictionary<ulong, InodeDescription>> DescribeAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
+    {
+        return (await _volume.DescribeEachAsync(inos, FailAsync, cancellationToken)).ToDictionary(one => one.Inode.Ino);
+
+        Task FailAsync(ulong ino, Exception exception)
+        {
+            _isIncomplete = true;
+            return ReportAsync(ino, exception.Message, cancellationToken);
+        }
+    }
+
+    private void ReportOnce(CatalogueGap gap)
+    {
+        if (_gaps.Add(gap.Message))
+            Report(gap.Message);
+    }
+
+    private async Task NoteLostFileAsync(CancellationToken cancellationToken)
+    {
+        if (!Interlocked.Exchange(ref _hasLostFiles, true))
+            await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: true, cancellationToken);
+    }
+
+    private async Task CheckBatchAsync(
+        IEnumerable<InodeDescription> files,
+        Dictionary<ulong, InodeRecord> recorded,
+        ChangePositions positions,
+        CancellationToken cancellationToken)
+    {
+        var missing = new ConcurrentQueue<InodeRecord>();
+        await Parallel.ForEachAsync(
+            files, Concurrency.Of(_countParallel, cancellationToken), async (file, cancellation) =>
+        {
+            var inode = file.Inode;
+            try
+            {
+                bool isDone = positions.IsDone(inode.Ino, inode.MetaSeq);
+                if (await CheckAsync(file, recorded.GetValueOrDefault(inode.Ino), isDone, cancellation) is { } record)
+                    missing.Enqueue(record);
+            }
+            catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+            {
+                if (exception.Fault != VolumeFault.Refused)
+                    return;
+                _isIncomplete = true;
+                await ReportAsync(inode.Ino, exception.Message, cancellation);
+            }
+        });
+        if (missing.IsEmpty)
+            return;
+        await CatalogueWriter.AppendAsync(_store, _fsid, missing, _time.GetUtcNow(), cancellationToken);
+    }
+
+    // Returns the record that the catalogue lacks.
+    private async Task<InodeRecord?> CheckAsync(
+        InodeDescription file, InodeRecord? last, bool isDone, CancellationToken cancellationToken)
+    {
+        var inode = file.Inode;
+        var tag = InodeRecords.TagOf(file);
+        var plan = await _excluded.PlanAsync(_volume, file, cancellationToken);
+        var copy = inode.OfflineBlocks > 0 ? OfflineCopy.Of(file)
+            : plan.Step == FileStep.Record && inode.IsFile && inode.Size > 0 ? tag?.Copy
+            : null;
+        await _inherited.ProtectAsync(tag is { IsBorrowed: true } ? null : copy, cancellationToken);
+        bool hasOther = false;
+        if (last?.Copy is { } other && other.Key != copy?.Key)
+        {
+            if (other.Version == copy?.Version)
+                hasOther = !(await CheckCopyAsync(inode.Ino, other, isRecorded: true, cancellationToken)).IsLost;
+            else
+                await CheckEarlierAsync(inode.Ino, other, cancellationToken);
+        }
+
+        if (inode.OfflineBlocks > 0 && copy is null)
+            await ReportAsync(inode.Ino, "It is offline, and this archive does not have its data.", cancellationToken);
+
+        // A new record would replace the one that names its last good copy.
+        if (file.IsDamaged || await IsCorruptAsync(file, cancellationToken))
+        {
+            await ReportAsync(inode.Ino, file.IsDamaged ? plan.Reason : DataComparer.CorruptReason, cancellationToken);
+            bool isGone = copy is null
+                || (await CheckCopyAsync(inode.Ino, copy, last?.Copy == copy, cancellationToken)).IsLost;
+            if (inode.OfflineBlocks > 0 && isGone)
+                await NoteLostFileAsync(cancellationToken);
+            return null;
+        }
+
+        var record = await InodeRecords.MakeAsync(_volume, file, copy, _time, cancellationToken);
+        bool isDue = isDone
+            || (inode.IsFile ? tag?.Record == InodeRecords.DigestOf(_fsid, record) : inode.MetaSeq <= RecordedSeq);
+        bool isRecorded = last?.Copy == copy;
+        bool isLost = false;
+        if (copy is not null)
+        {
+            (var current, isLost) = await CheckCopyAsync(inode.Ino, copy, isRecorded, cancellationToken);
+            record = record with { Copy = current };
+        }
+
+        // An intact copy of an earlier version does not have the offline data.
+        bool hasTwin = hasOther && (last!.Copy!.Version, last.Copy.Sha256) == (copy?.Version, copy?.Sha256);
+        if (inode.OfflineBlocks > 0 && (copy is null || (isLost && !hasTwin)))
+            await NoteLostFileAsync(cancellationToken);
+        if (plan.Step == FileStep.Copy && isDone)
+        {
+            _ = await _volume.SetTagsAsync([InodeRecords.Requeue(file)], cancellationToken);
+            await ReportAsync(inode.Ino, "It has no copy. The archiver makes one next.", cancellationToken);
+        }
+
+        if (!isDue || plan.Step is FileStep.Copy or FileStep.RecallAndCopy
+            || (last is not null && InodeRecords.DigestOf(_fsid, last) == InodeRecords.DigestOf(_fsid, record)))
+            return null;
+
+        // Not faults: two archivers have copied the same data, and the last record names the other copy; or a mover
+        // has recorded a later change since the catalogue was listed.
+        bool isTwin = last?.Copy is { } twin && (twin.Version, twin.Sha256) == (copy?.Version, copy?.Sha256)
+            && InodeRecords.DigestOf(_fsid, last) == InodeRecords.DigestOf(_fsid, record with { Copy = twin });
+        if (isTwin && isLost && hasOther)
+        {
+            var intact = tag! with { Copy = last!.Copy, Record = "" };
+            _ = await _volume.SetTagsAsync([new TagChange(inode.Ino, intact, null, null)], cancellationToken);
+            _report($"{await _volume.NameAsync(inode.Ino, cancellationToken)}: It now uses its other copy.");
+            return null;
+        }
+
+        // A description is not atomic: its tag may be newer than its inode.
+        if (!isTwin && inode.MetaSeq <= _committedSeq
+            && (await _volume.FindInodeAsync(inode.Ino, cancellationToken))?.MetaSeq == inode.MetaSeq)
+        {
+            _ = Interlocked.Increment(ref _countRepaired);
+            await ReportAsync(inode.Ino, "The catalogue lacks its state. It is recorded again.", cancellationToken);
+        }
+
+        // It replaces the last record, and no record of a later change.
+        return record with
+        {
+            Seq = Math.Max(Math.Min(inode.MetaSeq, _committedSeq), last?.Seq ?? 0),
+            Time = Math.Max(record.Time, (last?.Time ?? 0) + 1),
+        };
+    }
+
+    private async Task<bool> IsCorruptAsync(InodeDescription file, CancellationToken cancellationToken)
+    {
+        if (IsQuick || file.Inode.OnlineBlocks == 0 || DataComparer.CurrentCopyOf(file) is not { } copy)
+            return false;
+        try
+        {
+            bool? matches = await new DataComparer(_volume, _contents).CheckAsync(file.Inode, copy, cancellationToken);
+            _ = Interlocked.Add(ref _onlineCount, matches is null ? 0 : 1);
+            return matches is false;
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed)
+        {
+            // It was written or released. Its copy is checked all the same.
+            return false;
+        }
+    }
+
+    // Returns the copy that the file has afterwards. One that the catalogue lacks has not been replicated.
+    private async Task<(CopyRecord Copy, bool IsLost)> CheckCopyAsync(
+        ulong ino, CopyRecord copy, bool isRecorded, CancellationToken cancellationToken) =>
+        await RepairAsync(ino, copy, await InspectAsync(copy, isRecorded, cancellationToken), cancellationToken);
+
+    // The file no longer has this data, so a cleaning may have deleted the copy since the catalogue was read.
+    private async Task CheckEarlierAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        var findings = await InspectAsync(copy, isRecorded: true, cancellationToken);
+        if (findings.Any(found => found.State is CopyState.Bad or CopyState.Unavailable))
+            _earlier[ino] = (copy, findings);
+    }
+
+    private async Task RepairEarlierAsync(CatalogueSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        IEnumerable<ulong> named = _earlier.Keys.Order();
+        if (!_earlier.IsEmpty && await snapshot.IsOutdatedAsync(cancellationToken))
+        {
+            await snapshot.RefreshAsync(cancellationToken);
+            named = await snapshot.ReadInodesAsync(_ => { }, cancellationToken)
+                .Where(records => _earlier.TryGetValue(records[0].Ino, out var bad)
+                    && records.Any(record => record.Copy == bad.Copy))
+                .Select(records => records[0].Ino)
+                .ToListAsync(cancellationToken);
+        }
+
+        foreach (ulong ino in named)
+            _ = await RepairAsync(ino, _earlier[ino].Copy, _earlier[ino].Findings, cancellationToken);
+        _earlier.Clear();
+    }
+
+    private async Task<IReadOnlyList<CopyFinding>> InspectAsync(
+        CopyRecord copy, bool isRecorded, CancellationToken cancellationToken)
+    {
+        var findings = isRecorded && Replicator is not null
+            ? await _copies!.InspectAsync(copy, IsQuick, cancellationToken)
+            : [await _copies!.InspectAsync(_copies.Stores.First, copy, IsQuick, cancellationToken)];
+        _ = Interlocked.Add(ref _copyCount, findings.Count);
+        _ = Interlocked.Add(ref _bytes, findings.Count * (long)copy.Bytes);
+
+        // A cold copy is not read, which must not pass for the end of a known loss.
+        return _hasKnownLosses
+            ? await Task.WhenAll(findings.Select(found => _copies.RecallDamageAsync(found, copy, cancellationToken)))
+            : findings;
+    }
+
+    private async Task<(CopyRecord Copy, bool IsLost)> RepairAsync(
+        ulong ino, CopyRecord copy, IReadOnlyList<CopyFinding> findings, CancellationToken cancellationToken)
+    {
+        var (faults, current) = await _repair.RepairAsync(_copies!, ino, copy, findings, cancellationToken);
+        foreach (var (message, isRepaired) in faults)
+            Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
+        bool isLost = faults.Any(fault => !fault.IsRepaired);
+        if (isLost && !Interlocked.Exchange(ref _hasBadCopies, true))
+            await KnownLosses.NoteBadCopyAsync(_store, _fsid, cancellationToken);
+        return (current, isLost);
+    }
+
+    private async Task<IReadOnlyDictionary<ArchiveStore, string>> SyncAsync(CancellationToken cancellationToken) =>
+        Replicator is null ? new Dictionary<ArchiveStore, string>() : await Replicator.SyncAsync(cancellationToken);
+
+    private async Task ReportAsync(ulong ino, string message, CancellationToken cancellationToken) =>
+        Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}");
+
+    private void Report(string message, bool isRepaired = false)
+    {
+        _ = Interlocked.Add(ref _countRepaired, isRepaired ? 1 : 0);
+        _ = Interlocked.Increment(ref _faultCount);
+        _report(message);
+    }
+}

@@ -1,0 +1,241 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Verifying;
+
+/// <summary>Finds missing and damaged catalogue parts, and replaces them: from another store, or else from the volume
+/// and the indexes of the containers. Not thread-safe.</summary>
+/// <remarks>The evidence of a gap is removed last, so an interrupted repair is repeated. The volume has only current
+/// states, so a repair from it leaves an <see cref="InodeRecord.Loss"/> in the catalogue.</remarks>
+/// <param name="volume">The volume.</param>
+/// <param name="store">The first store.</param>
+/// <param name="fsid">The volume's number in the archive.</param>
+/// <param name="replicator">Copies parts back from the other stores.</param>
+/// <param name="report">Prints a message.</param>
+/// <param name="time">The clock.</param>
+internal sealed class CatalogueRepair(
+    IArchiveVolume volume,
+    ArchiveView store,
+    ulong fsid,
+    Replicator replicator,
+    Action<string> report,
+    TimeProvider time)
+{
+    /// <summary>The name of the standing problem that makes the next check read all parts.</summary>
+    public const string Problem = "catalogue";
+
+    /// <summary>Called before the volume's state is recorded. It fails on a clone that has diverged.</summary>
+    public required Func<CancellationToken, Task> Claim { get; init; }
+
+    /// <summary>The gaps that were closed.</summary>
+    public int RepairedCount { get; private set; }
+
+    /// <summary>Records the damage that a reader has found, if any, for <c>status</c> and the next check.</summary>
+    public static Task RequestAsync(
+        ArchiveView store, ulong fsid, IEnumerable<string> damage, CancellationToken cancellationToken) =>
+        damage.FirstOrDefault() is { } first
+            ? StandingProblems.ReportAsync(store, fsid, Problem, first, cancellationToken)
+            : Task.CompletedTask;
+
+    /// <summary>Checks the catalogue, and repairs it if necessary.</summary>
+    /// <param name="readsParts">All parts are read. Otherwise that is done only if the listing shows a gap, or an
+    /// earlier run has failed.</param>
+    /// <param name="cancellationToken">Cancels the repair.</param>
+    /// <returns>Whether the catalogue is complete now.</returns>
+    public async Task<bool> RunAsync(bool readsParts, CancellationToken cancellationToken)
+    {
+        var gaps = await CatalogueProof.FindGapsAsync(store, fsid, cancellationToken);
+        if (readsParts || gaps.Count > 0
+            || (await StandingProblems.ListAsync(store, fsid, cancellationToken)).ContainsKey(Problem))
+            gaps = await ReadGapsAsync(cancellationToken);
+        if (gaps.Count > 0)
+        {
+            foreach (var gap in gaps)
+                report(gap.Message);
+            if (await RepairAsync(gaps[0], cancellationToken) is { } obstacle)
+            {
+                report($"The catalogue stays incomplete. {obstacle}");
+                await StandingProblems.ReportAsync(
+                    store, fsid, Problem, $"{gaps[0].Message} {obstacle}", cancellationToken);
+                return false;
+            }
+        }
+
+        RepairedCount += gaps.Count;
+        await CatalogueProof.UpdateReceiptsAsync(store, fsid, cancellationToken);
+        await StandingProblems.ClearAsync(store, fsid, Problem, cancellationToken);
+        return true;
+    }
+
+    private async Task<IReadOnlyList<CatalogueGap>> ReadGapsAsync(CancellationToken cancellationToken)
+    {
+        // One part at a time, and none again after a merge has replaced another.
+        var checks = new Dictionary<string, CatalogueGap?>(StringComparer.Ordinal);
+        return await CatalogueReader.UsePartsAsync(store, fsid, CheckAsync, cancellationToken);
+
+        async Task<List<CatalogueGap>> CheckAsync(IReadOnlyList<string> parts, IReadOnlyList<CatalogueGap> missing)
+        {
+            foreach (string key in parts.Where(key => !checks.ContainsKey(key)))
+            {
+                CatalogueGap? damage = null;
+                using var part = new FetchedPart(store, key);
+                await part.FetchAsync(KeyRanges.All, cancellationToken);
+                var lines = part.ReadAsync(KeyRanges.All, gap => damage ??= gap, cancellationToken);
+                _ = part.IsVerified ? 0 : await lines.LongCountAsync(cancellationToken);
+                checks[key] = damage;
+            }
+
+            return [.. missing, .. parts.Select(key => checks[key]).OfType<CatalogueGap>()];
+        }
+    }
+
+    // Returns why it is impossible.
+    private async Task<string?> RepairAsync(CatalogueGap first, CancellationToken cancellationToken)
+    {
+        // A listing does not show all damage, so the next run must know of it.
+        await StandingProblems.ReportAsync(
+            store, fsid, Problem, $"{first.Message} Its repair has not finished.", cancellationToken);
+        var faults = await replicator.FillFirstAsync(cancellationToken);
+        var check = await CopyCheck.BeginAsync(new ContentsArchive(volume, store, false), null, cancellationToken);
+        _ = await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken);
+        var gaps = await ReadGapsAsync(cancellationToken);
+        if (gaps.Count == 0)
+        {
+            report("The catalogue was repaired from another store.");
+            return null;
+        }
+
+        // Another store may have the part, with all its history.
+        foreach (var (other, why) in faults)
+        {
+            if (other.Fault is not null)
+                return $"It is repaired when the store \"{other.Label.Name}\" is available: {why}";
+            foreach (var gap in gaps)
+            {
+                if (gap.Part is null || await GzipObjects.IsIntactAsync(other, gap.Part, cancellationToken))
+                    return $"It is repaired when the part can be copied from the store \"{other.Label.Name}\": {why}";
+            }
+        }
+
+        if (!await StoreMark.HasProofAsync(store, cancellationToken))
+            return "Run \"scoutfs-archiver upgrade\" to have it repaired, or run \"verify\" and then delete the part.";
+        if (gaps.Any(gap => !gap.IsMissing)
+            && !await store.DiscardAsync(ArchiveKeys.Probe(fsid), cancellationToken))
+            return "Its repair deletes the part. Run \"scoutfs-archiver verify\" with credentials that may delete.";
+
+        await Claim(cancellationToken);
+        foreach (string part in gaps.Where(gap => !gap.IsMissing).Select(gap => gap.Part!))
+            await SetAsideAsync(part, cancellationToken);
+        CatalogueGap[] ofRecords = [.. gaps.Where(gap => gap.Range.LowIno <= KeyRanges.LastIno)];
+        if (ofRecords.Length > 0)
+            await RefillAsync(ofRecords, cancellationToken);
+        await CloseAsync(gaps, cancellationToken);
+        report(ofRecords.Length == 0
+            ? "The catalogue's index was repaired from its records."
+            : "The catalogue was repaired from the volume and the containers' indexes. Earlier versions and deleted "
+                + "files that only the lost part had may be missing.");
+        return null;
+    }
+
+    private async Task RefillAsync(CatalogueGap[] gaps, CancellationToken cancellationToken)
+    {
+        await new VolumeRefill(volume, store, fsid, time).RunAsync(gaps, cancellationToken);
+
+        await volume.SyncAsync(cancellationToken);
+        ulong seq = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        long now = time.GetUtcNow().ToUnixTimeSeconds();
+        var records = new List<InodeRecord>();
+        await using (var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken))
+        {
+            var salvage = new CopySalvage(store, fsid, catalogue, report)
+            {
+                IsCurrent = async ino => await volume.FindInodeAsync(ino, cancellationToken) is not null,
+            };
+            foreach (var inode in (await salvage.FindMembersAsync(gaps, cancellationToken)).GroupBy(one => one.Ino))
+            {
+                records.AddRange(inode);
+                if (salvage.IsUnrecorded(inode.Key) && await volume.FindInodeAsync(
+                    inode.Key, cancellationToken) is null)
+                    records.Add(new InodeRecord { Ino = inode.Key, Seq = seq, Time = now, IsGone = true });
+            }
+        }
+
+        records.Add(new InodeRecord { Ino = 0, Seq = seq, Time = now, Loss = gaps[0].Message });
+        await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
+    }
+
+    private async Task CloseAsync(IReadOnlyList<CatalogueGap> gaps, CancellationToken cancellationToken)
+    {
+        bool hasIndex = await StoreMark.HasIndexAsync(store, cancellationToken);
+        if (hasIndex)
+        {
+            await IndexAsync(new KeyRanges(gaps.Select(gap => (gap.Range.LowIno, gap.Range.HighIno))));
+
+            // Lost expiries have brought back records, and nothing lists those as due.
+            await CleanState.ForgetAsync(store, fsid, cancellationToken);
+        }
+
+        // Replication would try forever to copy a part back that is damaged in the other stores too.
+        foreach (string part in gaps.Select(gap => gap.Part).OfType<string>())
+        {
+            if (await store.Set.All.Skip(1).ToAsyncEnumerable().AnyAsync(
+                async (other, end) => await other.FindLengthAsync(part, end) is not null, cancellationToken))
+                await Tombstones.WriteAsync(store, part, cancellationToken);
+        }
+
+        // An empty part takes the place of each lost one.
+        foreach (var gap in gaps)
+        {
+            string run = PartName.NewRun(time.GetUtcNow(), hasIndex);
+            using var filler = new CatalogueWriter(store, fsid, PartName.WholeLevel, gap.Range, run);
+            await filler.CompleteAsync(cancellationToken);
+            await CatalogueProof.MoveReceiptsAsync(
+                store, filler.Parts, gap.Part is null ? [] : [gap.Part], cancellationToken);
+        }
+
+        // A lost part may have had the index entries of records in any other.
+        async Task IndexAsync(KeyRanges lost)
+        {
+            if (!lost.Overlaps(KeyRanges.LastIno + 1, ulong.MaxValue))
+                return;
+            await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
+            var entries = catalogue.ReadAsync(_ => { }, cancellationToken).Chunk(VolumeRefill.BatchRecords)
+                .SelectMany(records => IndexEntries.Of(fsid, records))
+                .Where(entry => lost.Contains(entry.Ino));
+            await foreach (var some in entries.Chunk(10 * VolumeRefill.BatchRecords))
+                await CatalogueWriter.AppendAsync(store, fsid, some, time.GetUtcNow(), cancellationToken);
+        }
+    }
+
+    // Turns a damaged part into a missing one. Its readable records stay in the catalogue, and its bytes in the store.
+    private async Task SetAsideAsync(string part, CancellationToken cancellationToken)
+    {
+        await foreach (var records in CatalogueReader
+            .ReadLinesAsync(store, [part], KeyRanges.Inodes, _ => { }, cancellationToken)
+            .Chunk(VolumeRefill.BatchRecords))
+            await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
+
+        await using (var damaged = await store.OpenAsync(part, 0, null, cancellationToken))
+        await using (var writer = store.Create(StoreKeys.DamagedOf(part)!, 0))
+        {
+            byte[] buffer = new byte[1 << 16];
+            for (int count; (count = await damaged.ReadAsync(buffer, cancellationToken)) > 0;)
+                await writer.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+            await writer.CompleteAsync(cancellationToken);
+        }
+
+        await CatalogueProof.WriteReceiptAsync(store, part, [], cancellationToken);
+        await store.FlushAsync(cancellationToken);
+        await store.DeleteAsync(part, cancellationToken);
+    }
+}

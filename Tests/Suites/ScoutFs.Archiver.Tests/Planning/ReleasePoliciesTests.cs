@@ -1,0 +1,78 @@
+using System;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Tests.Planning;
+
+/// <summary>Policies of directories decide about releases.</summary>
+internal sealed class ReleasePoliciesTests
+{
+    private static readonly ReleaseSettings Settings = new(0, 0, TimeSpan.FromHours(1), 100, false)
+    {
+        Policies =
+        [
+            new("/p/tmp/") { IsReleased = true, MinSize = 1 },
+            new("/p/") { IsReleased = false, Copies = 2, Stores = ["a"] },
+            new("/q/") { MinAge = TimeSpan.FromHours(5), Stores = ["b"] },
+        ],
+    };
+
+    [TestCase("p/f", ExpectedResult = "/p/ 2 a 1 100")]
+    [TestCase("/p/tmp/x/f", ExpectedResult = " 2 a 1 1")]
+    [TestCase("/pp/f", ExpectedResult = " 1  1 100")]
+    [TestCase("/P/f", ExpectedResult = " 1  1 100")]
+    [TestCase("/p", ExpectedResult = " 1  1 100")]
+    [TestCase("/p/tmp/f /q/f", ExpectedResult = " 2 ab 5 100")]
+    [TestCase("/f /p/f", ExpectedResult = "/p/ 2 a 1 100")]
+    public string File_GetsTheNearestSettings_AndTheStrictestOfItsLinks(string paths)
+    {
+        var found = Settings.ForPaths(paths.Split(' '), NameRules.Exact);
+        return $"{found.KeptBy} {found.Copies} {string.Concat(found.Stores)} {found.MinAge.Hours} {found.MinSize}";
+    }
+
+    [TestCase("/team/f", ExpectedResult = "/team/")]
+    [TestCase("/Team/f", ExpectedResult = null)]
+    [TestCase("/TEAM/f", ExpectedResult = "/team/")]
+    [TestCase("/A:B/f", ExpectedResult = "/a\uf03ab/")]
+    public string? WindowsRules_PreferTheExactSpelling_ThenThePolicyThatKeeps(string path)
+    {
+        var settings = Settings with
+        {
+            Policies =
+            [
+                new("/team/") { IsReleased = false },
+                new("/Team/") { IsReleased = true },
+                new("/a\uf03ab/") { IsReleased = false },
+            ],
+        };
+        return settings.ForPaths([path], VolumeNames.Of(null, null, isWindows: true).Shared).KeptBy;
+    }
+
+    [Test]
+    public async Task ArchivedFiles_WhoseDirectoryIsMoved_FollowTheNewPolicy()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        site.Release = site.Release with
+        {
+            MinSize = 1 << 20,
+            MinAge = TimeSpan.FromDays(36_500),
+            EmergencyPercent = 1,
+            Policies =
+            [
+                new("/keep/") { IsReleased = false, MinSize = 0, MinAge = TimeSpan.Zero },
+                new("/go/") { MinSize = 0, MinAge = TimeSpan.Zero },
+            ],
+        };
+        site.Volume.TotalBlocks = 7;
+        Assert.That(await site.ReleaseAsync(), Is.Zero);
+        site.Volume.Folder = "keep/";
+        Assert.That(await site.ReleaseAsync(), Is.Zero);
+        site.Volume.Folder = "go/";
+        site.Release = site.Release with { EmergencyPercent = 0 };
+        Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
+    }
+}

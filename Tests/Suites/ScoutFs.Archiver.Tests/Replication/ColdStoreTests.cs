@@ -1,0 +1,140 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
+using NUnit.Framework;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Replication;
+
+/// <summary>Buckets whose file data goes cold.</summary>
+[TestFixture(false)]
+[TestFixture(true)]
+internal sealed class ColdStoreTests(bool hasContainers)
+{
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    [Test]
+    public async Task Release_OfVerifiedColdCopies_NeedsNoRestore([Values("a", "ab")] string names)
+    {
+        var site = await BeginAsync(names);
+        foreach (var disk in site.Disks.Values)
+            Freeze(disk);
+        Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
+        Assert.That(site.Disks.Values.SelectMany(disk => disk.Restores), Is.Empty);
+    }
+
+    [Test]
+    public async Task Release_OfATruncatedColdCopy_CopiesTheFileAgain()
+    {
+        var site = await BeginAsync("a");
+        await site.Disks['a'].WriteTextAsync((await site.CopyOfAsync(10)).Key, "cut", None);
+        Freeze(site.Disks['a']);
+        _ = await site.ReleaseAsync();
+        Assert.That(site.Volume.Read(10), Is.Not.Null);
+        Assert.That(site.Said, Has.Some.Contain("copied again"));
+    }
+
+    [Test]
+    public async Task Release_OfCopiesThatWereNotReadBack_WaitsForTheirRestore(
+        [Values("a", "ab")] string names, [Values] bool isColdImmediately)
+    {
+        var site = await BeginAsync(names);
+        _ = await site.ReleaseAsync();
+        var disk = site.Disks[names[^1]];
+        if (isColdImmediately)
+            Freeze(disk);
+        site.Archive = site.Archive with { ReadsBack = isColdImmediately };
+        site.Write(13);
+        site.Write(14);
+        Assert.That(await site.RunOnceAsync());
+        Freeze(disk);
+        Assert.That(await site.ReleaseAsync(), Is.Zero);
+        Assert.That(disk.Restores, Has.Count.EqualTo(hasContainers ? 1 : 2));
+
+        (disk.IsTiered, disk.Opening) = (false, _ => { });
+        Assert.That(await site.ReleaseAsync(), Is.EqualTo(2));
+        site.Volume.Delete(13);
+        site.Volume.Delete(14);
+        await site.CleanAsync();
+        _ = await site.RunOnceAsync();
+        Assert.That(disk.Objects.Keys, Has.None.Contain("/unverified/"));
+    }
+
+    [Test]
+    public async Task Release_OfACopyThatWasBadBeforeItWentCold_DoesNotCountIt()
+    {
+        var site = await BeginAsync("a");
+        await site.DamageAsync('a', 10);
+        var check = await CopyCheck.BeginAsync(site.Contents, null, None);
+        _ = await check.InspectAsync(await site.CopyOfAsync(10), isQuick: false, None);
+        Freeze(site.Disks['a']);
+        _ = await site.ReleaseAsync();
+        Assert.That(site.Volume.Read(10), Is.Not.Null);
+    }
+
+    [Test]
+    public async Task Verify_OfALostFileWhoseCopyHasGoneCold_KeepsTheLossOnRecord()
+    {
+        var site = await BeginAsync("a");
+        _ = await site.ReleaseAsync();
+        await site.DamageAsync('a', 10);
+        Assert.That((await site.VerifyAsync()).Faults, Is.Positive);
+        Freeze(site.Disks['a']);
+        Assert.That((await site.VerifyAsync()).Faults, Is.Positive);
+        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], SimulatedVolume.Fsid, None)).HasLostFiles);
+    }
+
+    [Test]
+    public async Task Copies_InATierThatReadsWouldWarm_AreReadOnlyByVerify()
+    {
+        var site = await BeginAsync("a");
+        var read = new List<string>();
+        (site.Disks['a'].IsTiered, site.Disks['a'].Opening) = (true, read.Add);
+        Assert.That((await site.ScrubAsync()).Unrepaired, Is.Zero);
+        Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
+        site.Volume.Delete(10);
+        site.Volume.Delete(11);
+        await site.CleanAsync();
+        Assert.That(read.Where(StoreKeys.IsOfContents), Is.Empty);
+        _ = await site.VerifyAsync();
+        Assert.That(read.Where(StoreKeys.IsOfContents), Is.Not.Empty);
+    }
+
+    [Test]
+    public void Restores_BeyondTheLimit_WaitForEarlierOnes()
+    {
+        var time = new FakeTimeProvider();
+        var restores = new PendingRestores(time);
+        Assert.That(
+            Enumerable.Range(0, PendingRestores.MaxCount + 5).Count(i => restores.TryAdd($"{i}")),
+            Is.EqualTo(PendingRestores.MaxCount));
+        restores.Remove("0");
+        Assert.That((restores.TryAdd("1"), restores.TryAdd("next")), Is.EqualTo((false, true)));
+        time.Advance(TimeSpan.FromDays(3));
+        Assert.That(restores.TryAdd("1"));
+    }
+
+    private static void Freeze(SimulatedStore disk)
+    {
+        disk.IsTiered = true;
+        disk.Opening = key =>
+        {
+            if (StoreKeys.IsOfContents(key) && disk.Objects.ContainsKey(key))
+                throw new StoreException("InvalidObjectState.") { IsCold = true };
+        };
+    }
+
+    private async Task<SimulatedSite> BeginAsync(string names)
+    {
+        var site = await SimulatedSite.BeginAsync(names, hasContainers);
+        site.Bucket = new S3Location(null, "region", "simulated", "");
+        return site;
+    }
+}
