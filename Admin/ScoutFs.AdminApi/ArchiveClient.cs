@@ -39,6 +39,10 @@ public sealed class ArchiveClient
     public Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken) =>
         CallAsync(options => _calls.GetVolumeAsync(new VolumeRequest(), options), cancellationToken);
 
+    /// <summary>Identifies the mounted disks and lists the node's health problems.</summary>
+    public Task<NodeReport> GetNodeReportAsync(CancellationToken cancellationToken) =>
+        CallAsync(options => _calls.GetNodeReportAsync(new NodeReportRequest(), options), cancellationToken);
+
     /// <summary>Commits all changes made through this mount.</summary>
     public Task SyncAsync(CancellationToken cancellationToken) =>
         CallAsync(options => _calls.SyncAsync(new SyncRequest(), options), cancellationToken);

@@ -94,6 +94,27 @@ public sealed partial class ScoutFsVolume : IDisposable
         };
     }
 
+    /// <summary>Identifies the mounted disks and lists the node's health problems, even if the mount is isolated.
+    /// </summary>
+    /// <returns>An empty report if the node is too old for this call.</returns>
+    public async Task<NodeReport> GetNodeReportAsync(CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            var report = await RunAsync(_node.Archive.GetNodeReportAsync(cancellationToken));
+            return new NodeReport
+            {
+                MetadataDiskId = report.MetadataDiskId,
+                DataDiskId = report.DataDiskId,
+                Problems = report.Problems,
+            };
+        }
+        catch (ScoutFsException exception) when (exception.Error == ScoutFsError.NodeTooOld)
+        {
+            return new NodeReport { MetadataDiskId = "", DataDiskId = "", Problems = [] };
+        }
+    }
+
     /// <summary>Waits until all earlier changes made through this mount are durable.</summary>
     public Task SyncAsync(CancellationToken cancellationToken = default) =>
         RunAsync(_node.Archive.SyncAsync(cancellationToken));

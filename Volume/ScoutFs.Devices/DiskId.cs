@@ -27,11 +27,14 @@ internal static class DiskId
 
     /// <summary>Whether the text has the form of a unique ID rather than a path.</summary>
     /// <remarks>To open a file with such a name, include its directory: <c>.\naa.600</c>.</remarks>
-    public static bool IsId(string text) => text.StartsWith(Serial, StringComparison.OrdinalIgnoreCase)
+    public static bool IsId(string text) => IsSerial(text)
         || ((text.StartsWith(Naa, StringComparison.OrdinalIgnoreCase)
             || text.StartsWith(Eui, StringComparison.OrdinalIgnoreCase))
             && text.Length > Naa.Length
             && !text.AsSpan(Naa.Length).ContainsAnyExcept(HexDigits));
+
+    /// <summary>Whether an ID is a serial number, which is not unique world-wide.</summary>
+    public static bool IsSerial(string id) => id.StartsWith(Serial, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether two IDs are equal.</summary>
     public static bool AreSame(string one, string other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
@@ -51,33 +54,50 @@ internal static class DiskId
             int nextBytes = BinaryPrimitives.ReadUInt16LittleEndian(rest[NextAt..]);
             if (idBytes > rest.Length - EntryHeaderBytes)
                 break;
-            if (OfEntry(rest, rest.Slice(EntryHeaderBytes, idBytes)) is { } id)
+            uint codeSet = BinaryPrimitives.ReadUInt32LittleEndian(rest);
+            uint type = BinaryPrimitives.ReadUInt32LittleEndian(rest[TypeAt..]);
+            uint association = BinaryPrimitives.ReadUInt32LittleEndian(rest[AssociationAt..]);
+            if (OfEntry(codeSet, type, association, rest.Slice(EntryHeaderBytes, idBytes)) is { } id)
                 ids.Add(id);
             if (nextBytes < EntryHeaderBytes || nextBytes > rest.Length)
                 break;
             rest = rest[nextBytes..];
         }
 
-        // Sort, because a disk may list them in any order.
-        return [.. ids.Distinct()
-            .OrderByDescending(id => id.Length)
-            .ThenByDescending(id => id, StringComparer.Ordinal)];
+        return Sort(ids);
+    }
+
+    /// <summary>As <see cref="OfPage"/>, for VPD page 83h as the disk sends it.</summary>
+    public static IReadOnlyList<string> OfVpdPage(ReadOnlySpan<byte> page)
+    {
+        const int HeaderBytes = 4;
+        var ids = new List<string>();
+        var rest = page[Math.Min(HeaderBytes, page.Length)..];
+        while (rest is [var codeSet, var kind, _, var idBytes, .. var tail] && idBytes <= tail.Length)
+        {
+            if (OfEntry(codeSet & 0xfU, kind & 0xfU, association: kind & 0x30U, tail[..idBytes]) is { } id)
+                ids.Add(id);
+            rest = tail[idBytes..];
+        }
+
+        return Sort(ids);
     }
 
     /// <summary>Returns the ID for a serial number; null if it is empty.</summary>
     public static string? OfSerial(string serial) => serial.Length > 0 ? Serial + serial : null;
 
-    private static string? OfEntry(ReadOnlySpan<byte> header, ReadOnlySpan<byte> id)
+    // A disk may list its IDs in any order.
+    private static List<string> Sort(List<string> ids) =>
+        [.. ids.Distinct().OrderByDescending(id => id.Length).ThenByDescending(id => id, StringComparer.Ordinal)];
+
+    private static string? OfEntry(uint codeSet, uint type, uint association, ReadOnlySpan<byte> id)
     {
         const uint Binary = 1;
         const uint EuiType = 2;
         const uint NaaType = 3;
         const uint NameType = 8;
-        uint codeSet = BinaryPrimitives.ReadUInt32LittleEndian(header);
-        uint type = BinaryPrimitives.ReadUInt32LittleEndian(header[TypeAt..]);
 
         // Port and target IDs are shared with other disks, and an all-zero ID is invalid.
-        uint association = BinaryPrimitives.ReadUInt32LittleEndian(header[AssociationAt..]);
         if (association != 0 || !id.ContainsAnyExcept((byte)0))
             return null;
         if (codeSet == Binary && type is EuiType or NaaType)

@@ -20,6 +20,18 @@ internal static class KernelFiles
     public static IReadOnlyList<string> Entries(string path) =>
         Try<IReadOnlyList<string>>(() => Directory.GetFileSystemEntries(path), []);
 
+    /// <summary>The bytes of a file.</summary>
+    public static byte[] Bytes(string path) => Try(
+        () =>
+        {
+            // The size of a sysfs file is not that of its data.
+            using var file = File.OpenRead(path);
+            using var bytes = new MemoryStream();
+            file.CopyTo(bytes);
+            return bytes.ToArray();
+        },
+        []);
+
     /// <summary>The lines of a file.</summary>
     public static IReadOnlyList<string> Lines(string path, Encoding? encoding = null) =>
         Try<IReadOnlyList<string>>(() => File.ReadAllLines(path, encoding ?? Encoding.UTF8), []);

@@ -51,7 +51,8 @@ internal static unsafe partial class LinuxNative
 
     private const int CurrentFolder = -100; // AT_FDCWD
     private const int EmptyPath = 0x1000; // AT_EMPTY_PATH
-    private const uint BasicStatsAndDirectAlignment = 0x7ff | 0x2000; // STATX_BASIC_STATS | STATX_DIOALIGN
+    private const uint BirthTimeField = 0x800; // STATX_BTIME
+    private const uint StatusFields = 0x7ff | 0x2000 | BirthTimeField; // STATX_BASIC_STATS | STATX_DIOALIGN
 
     /// <summary>O_DIRECT, one of the few flags that differ between architectures.</summary>
     public static int OpenDirect => RuntimeInformation.ProcessArchitecture switch
@@ -173,7 +174,7 @@ internal static unsafe partial class LinuxNative
 
     private static bool TryGetStatus(int folder, string path, int flags, out FileStatus status)
     {
-        int result = Libc.GetStatus(folder, ToCString(path), flags, BasicStatsAndDirectAlignment, out var fields);
+        int result = Libc.GetStatus(folder, ToCString(path), flags, StatusFields, out var fields);
         status = new FileStatus(fields);
         return result == 0;
     }
@@ -225,6 +226,13 @@ internal static unsafe partial class LinuxNative
 
         /// <summary>Number of the block device itself, as sysfs names it: "8:16".</summary>
         public string OwnNumber => $"{fields.OwnMajor}:{fields.OwnMinor}";
+
+        /// <summary>Birth time as text; null if the filesystem does not report it.</summary>
+        public string? BirthTime =>
+            (fields.Mask & BirthTimeField) == 0 ? null : $"{fields.Btime.Seconds:x}.{fields.Btime.Nanoseconds:x}";
+
+        /// <summary>Number of the device that holds the file, as sysfs names it.</summary>
+        public string FsNumber => $"{fields.FsMajor}:{fields.FsMinor}";
 
         /// <summary>Number of the device that holds the file, as /proc/locks writes it: "08:10".</summary>
         public string FsNumberHex => $"{fields.FsMajor:x2}:{fields.FsMinor:x2}";

@@ -113,6 +113,9 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     /// <summary>Receives the message of each failed read, on the thread that ran it. It must not block.</summary>
     public Action<string>? ReadFailed { get; set; }
 
+    /// <summary>The handle, for queries. The device owns it.</summary>
+    internal SafeFileHandle Handle => _handle;
+
     private LinuxSharedClaim? SharedClaim { get; init; }
 
     // Completed writes may be only in a volatile cache of the disk. Whatever makes a write fail, such as a reset of the

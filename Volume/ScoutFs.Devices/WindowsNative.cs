@@ -57,6 +57,22 @@ internal static unsafe partial class WindowsNative
     public static bool TryGetFileSize(SafeFileHandle handle, out long sizeBytes) =>
         GetFileSize(handle, out sizeBytes);
 
+    /// <summary>Returns FILE_ID_INFO, the volume's serial number and the file ID, in hex; null on failure.</summary>
+    public static string? ReadFileId(SafeFileHandle handle)
+    {
+        const int FileIdInfo = 18;
+        Span<byte> id = stackalloc byte[24];
+        return GetFileInformation(handle, FileIdInfo, id, id.Length) ? Convert.ToHexString(id) : null;
+    }
+
+    /// <summary>Returns the path of a file below its volume's GUID; null if it has none, as on a share.</summary>
+    public static string? ReadGuidPath(SafeFileHandle handle)
+    {
+        const int VolumeNameGuid = 1, MaxChars = 1 << 15;
+        fixed (char* path = new char[MaxChars])
+            return GetFinalPath(handle, path, MaxChars, VolumeNameGuid) is > 0 and < MaxChars ? new string(path) : null;
+    }
+
     /// <summary>Marks a file as sparse. Filesystems without sparse files write zeros instead.</summary>
     public static void SetSparse(SafeFileHandle handle) =>
         _ = TryControl(handle, SetSparseCode, [], [], out _);
@@ -85,6 +101,13 @@ internal static unsafe partial class WindowsNative
                 && GetOverlappedResult(handle, &overlapped, out outputBytes, wait: true);
         }
     }
+
+    [LibraryImport("kernel32.dll", EntryPoint = "GetFileInformationByHandleEx")]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool GetFileInformation(SafeFileHandle handle, int kind, Span<byte> buffer, int sizeBytes);
+
+    [LibraryImport("kernel32.dll", EntryPoint = "GetFinalPathNameByHandleW")]
+    private static partial int GetFinalPath(SafeFileHandle handle, char* path, int maxChars, int flags);
 
     [LibraryImport("kernel32.dll", EntryPoint = "GetFileSizeEx", SetLastError = true)]
     [return: MarshalAs(UnmanagedType.Bool)]

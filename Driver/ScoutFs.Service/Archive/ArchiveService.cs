@@ -24,6 +24,15 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         "Offsets and lengths must be multiples of 4096 bytes, unless the range ends at EOF.";
 
     /// <inheritdoc/>
+    public override Task<NodeReport> GetNodeReport(NodeReportRequest request, ServerCallContext context) =>
+        RunAsync(context, _ => Task.FromResult(new NodeReport
+        {
+            MetadataDiskId = node.Fingerprints!.Value.Meta.ToString(),
+            DataDiskId = node.Fingerprints.Value.Data.ToString(),
+            Problems = { node.Problems },
+        }));
+
+    /// <inheritdoc/>
     public override Task<FindFileReply> FindFile(FindFileRequest request, ServerCallContext context) =>
         RunAsync(context, async volume =>
         {

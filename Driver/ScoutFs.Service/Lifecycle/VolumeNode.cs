@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Reflection;
@@ -139,29 +140,19 @@ internal sealed class VolumeNode : IAsyncDisposable
     public Task<string> Ended => _ended.Task;
 
     /// <summary>The current state and its status message.</summary>
-    public (NodeState State, string Message) Condition
-    {
-        get
-        {
-            // A storage failure or a pending fence is the root cause of any other problem, so report it first.
-            var (state, message) = _state.Current;
-            var node = _claim.Node as ClusterNode ?? _claim.JoiningNode;
-            if (state != NodeState.Isolated && node?.StorageNotice is { Length: > 0 } notice)
-                return (state, notice);
-            if (state is NodeState.Starting or NodeState.Mounted && _stalls?.Notice is { Length: > 0 } stall)
-                return (state, stall);
-            var pending = Fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
-            if (state is NodeState.Starting or NodeState.Mounted && node?.Suspension is { Length: > 0 } suspension)
-                message = $"{message} {suspension}".TrimStart();
-            string? note = Mount?.IsFrozen == true ? Frozen : _claim.Upkeep?.Expiry ?? _claim.Corruption.Notice;
-            if (state == NodeState.Mounted && note is not null)
-                message = $"{message} {note}".TrimStart();
-            if (pending is null || state == NodeState.Isolated)
-                return (state, message);
-            return (state, $"Mount {pending.Request.Rid:x16} at {pending.Address} is unresponsive and must be fenced "
-                + "before its locks are released. Run \"scoutfs status\" for next steps.");
-        }
-    }
+    public (NodeState State, string Message) Condition =>
+        ConditionWith(Mount?.IsFrozen == true ? Frozen : _claim.Upkeep?.Expiry ?? _claim.Corruption.Notice);
+
+    /// <summary>The reasons why files may be unreadable or the mount is impaired. A freeze is not one.</summary>
+    public IEnumerable<string> Problems =>
+        new[] { ConditionWith(note: null).Message, _claim.Corruption.Notice ?? "", Scrub?.Notice ?? "" }
+            .Where(static problem => problem.Length > 0);
+
+    /// <summary>Identifies a device.</summary>
+    public Func<IBlockDevice, DiskFingerprint> Identify { get; init; } = DiskFingerprint.Of;
+
+    /// <summary>The fingerprints of the devices, which stay the same for the mount; null before the start.</summary>
+    public Lazy<(DiskFingerprint Meta, DiskFingerprint Data)>? Fingerprints { get; private set; }
 
     /// <summary>Request and byte counters of the front end.</summary>
     public FrontEndCounts Counts => Volatile.Read(ref _frontEnd)?.ReadCounts() ?? default;
@@ -213,6 +204,7 @@ internal sealed class VolumeNode : IAsyncDisposable
     {
         var linuxSpace = LinuxSpace = new LinuxSpaceMonitor(meta);
         _meta = meta;
+        Fingerprints = new(() => (Identify(meta), Identify(data)));
         _devices = [.. new[] { meta, data }.OfType<RawBlockDevice>()];
         if (!_plan.Options.IsCluster)
             _stalls = new StallMonitor([(_plan.Meta, DeviceHealth[0]), (_plan.Data, DeviceHealth[1])], _time, _log);
@@ -498,6 +490,26 @@ internal sealed class VolumeNode : IAsyncDisposable
         await _claim.DisposeAsync();
         _forceLeaving.Dispose();
         Calls.Dispose();
+    }
+
+    private (NodeState State, string Message) ConditionWith(string? note)
+    {
+        // A storage failure or a pending fence is the root cause of any other problem, so report it first.
+        var (state, message) = _state.Current;
+        var node = _claim.Node as ClusterNode ?? _claim.JoiningNode;
+        if (state != NodeState.Isolated && node?.StorageNotice is { Length: > 0 } notice)
+            return (state, notice);
+        if (state is NodeState.Starting or NodeState.Mounted && _stalls?.Notice is { Length: > 0 } stall)
+            return (state, stall);
+        var pending = Fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
+        if (state is NodeState.Starting or NodeState.Mounted && node?.Suspension is { Length: > 0 } suspension)
+            message = $"{message} {suspension}".TrimStart();
+        if (state == NodeState.Mounted && note is not null)
+            message = $"{message} {note}".TrimStart();
+        if (pending is null || state == NodeState.Isolated)
+            return (state, message);
+        return (state, $"Mount {pending.Request.Rid:x16} at {pending.Address} is unresponsive and must be fenced "
+            + "before its locks are released. Run \"scoutfs status\" for next steps.");
     }
 
     private async Task ClaimUnlessRemovedAsync(

@@ -66,6 +66,12 @@ internal sealed class ScrubJob
         }
     }
 
+    /// <summary>A message if the current or the last completed scrub has findings; otherwise null.</summary>
+    public string? Notice => Summary is { FindingCount: > 0 } or { CompletedFindingCount: > 0 }
+        ? $"The scrub found corrupt metadata on {_plan.Meta}. \"scoutfs scrub status\" lists the affected files. "
+            + "After \"scoutfs repair\", run \"scoutfs scrub start\" again."
+        : null;
+
     // The caller holds _lock.
     private bool IsUnfinished => _status.State is ScrubState.Running or ScrubState.Paused;
 

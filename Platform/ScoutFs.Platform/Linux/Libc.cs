@@ -182,6 +182,9 @@ public static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "socketpair", SetLastError = true)]
     public static partial int SocketPair(int family, int type, int protocol, int* pair);
 
+    [LibraryImport(Library, EntryPoint = "fstatfs", SetLastError = true)]
+    public static partial int GetFileSystemStatus(SafeFileHandle file, out StatFs status);
+
     [LibraryImport(Library, EntryPoint = "statx", SetLastError = true)]
     public static partial int GetStatus(SafeFileHandle directory, byte[] path, int flags, uint mask, out Statx status);
 

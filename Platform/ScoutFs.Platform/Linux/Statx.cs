@@ -6,6 +6,9 @@ namespace ScoutFs.Platform.Linux;
 [StructLayout(LayoutKind.Explicit, Size = 256)]
 public struct Statx
 {
+    [FieldOffset(0)]
+    public uint Mask;
+
     [FieldOffset(16)]
     public uint Nlink;
 
@@ -29,6 +32,9 @@ public struct Statx
 
     [FieldOffset(64)]
     public StatxTimestamp Atime;
+
+    [FieldOffset(80)]
+    public StatxTimestamp Btime;
 
     [FieldOffset(112)]
     public StatxTimestamp Mtime;

@@ -51,6 +51,7 @@ public sealed class ScrubJobTests
         Assert.That(status.State, Is.EqualTo(ScrubState.Completed));
         Assert.That(status.Findings.Select(static finding => finding.Block), Is.EqualTo([early, late]));
         Assert.That(reads.Blocks.Select(static block => block.Blkno), Does.Not.Contain(early));
+        Assert.That(NewJob(reads).Notice, Does.StartWith("The scrub found corrupt metadata on meta."));
     }
 
     [Test]

@@ -156,7 +156,7 @@ internal sealed class TestWindowsDisks : IWindowsDisks
         return layout;
     }
 
-    private static byte[] Words(params int[] words)
+    public static byte[] Words(params int[] words)
     {
         byte[] bytes = new byte[words.Length * 4];
         for (int i = 0; i < words.Length; i++)

@@ -1,0 +1,26 @@
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Client;
+
+namespace ScoutFs.Service.Tests;
+
+public sealed class NodeReportTests
+{
+    [Test]
+    public async Task GetNodeReport_AfterIsolation_HasTheReasonAndTheSameDisks()
+    {
+        await using var service = await TestService.StartAsync();
+        using var volume = await ScoutFsVolume.ConnectAsync(service.Client.SocketPath);
+        var healthy = await volume.GetNodeReportAsync();
+
+        service.Node.Mount!.Isolate("The disk was removed.");
+        while (service.Node.Condition.Message.Length == 0)
+            await Task.Delay(10);
+        var isolated = await volume.GetNodeReportAsync();
+
+        Assert.That(healthy.Problems, Is.Empty);
+        Assert.That(healthy.MetadataDiskId, Does.Match("^[0-9a-f]{8}-[0-9a-f]{16}$"));
+        Assert.That(isolated.DataDiskId, Is.EqualTo(healthy.DataDiskId).And.Not.EqualTo(healthy.MetadataDiskId));
+        Assert.That(isolated.Problems, Has.One.Contains("The disk was removed."));
+    }
+}
