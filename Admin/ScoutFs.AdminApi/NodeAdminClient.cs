@@ -19,14 +19,14 @@ public sealed class NodeAdminClient : IDisposable
     {
         _channel = new AdminChannel(socketPath, fsid, rid);
         _calls = new NodeAdmin.NodeAdminClient(_channel.Calls);
-        Archive = new ArchiveClient(_channel);
+        Archive = new ArchiveStub(_channel, static failure => failure);
     }
 
     /// <summary>Socket or pipe of the node.</summary>
     public string SocketPath => _channel.SocketPath;
 
     /// <summary>The archive API of the node's volume, over the same connection.</summary>
-    public ArchiveClient Archive { get; }
+    public ArchiveStub Archive { get; }
 
     /// <summary>Invokes any call by name, over the same connection.</summary>
     public JsonAdminClient Calls => new(_channel);

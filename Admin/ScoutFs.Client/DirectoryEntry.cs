@@ -10,7 +10,7 @@ public sealed class DirectoryEntry
     private const uint DirectoryType = 4;
 
     internal DirectoryEntry(DirectoryItem entry) =>
-        (Ino, Name, IsDirectory) = (entry.Ino, ArchiveClient.ToText(entry.Name), entry.Type == DirectoryType);
+        (Ino, Name, IsDirectory) = (entry.Ino, ArchiveStub.ToText(entry.Name), entry.Type == DirectoryType);
 
     /// <summary>Inode number.</summary>
     public ulong Ino { get; }

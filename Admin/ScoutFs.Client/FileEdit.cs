@@ -22,7 +22,7 @@ public sealed class FileEdit
         SetXattr = new SetXattrRequest
         {
             Ino = ino,
-            Name = ArchiveClient.ToName(name),
+            Name = ToName(name),
             Value = ByteString.CopyFrom(value),
         },
     });
@@ -31,7 +31,7 @@ public sealed class FileEdit
     /// <param name="ino">Inode number.</param>
     /// <param name="name">Full name.</param>
     public static FileEdit RemoveXattr(ulong ino, string name) =>
-        new(new NodeChange { RemoveXattr = new XattrRequest { Ino = ino, Name = ArchiveClient.ToName(name) } });
+        new(new NodeChange { RemoveXattr = new XattrRequest { Ino = ino, Name = ToName(name) } });
 
     /// <summary>Frees the blocks of an archived file and marks them offline.</summary>
     /// <param name="version">The version that the archive holds.</param>
@@ -67,4 +67,6 @@ public sealed class FileEdit
             Contents = ByteString.CopyFrom(contents),
         },
     });
+
+    private static ByteString ToName(string name) => ArchiveStub.ToName(name, ScoutFsVolume.Failure);
 }

@@ -18,7 +18,11 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileDescription> DescribeFilesAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
-        ListAsync(_node.Archive.DescribeFilesAsync(inos, cancellationToken), ToDescription, cancellationToken);
+        _archive.ListAsync(
+            _archive.DescribeFiles,
+            new DescribeFilesRequest { Inos = { inos } },
+            piece => piece.Files.Select(ToDescription),
+            cancellationToken);
 
     /// <summary>Like <see cref="DescribeFilesAsync"/>, but much faster: it waits neither for writers nor for a
     /// commit.</summary>
@@ -28,7 +32,11 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileDescription> DescribeFilesRelaxedAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
-        ListAsync(_node.Archive.GlanceAtFilesAsync(inos, cancellationToken), ToDescription, cancellationToken);
+        _archive.ListAsync(
+            _archive.DescribeFiles,
+            new DescribeFilesRequest { Inos = { inos }, IsGlance = true },
+            piece => piece.Files.Select(ToDescription),
+            cancellationToken);
 
     /// <summary>The earlier name of <see cref="DescribeFilesRelaxedAsync"/>.</summary>
     /// <param name="inos">Up to a few hundred inode numbers. Deleted inodes are omitted.</param>
@@ -52,7 +60,7 @@ public sealed partial class ScoutFsVolume
         {
             Files = { versions.Select(file => new VersionedFile { Ino = file.Ino, DataVersion = file.DataVersion }) },
         };
-        await using var files = _node.Archive.ReadFilesAsync(request, cancellationToken)
+        await using var files = _archive.ListAsync(_archive.ReadFiles, request, piece => piece.Files, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         while (await MoveNextAsync())
             yield return (new FileVersion(files.Current.Ino, files.Current.DataVersion), files.Current.Contents.Memory);
@@ -63,9 +71,9 @@ public sealed partial class ScoutFsVolume
             {
                 return await files.MoveNextAsync();
             }
-            catch (NodeAdminException exception)
+            catch (ScoutFsException exception) when (exception.Error == ScoutFsError.NodeTooOld)
             {
-                return exception.Code == StatusCode.Unimplemented ? false : throw Failure(exception);
+                return false;
             }
         }
     }
@@ -80,7 +88,7 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentNullException.ThrowIfNull(changes);
         var request = new ChangeFilesRequest { Changes = { changes.Select(change => change.Change) } };
-        var failures = await RunAsync(_node.Archive.ChangeFilesAsync(request, cancellationToken));
+        var failures = (await _archive.CallAsync(_archive.ChangeFilesAsync, request, cancellationToken)).Failures;
         return failures.ToDictionary(
             failure => (int)failure.Change,
             failure => Failure(new NodeAdminException((StatusCode)failure.Code, failure.Message)
@@ -91,6 +99,6 @@ public sealed partial class ScoutFsVolume
 
     private static FileDescription ToDescription(Description file) => new(
         ToState(file.State),
-        [.. file.Links.Select(link => new FileName(link.DirectoryIno, ArchiveClient.ToText(link.Name)))],
-        file.Xattrs.ToDictionary(xattr => ArchiveClient.ToText(xattr.Name), xattr => xattr.Value.ToByteArray()));
+        [.. file.Links.Select(link => new FileName(link.DirectoryIno, ArchiveStub.ToText(link.Name)))],
+        file.Xattrs.ToDictionary(xattr => ArchiveStub.ToText(xattr.Name), xattr => xattr.Value.ToByteArray()));
 }

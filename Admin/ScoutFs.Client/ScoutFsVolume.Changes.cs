@@ -38,12 +38,11 @@ public sealed partial class ScoutFsVolume
             First = after is null ? null : new InodePlace { Seq = after.Seq, Ino = after.Ino },
             Follows = follows,
         };
-        return ListAsync(
-            _node.Archive.WalkInodesAsync(request, cancellationToken),
-            piece => new ChangeBatch(
-                [.. piece.Inodes.Select(static inode => new FileChange(inode.Ino, inode.Seq))],
-                new ChangeCursor(Fsid, kind, piece.Next.Seq, piece.Next.Ino)),
-            cancellationToken);
+        return _archive.ListAsync(_archive.WalkInodes, request, piece => new[] { ToBatch(piece) }, cancellationToken);
+
+        ChangeBatch ToBatch(InodesPiece piece) => new(
+            [.. piece.Inodes.Select(static inode => new FileChange(inode.Ino, inode.Seq))],
+            new ChangeCursor(Fsid, kind, piece.Next.Seq, piece.Next.Ino));
     }
 
     /// <summary>Changes of any kind that are not durable yet. A file that is written continuously is always among them,
@@ -60,8 +59,7 @@ public sealed partial class ScoutFsVolume
             First = new InodePlace { Seq = committedSeq + 1 },
             IsUncommitted = true,
         };
-        return ListAsync(
-            _node.Archive.WalkInodesAsync(request, cancellationToken), ToChanges, cancellationToken);
+        return _archive.ListAsync(_archive.WalkInodes, request, piece => new[] { ToChanges(piece) }, cancellationToken);
 
         static IReadOnlyList<FileChange> ToChanges(InodesPiece piece) =>
             [.. piece.Inodes.Select(static inode => new FileChange(inode.Ino, inode.Seq))];

@@ -33,10 +33,7 @@ public sealed partial class ScoutFsVolume
     {
         request.Offset = Unsigned(offset, nameof(offset));
         request.Length = Unsigned(length ?? 0, nameof(length));
-        return length == 0
-            ? Stream.Null
-            : new ContentsStream(token => ListAsync(
-                _node.Archive.ReadBytesAsync(request, token), static bytes => bytes, token));
+        return length == 0 ? Stream.Null : new ContentsStream(token => _archive.ReadBytesAsync(request, token));
     }
 
 #pragma warning disable RS0026 // The required parameters make these overloads unambiguous.
@@ -56,12 +53,16 @@ public sealed partial class ScoutFsVolume
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.ContentsChanged"/>: nothing was freed.</exception>
     public Task ReleaseAsync(
         FileVersion version, long offset, long length, CancellationToken cancellationToken = default) =>
-        RunAsync(_node.Archive.ReleaseAsync(
-            version.Ino,
-            version.DataVersion,
-            Unsigned(offset, nameof(offset)),
-            Unsigned(length, nameof(length)),
-            cancellationToken));
+        _archive.CallAsync(
+            _archive.ReleaseAsync,
+            new ReleaseRequest
+            {
+                Ino = version.Ino,
+                DataVersion = version.DataVersion,
+                Offset = Unsigned(offset, nameof(offset)),
+                Length = Unsigned(length, nameof(length)),
+            },
+            cancellationToken);
 #pragma warning restore RS0026
 
     /// <summary>Turns an offline range into a hole, for example to restore a sparse file.</summary>
@@ -73,12 +74,16 @@ public sealed partial class ScoutFsVolume
     /// <see cref="ScoutFsError.Invalid"/>: part of the range is online.</exception>
     public Task PunchOfflineAsync(
         FileVersion version, long offset, long length, CancellationToken cancellationToken = default) =>
-        RunAsync(_node.Archive.PunchOfflineAsync(
-            version.Ino,
-            version.DataVersion,
-            Unsigned(offset, nameof(offset)),
-            Unsigned(length, nameof(length)),
-            cancellationToken));
+        _archive.CallAsync(
+            _archive.PunchOfflineAsync,
+            new PunchOfflineRequest
+            {
+                Ino = version.Ino,
+                DataVersion = version.DataVersion,
+                Offset = Unsigned(offset, nameof(offset)),
+                Length = Unsigned(length, nameof(length)),
+            },
+            cancellationToken);
 
     /// <summary>Writes archived data into offline blocks. Blocked operations resume as soon as their range is
     /// online.</summary>
@@ -99,13 +104,13 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentNullException.ThrowIfNull(contents);
         var progress = staged is null ? null : new SentBytes(staged);
-        return (long)await RunAsync(_node.Archive.StageAsync(
+        return (long)await _archive.StageAsync(
             version.Ino,
             version.DataVersion,
             Unsigned(offset, nameof(offset)),
             contents,
             cancellationToken,
-            progress));
+            progress);
     }
 
     // Block-aligned, and larger than any file.

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
@@ -20,7 +21,7 @@ public sealed partial class ScoutFsVolume
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         return MountPointPath.Below(MountPoint, MountPointPath.Resolve(path)) is { } inside
-            ? RunAsync(_node.Archive.FindFileAsync(inside, cancellationToken))
+            ? _archive.FindFileAsync(inside, cancellationToken)
             : throw new ArgumentException($"{path} is not under {MountPoint}.", nameof(path));
     }
 
@@ -29,7 +30,7 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotFound"/>.</exception>
     public async Task<FileState> GetFileAsync(ulong ino, CancellationToken cancellationToken = default) =>
-        ToState(await RunAsync(_node.Archive.GetFileAsync(ino, cancellationToken)));
+        ToState(await _archive.CallAsync(_archive.GetFileAsync, new FileRequest { Ino = ino }, cancellationToken));
 
     /// <summary>Sets attributes of a file atomically.</summary>
     /// <param name="ino">Inode number.</param>
@@ -55,20 +56,21 @@ public sealed partial class ScoutFsVolume
             request.IsRetained = isRetained;
         if (changes.ProjectId is { } project)
             request.ProjectId = project;
-        return RunAsync(_node.Archive.SetFileAsync(request, cancellationToken));
+        return _archive.CallAsync(_archive.SetFileAsync, request, cancellationToken);
     }
 
     /// <summary>Lists the hard links and paths of any inode except the root.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileLink> ListLinksAsync(ulong ino, CancellationToken cancellationToken = default) =>
-        ListAsync(
-            _node.Archive.ListLinksAsync(ino, withPaths: true, cancellationToken),
-            link =>
+        _archive.ListAsync(
+            _archive.ListLinks,
+            new LinksRequest { Ino = ino, WithPaths = true },
+            piece => piece.Links.Select(link =>
             {
-                string path = ArchiveClient.ToText(link.Path);
-                return new FileLink(link.DirectoryIno, ArchiveClient.ToText(link.Name), path, FullPathOf(path));
-            },
+                string path = ArchiveStub.ToText(link.Path);
+                return new FileLink(link.DirectoryIno, ArchiveStub.ToText(link.Name), path, FullPathOf(path));
+            }),
             cancellationToken);
 
     /// <summary>Entries of a directory, without "." and "..".</summary>
@@ -76,17 +78,20 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<DirectoryEntry> ListDirectoryAsync(
         ulong ino, CancellationToken cancellationToken = default) =>
-        ListAsync(
-            _node.Archive.ListDirectoryAsync(ino, cancellationToken),
-            static entry => new DirectoryEntry(entry),
+        _archive.ListAsync(
+            _archive.ListDirectory,
+            new FileRequest { Ino = ino },
+            piece => piece.Entries.Select(static entry => new DirectoryEntry(entry)),
             cancellationToken);
 
     /// <summary>Lists the allocated inode numbers in a group of 1024, to check which files still exist.</summary>
     /// <param name="first">The lowest number to return; it also selects the group.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Ascending.</returns>
-    public Task<IReadOnlyList<ulong>> ListInodesAsync(ulong first, CancellationToken cancellationToken = default) =>
-        RunAsync(_node.Archive.ListInodesAsync(first, cancellationToken));
+    public async Task<IReadOnlyList<ulong>> ListInodesAsync(
+        ulong first, CancellationToken cancellationToken = default) =>
+        (await _archive.CallAsync(
+            _archive.ListInodesAsync, new InodesRequest { FirstIno = first }, cancellationToken)).Inos;
 
 #pragma warning disable RS0026, RS0027 // The required parameters make these overloads unambiguous.
     /// <summary>Lists the extents of a file in offset order.</summary>
@@ -102,11 +107,16 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileExtent> ListExtentsAsync(
         ulong ino, long offset, long length, CancellationToken cancellationToken = default) =>
-        ListAsync(
-            _node.Archive.ListExtentsAsync(
-                ino, Unsigned(offset, nameof(offset)), Unsigned(length, nameof(length)), cancellationToken),
-            static extent => new FileExtent(
-                (long)extent.Offset, (long)extent.Length, extent.IsOffline, extent.IsUnwritten),
+        _archive.ListAsync(
+            _archive.ListExtents,
+            new ExtentsRequest
+            {
+                Ino = ino,
+                Offset = Unsigned(offset, nameof(offset)),
+                Length = Unsigned(length, nameof(length)),
+            },
+            piece => piece.Extents.Select(static extent => new FileExtent(
+                (long)extent.Offset, (long)extent.Length, extent.IsOffline, extent.IsUnwritten)),
             cancellationToken);
 #pragma warning restore RS0026, RS0027
 

@@ -28,8 +28,17 @@ public sealed partial class ScoutFsVolume
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        var reply = await RunAsync(
-            _node.Archive.CreateInodeAsync(directoryIno, name, mode, target ?? "", device, cancellationToken));
+        var reply = await _archive.CallAsync(
+            _archive.CreateInodeAsync,
+            new CreateInodeRequest
+            {
+                DirectoryIno = directoryIno,
+                Name = _archive.ToName(name),
+                Mode = mode,
+                Target = _archive.ToName(target ?? ""),
+                Device = device,
+            },
+            cancellationToken);
         return (reply.Ino, reply.IsNew);
     }
 
@@ -40,11 +49,12 @@ public sealed partial class ScoutFsVolume
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.AlreadyExists"/>: another inode has the name.
     /// </exception>
-    public Task LinkInodeAsync(
+    public async Task LinkInodeAsync(
         ulong ino, ulong directoryIno, string name, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return RunAsync(_node.Archive.LinkInodeAsync(ino, directoryIno, name, cancellationToken));
+        var request = new LinkInodeRequest { Ino = ino, DirectoryIno = directoryIno, Name = _archive.ToName(name) };
+        _ = await _archive.CallAsync(_archive.LinkInodeAsync, request, cancellationToken);
     }
 
     /// <summary>Sets owner, group, permissions and times in one step. Set-ID bits are not cleared.</summary>
@@ -73,7 +83,7 @@ public sealed partial class ScoutFsVolume
             Atime = ToTime(accessTime),
             Mtime = ToTime(modifyTime),
         };
-        return RunAsync(_node.Archive.SetPosixAttributesAsync(request, cancellationToken));
+        return _archive.CallAsync(_archive.SetPosixAttributesAsync, request, cancellationToken);
     }
 
     /// <summary>Reads what <see cref="CreateInodeAsync"/> needs to restore a symbolic link or a device.</summary>
@@ -83,7 +93,8 @@ public sealed partial class ScoutFsVolume
     public async Task<(string? Target, ulong Device)> ReadSpecialFileAsync(
         ulong ino, CancellationToken cancellationToken = default)
     {
-        var file = await RunAsync(_node.Archive.ReadSpecialFileAsync(ino, cancellationToken));
-        return (file.Target.IsEmpty ? null : ArchiveClient.ToText(file.Target), file.Device);
+        var file = await _archive.CallAsync(
+            _archive.ReadSpecialFileAsync, new FileRequest { Ino = ino }, cancellationToken);
+        return (file.Target.IsEmpty ? null : ArchiveStub.ToText(file.Target), file.Device);
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Archive;
@@ -12,19 +13,21 @@ public sealed partial class ScoutFsVolume
 {
     /// <summary>Lists all quota rules, in unspecified order.</summary>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public IAsyncEnumerable<QuotaRule> ListQuotaRulesAsync(CancellationToken cancellationToken = default) => ListAsync(
-        _node.Archive.ListQuotaRulesAsync(cancellationToken),
-        static rule => new QuotaRule
-        {
-            Priority = (byte)rule.Priority,
-            Operation = (QuotaOperation)rule.Operation,
-            First = ToNumber(rule.Names[0]),
-            Second = ToNumber(rule.Names[1]),
-            Third = ToNumber(rule.Names[2]),
-            Limit = rule.Limit,
-            IsOfCount = rule.IsOfCount,
-        },
-        cancellationToken);
+    public IAsyncEnumerable<QuotaRule> ListQuotaRulesAsync(CancellationToken cancellationToken = default) =>
+        _archive.ListAsync(
+            _archive.ListQuotaRules,
+            new QuotaRulesRequest(),
+            piece => piece.Rules.Select(static rule => new QuotaRule
+            {
+                Priority = (byte)rule.Priority,
+                Operation = (QuotaOperation)rule.Operation,
+                First = ToNumber(rule.Names[0]),
+                Second = ToNumber(rule.Names[1]),
+                Third = ToNumber(rule.Names[2]),
+                Limit = rule.Limit,
+                IsOfCount = rule.IsOfCount,
+            }),
+            cancellationToken);
 
     /// <summary>Adds a rule.</summary>
     /// <param name="rule">The rule.</param>
@@ -32,14 +35,14 @@ public sealed partial class ScoutFsVolume
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.AlreadyExists"/>, <see cref="ScoutFsError.Invalid"/>.
     /// </exception>
     public Task AddQuotaRuleAsync(QuotaRule rule, CancellationToken cancellationToken = default) =>
-        RunAsync(_node.Archive.AddQuotaRuleAsync(ToNode(rule), cancellationToken));
+        _archive.CallAsync(_archive.AddQuotaRuleAsync, ToNode(rule), cancellationToken);
 
     /// <summary>Deletes a rule.</summary>
     /// <param name="rule">Must match the existing rule in every field.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotFound"/>.</exception>
     public Task DeleteQuotaRuleAsync(QuotaRule rule, CancellationToken cancellationToken = default) =>
-        RunAsync(_node.Archive.DeleteQuotaRuleAsync(ToNode(rule), cancellationToken));
+        _archive.CallAsync(_archive.DeleteQuotaRuleAsync, ToNode(rule), cancellationToken);
 
     private static QuotaNumber ToNumber(QuotaName name) => new((QuotaSource)name.Source, name.Value, name.IsSelected);
 

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Archive;
@@ -14,9 +15,10 @@ public sealed partial class ScoutFsVolume
     /// <param name="follows">True to also report new operations as soon as they block, until canceled.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<WaitingReader> ListWaitingAsync(
-        bool follows = false, CancellationToken cancellationToken = default) => ListAsync(
-        _node.Archive.ListWaitingAsync(follows, cancellationToken),
-        static waiting => new WaitingReader
+        bool follows = false, CancellationToken cancellationToken = default) => _archive.ListAsync(
+        _archive.ListWaiting,
+        new WaitingRequest { Follows = follows },
+        piece => piece.Waiting.Select(static waiting => new WaitingReader
         {
             Id = waiting.Id,
             Ino = waiting.Ino,
@@ -34,7 +36,7 @@ public sealed partial class ScoutFsVolume
             RequestOffset = (long)waiting.RequestOffset,
             RequestLength = (long)waiting.RequestLength,
             Reason = waiting.Reason,
-        },
+        }),
         cancellationToken);
 
     /// <summary>Reports why a recall is delayed; "scoutfs recalls" shows the reason for 3 minutes.</summary>
@@ -44,7 +46,8 @@ public sealed partial class ScoutFsVolume
     public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reason);
-        return RunAsync(_node.Archive.ExplainWaitingAsync(ino, reason, cancellationToken));
+        return _archive.CallAsync(
+            _archive.ExplainWaitingAsync, new ExplainWaitingRequest { Ino = ino, Reason = reason }, cancellationToken);
     }
 
     /// <summary>Fails the operations that are blocked on a file, for example when the archive is unreadable.</summary>
@@ -52,10 +55,10 @@ public sealed partial class ScoutFsVolume
     /// <param name="errno">The Linux errno that they fail with; the default is 5 (EIO).</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The number of operations that were failed.</returns>
-    public Task<int> FailWaitingAsync(ulong ino, int errno = 5, CancellationToken cancellationToken = default)
+    public async Task<int> FailWaitingAsync(ulong ino, int errno = 5, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(errno);
         var request = new FailWaitingRequest { Ino = ino, Length = WholeFile, Errno = (uint)errno };
-        return RunAsync(_node.Archive.FailWaitingAsync(request, cancellationToken));
+        return (int)(await _archive.CallAsync(_archive.FailWaitingAsync, request, cancellationToken)).Count;
     }
 }

@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Google.Protobuf;
+using ScoutFs.AdminApi;
 using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Client;
@@ -20,7 +22,8 @@ public sealed partial class ScoutFsVolume
         ArgumentException.ThrowIfNullOrEmpty(name);
         try
         {
-            return (await RunAsync(_node.Archive.GetXattrAsync(ino, name, cancellationToken))).ToByteArray();
+            var request = new XattrRequest { Ino = ino, Name = _archive.ToName(name) };
+            return (await _archive.CallAsync(_archive.GetXattrAsync, request, cancellationToken)).Value.ToByteArray();
         }
         catch (ScoutFsException exception) when (exception.Errno == NoXattr)
         {
@@ -37,7 +40,10 @@ public sealed partial class ScoutFsVolume
         ulong ino, string name, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return RunAsync(_node.Archive.SetXattrAsync(ino, name, ByteString.CopyFrom(value.Span), cancellationToken));
+        return _archive.CallAsync(
+            _archive.SetXattrAsync,
+            new SetXattrRequest { Ino = ino, Name = _archive.ToName(name), Value = ByteString.CopyFrom(value.Span) },
+            cancellationToken);
     }
 
     /// <summary>Removes an extended attribute.</summary>
@@ -50,7 +56,8 @@ public sealed partial class ScoutFsVolume
         ArgumentException.ThrowIfNullOrEmpty(name);
         try
         {
-            await RunAsync(_node.Archive.RemoveXattrAsync(ino, name, cancellationToken));
+            var request = new XattrRequest { Ino = ino, Name = _archive.ToName(name) };
+            await _archive.CallAsync(_archive.RemoveXattrAsync, request, cancellationToken);
             return true;
         }
         catch (ScoutFsException exception) when (exception.Errno == NoXattr)
@@ -63,7 +70,11 @@ public sealed partial class ScoutFsVolume
     /// <param name="ino">Inode number.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<string> ListXattrsAsync(ulong ino, CancellationToken cancellationToken = default) =>
-        ListAsync(_node.Archive.ListXattrsAsync(ino, cancellationToken), static name => name, cancellationToken);
+        _archive.ListAsync(
+            _archive.ListXattrs,
+            new FileRequest { Ino = ino },
+            piece => piece.Names.Select(ArchiveStub.ToText),
+            cancellationToken);
 
     /// <summary>Finds the files that have an attribute tagged <see cref="XattrTags.Searchable"/>, without scanning the
     /// directory tree.</summary>
@@ -75,17 +86,19 @@ public sealed partial class ScoutFsVolume
     public IAsyncEnumerable<ulong> SearchXattrsAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return ListAsync(
-            _node.Archive.SearchXattrsAsync(name, cancellationToken), static ino => ino, cancellationToken);
+        var request = new SearchRequest { Name = _archive.ToName(name) };
+        return _archive.ListAsync(_archive.SearchXattrs, request, piece => piece.Inos, cancellationToken);
     }
 
     /// <summary>All totals of the volume, ascending by name. Up to ten seconds old.</summary>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public IAsyncEnumerable<XattrTotal> ListTotalsAsync(CancellationToken cancellationToken = default) => ListAsync(
-        _node.Archive.ListTotalsAsync(cancellationToken),
-        static total => new XattrTotal(
-            new TotalName(total.Name[0], total.Name[1], total.Name[2]), total.Sum, total.Count),
-        cancellationToken);
+    public IAsyncEnumerable<XattrTotal> ListTotalsAsync(CancellationToken cancellationToken = default) =>
+        _archive.ListAsync(
+            _archive.ListTotals,
+            new TotalsRequest(),
+            piece => piece.Totals.Select(static total => new XattrTotal(
+                new TotalName(total.Name[0], total.Name[1], total.Name[2]), total.Sum, total.Count)),
+            cancellationToken);
 
     /// <summary>Lists the xattr index in key order. It can be up to ten seconds old.</summary>
     /// <param name="first">The first key to return.</param>
@@ -97,9 +110,11 @@ public sealed partial class ScoutFsVolume
         CancellationToken cancellationToken = default)
     {
         var request = new XattrIndexRequest { First = ToNode(first), Last = last is { } given ? ToNode(given) : null };
-        return ListAsync(
-            _node.Archive.ListXattrIndexAsync(request, cancellationToken),
-            static place => new ScoutFs.Client.XattrIndexPlace((byte)place.Major, place.Minor, place.Ino),
+        return _archive.ListAsync(
+            _archive.ListXattrIndex,
+            request,
+            piece => piece.Places.Select(
+                static place => new ScoutFs.Client.XattrIndexPlace((byte)place.Major, place.Minor, place.Ino)),
             cancellationToken);
     }
 

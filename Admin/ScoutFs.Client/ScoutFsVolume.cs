@@ -1,11 +1,11 @@
 using System;
-using System.Collections.Generic;
 using System.Linq;
-using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
 using ScoutFs.AdminApi;
+using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Client;
 
@@ -21,10 +21,12 @@ namespace ScoutFs.Client;
 public sealed partial class ScoutFsVolume : IDisposable
 {
     private readonly NodeAdminClient _node;
+    private readonly ArchiveStub _archive;
 
     private ScoutFsVolume(NodeAdminClient node, string mountPoint, ulong fsid)
     {
         _node = node;
+        _archive = node.Archive.WithErrors(Failure);
         MountPoint = mountPoint;
         Fsid = fsid;
     }
@@ -68,7 +70,16 @@ public sealed partial class ScoutFsVolume : IDisposable
     {
         ArgumentException.ThrowIfNullOrEmpty(socketPath);
         using var node = NodeAdminClient.Connect(socketPath);
-        var status = await RunAsync(node.GetStatusAsync(cancellationToken));
+        NodeStatus status;
+        try
+        {
+            status = await node.GetStatusAsync(cancellationToken);
+        }
+        catch (NodeAdminException exception)
+        {
+            throw Failure(exception);
+        }
+
         return status.Fsid != 0
             ? new ScoutFsVolume(NodeAdminClient.Connect(socketPath, status.Fsid), status.MountPoint, status.Fsid)
             : throw new ScoutFsException(
@@ -79,7 +90,7 @@ public sealed partial class ScoutFsVolume : IDisposable
     public async Task<VolumeState> GetStateAsync(CancellationToken cancellationToken = default)
     {
         const long metaBlock = 1 << 16;
-        var state = await RunAsync(_node.Archive.GetVolumeAsync(cancellationToken));
+        var state = await _archive.CallAsync(_archive.GetVolumeAsync, new VolumeRequest(), cancellationToken);
         ulong freeMetaBlocks = state.FreeMetaBlocks - Math.Min(state.FreeMetaBlocks, state.ReservedMetaBlocks);
         return new VolumeState
         {
@@ -101,7 +112,8 @@ public sealed partial class ScoutFsVolume : IDisposable
     {
         try
         {
-            var report = await RunAsync(_node.Archive.GetNodeReportAsync(cancellationToken));
+            var report = await _archive.CallAsync(
+                _archive.GetNodeReportAsync, new NodeReportRequest(), cancellationToken);
             return new NodeReport
             {
                 MetadataDiskId = report.MetadataDiskId,
@@ -117,7 +129,7 @@ public sealed partial class ScoutFsVolume : IDisposable
 
     /// <summary>Waits until all earlier changes made through this mount are durable.</summary>
     public Task SyncAsync(CancellationToken cancellationToken = default) =>
-        RunAsync(_node.Archive.SyncAsync(cancellationToken));
+        _archive.CallAsync(_archive.SyncAsync, new SyncRequest(), cancellationToken);
 
     /// <summary>Returns an instance that is bound to one mount. After that mount ends, all calls fail with
     /// <see cref="ScoutFsError.NotMounted"/>, even if the volume is mounted again.</summary>
@@ -133,52 +145,7 @@ public sealed partial class ScoutFsVolume : IDisposable
 
     private const long BlockBytes = 4096;
 
-    private static async Task<T> RunAsync<T>(Task<T> call)
-    {
-        try
-        {
-            return await call;
-        }
-        catch (NodeAdminException exception)
-        {
-            throw Failure(exception);
-        }
-    }
-
-    private static async Task RunAsync(Task call)
-    {
-        try
-        {
-            await call;
-        }
-        catch (NodeAdminException exception)
-        {
-            throw Failure(exception);
-        }
-    }
-
-    private static async IAsyncEnumerable<TResult> ListAsync<T, TResult>(
-        IAsyncEnumerable<T> entries, Func<T, TResult> convert,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await using var enumerator = entries.GetAsyncEnumerator(cancellationToken);
-        while (true)
-        {
-            try
-            {
-                if (!await enumerator.MoveNextAsync())
-                    break;
-            }
-            catch (NodeAdminException exception)
-            {
-                throw Failure(exception);
-            }
-
-            yield return convert(enumerator.Current);
-        }
-    }
-
-    private static ScoutFsException Failure(NodeAdminException exception)
+    internal static ScoutFsException Failure(NodeAdminException exception)
     {
         // ENODATA, and ENOLINK for a volume that is currently unavailable.
         const int noData = 61;

@@ -91,7 +91,7 @@ internal static class AcceptCommand
                         progress.Report("accepting", result.AcceptedCount, 0);
                     }
 
-                    await node.Archive.SyncAsync(cancellationToken);
+                    await node.Archive.CallAsync(node.Archive.SyncAsync, new SyncRequest(), cancellationToken);
                     return result;
                 });
             }
@@ -104,17 +104,22 @@ internal static class AcceptCommand
 
     // Marked files are found by the search index, so the time does not depend on the size of the tree.
     private static async IAsyncEnumerable<List<(Description File, string Path)>> ListAsync(
-        ArchiveClient archive, ulong top, [EnumeratorCancellation] CancellationToken cancellationToken)
+        ArchiveStub archive, ulong top, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await archive.SyncAsync(cancellationToken);
-        var state = await archive.GetFileAsync(top, cancellationToken);
+        await archive.CallAsync(archive.SyncAsync, new SyncRequest(), cancellationToken);
+        var state = await archive.CallAsync(archive.GetFileAsync, new FileRequest { Ino = top }, cancellationToken);
         bool isDirectory = (state.Mode & FileMode.TypeMask) == FileMode.Directory;
         string prefix = isDirectory && top != FormatConstants.RootIno ? await FindPathAsync(top, "") + "/" : "";
-        var inos = isDirectory ? archive.SearchXattrsAsync(Mark, cancellationToken) : new[] { top }.ToAsyncEnumerable();
+        var search = new SearchRequest { Name = archive.ToName(Mark) };
+        var inos = isDirectory
+            ? archive.ListAsync(archive.SearchXattrs, search, piece => piece.Inos, cancellationToken)
+            : new[] { top }.ToAsyncEnumerable();
         await foreach (ulong[] batch in inos.Chunk(BatchFiles).WithCancellation(cancellationToken))
         {
             var files = new List<(Description, string)>();
-            await foreach (var file in archive.GlanceAtFilesAsync(batch, cancellationToken))
+            var request = new DescribeFilesRequest { Inos = { batch }, IsGlance = true };
+            await foreach (var file in archive.ListAsync(
+                archive.DescribeFiles, request, piece => piece.Files, cancellationToken))
             {
                 if (MarkOf(file) is not null && await FindPathAsync(file.State.Ino, prefix) is { } path)
                     files.Add((file, path));
@@ -127,8 +132,9 @@ internal static class AcceptCommand
         {
             try
             {
-                return await archive.ListLinksAsync(ino, withPaths: true, cancellationToken)
-                    .Select(link => ArchiveClient.ToText(link.Path))
+                var request = new LinksRequest { Ino = ino, WithPaths = true };
+                return await archive.ListAsync(archive.ListLinks, request, piece => piece.Links, cancellationToken)
+                    .Select(link => ArchiveStub.ToText(link.Path))
                     .FirstOrDefaultAsync(path => path.StartsWith(below, StringComparison.Ordinal), cancellationToken);
             }
             catch (NodeAdminException exception) when (CliErrors.ErrorOf(exception) == FsError.NotFound)
@@ -140,17 +146,18 @@ internal static class AcceptCommand
 
     // Returns each path, and why its mark stays.
     private static async Task<IEnumerable<(string Path, string? Fault)>> AcceptAsync(
-        ArchiveClient archive, List<(Description File, string Path)> files, bool isDry, CancellationToken cancellation)
+        ArchiveStub archive, List<(Description File, string Path)> files, bool isDry, CancellationToken cancellation)
     {
         var isCorrupt = files.ToLookup(
             one => DamagedVersion.SaysCorrupt(MarkOf(one.File)!.Value.Span, one.File.State.DataVersion));
         var changes = isCorrupt[false].Select(one => new FileChange
         {
-            RemoveXattr = new XattrRequest { Ino = one.File.State.Ino, Name = ArchiveClient.ToName(Mark) },
+            RemoveXattr = new XattrRequest { Ino = one.File.State.Ino, Name = archive.ToName(Mark) },
         });
         var failures = isDry
             ? []
-            : await archive.ChangeFilesAsync(new ChangeFilesRequest { Changes = { changes } }, cancellation);
+            : (await archive.CallAsync(
+                archive.ChangeFilesAsync, new ChangeFilesRequest { Changes = { changes } }, cancellation)).Failures;
         return isCorrupt[false]
             .Select((one, index) => (one.Path, failures.FirstOrDefault(failure => failure.Change == index)?.Message))
             .Concat(isCorrupt[true].Select(one => (one.Path, (string?)Corrupt)));

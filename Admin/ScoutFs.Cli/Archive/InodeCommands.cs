@@ -119,7 +119,7 @@ internal static class InodeCommands
                 opened.ListLinksAsync(number, cancellationToken),
                 link =>
                 {
-                    string name = ArchiveClient.ToText(link.Name);
+                    string name = ArchiveStub.ToText(link.Name);
                     print.PrintEntry(
                         () => string.Create(
                             CultureInfo.InvariantCulture,

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Archive;
@@ -52,7 +53,8 @@ internal static class LinkCommand
                 }
 
                 ulong ino = await node.Archive.FindFileAsync(inside, cancellationToken);
-                await node.Archive.CreateLinkAsync(ino, path, cancellationToken);
+                var request = new CreateLinkRequest { Ino = ino, Path = node.Archive.ToName(path) };
+                await node.Archive.CallAsync(node.Archive.CreateLinkAsync, request, cancellationToken);
                 return 0;
             }
             catch (NodeAdminException exception)

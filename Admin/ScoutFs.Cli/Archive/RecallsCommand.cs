@@ -142,15 +142,15 @@ internal static class RecallsCommand
     }
 
     private static async Task<int> AskAsync(
-        ArchiveClient archive, string path, bool waits, CancellationToken cancellationToken)
+        ArchiveStub archive, string path, bool waits, CancellationToken cancellationToken)
     {
         ulong ino = await archive.FindFileAsync(path, cancellationToken);
-        await archive.RecallAsync(ino, waits, cancellationToken);
+        await archive.CallAsync(archive.RecallAsync, new RecallRequest { Ino = ino, Waits = waits }, cancellationToken);
         return 0;
     }
 
     private static async Task<int> FailAsync(
-        ArchiveClient archive, CliConsole console, string path, uint errno, CancellationToken cancellationToken)
+        ArchiveStub archive, CliConsole console, string path, uint errno, CancellationToken cancellationToken)
     {
         var request = new FailWaitingRequest
         {
@@ -158,7 +158,7 @@ internal static class RecallsCommand
             Length = ulong.MaxValue,
             Errno = errno,
         };
-        int count = await archive.FailWaitingAsync(request, cancellationToken);
+        uint count = (await archive.CallAsync(archive.FailWaitingAsync, request, cancellationToken)).Count;
         console.Print(count == 0
             ? "No operations are waiting for this file."
             : string.Create(
@@ -171,13 +171,16 @@ internal static class RecallsCommand
         NodeAdminClient node, CliConsole console, bool isJson, CancellationToken cancellationToken)
     {
         var archive = node.Archive;
-        var waits = await archive.ListWaitingAsync(follows: false, cancellationToken).ToListAsync(cancellationToken);
+        var waits = await archive
+            .ListAsync(archive.ListWaiting, new WaitingRequest(), piece => piece.Waiting, cancellationToken)
+            .ToListAsync(cancellationToken);
         var paths = new Dictionary<ulong, string>();
         foreach (ulong ino in waits.Select(static wait => wait.Ino).Distinct())
         {
-            var link = await archive.ListLinksAsync(ino, withPaths: true, cancellationToken)
+            var request = new LinksRequest { Ino = ino, WithPaths = true };
+            var link = await archive.ListAsync(archive.ListLinks, request, piece => piece.Links, cancellationToken)
                 .FirstOrDefaultAsync(cancellationToken);
-            paths[ino] = link is null ? $"inode {ino}" : ArchiveClient.ToText(link.Path);
+            paths[ino] = link is null ? $"inode {ino}" : ArchiveStub.ToText(link.Path);
         }
 
         if (isJson)

@@ -36,7 +36,8 @@ public sealed class ArchiveServiceTests
         ulong second = await archive.FindFileAsync("second", cancellationToken);
         var state = await archive.GetFileAsync(second, cancellationToken);
         var name = ByteString.CopyFromUtf8("scoutfs.hide.note");
-        var failures = await archive.ChangeFilesAsync(
+        var failures = (await archive.CallAsync(
+            archive.ChangeFilesAsync,
             new ChangeFilesRequest
             {
                 Changes =
@@ -51,7 +52,7 @@ public sealed class ArchiveServiceTests
                     },
                 },
             },
-            cancellationToken);
+            cancellationToken)).Failures;
         Assert.That(failures.Select(failure => (failure.Change, failure.Errno)), Is.EqualTo([(1U, Stale)]));
 
         const ulong nobody = 1 << 20;
@@ -80,7 +81,8 @@ public sealed class ArchiveServiceTests
             request.Files.Add(new VersionedFile { Ino = ino, DataVersion = name == "stale" ? version + 1 : version });
         }
 
-        var files = await archive.ReadFilesAsync(request, cancellationToken).ToListAsync(cancellationToken);
+        var files = await archive.ListAsync(
+            archive.ReadFiles, request, piece => piece.Files, cancellationToken).ToListAsync(cancellationToken);
         Assert.That(
             files, Is.EqualTo([new VersionedFile(request.Files[^1]) { Contents = ByteString.CopyFrom(1, 2, 3) }]));
     }
@@ -95,8 +97,10 @@ public sealed class ArchiveServiceTests
         var single = await Assert.ThrowsAsync<NodeAdminException>(
             () => archive.ReleaseAsync(ino, version, 100, 4096, cancellationToken));
         var release = new ReleaseRequest { Ino = ino, DataVersion = version, Offset = 100, Length = 4096 };
-        var failures = await archive.ChangeFilesAsync(
-            new ChangeFilesRequest { Changes = { new FileChange { Release = release } } }, cancellationToken);
+        var failures = (await archive.CallAsync(
+            archive.ChangeFilesAsync,
+            new ChangeFilesRequest { Changes = { new FileChange { Release = release } } },
+            cancellationToken)).Failures;
         Assert.That(
             failures.Select(failure => ((StatusCode)failure.Code, (int)failure.Errno, failure.Message)),
             Is.EqualTo([(single!.Code, single.Errno, single.Message)]));
@@ -118,7 +122,11 @@ public sealed class ArchiveServiceTests
             () => archive.ReleaseAsync(ino, state.DataVersion + 1, 0, 2 << 20, cancellationToken));
         Assert.That((failure!.Code, failure.Errno), Is.EqualTo((StatusCode.Aborted, (int)Stale)));
         await archive.ReleaseAsync(ino, state.DataVersion, 0, 2 << 20, cancellationToken);
-        var extents = await archive.ListExtentsAsync(ino, 0, 0, cancellationToken).ToListAsync(cancellationToken);
+        var extents = await archive.ListAsync(
+            archive.ListExtents,
+            new ExtentsRequest { Ino = ino },
+            piece => piece.Extents,
+            cancellationToken).ToListAsync(cancellationToken);
         Assert.That(extents.Single(), Is.EqualTo(new Extent { Length = 259 * 4096, IsOffline = true, IsLast = true }));
 
         await using var waits = archive.ListWaitingAsync(follows: true, cancellationToken)
@@ -215,7 +223,8 @@ public sealed class ArchiveServiceTests
         waiting = archive.RecallAsync(ino, waits: true, cancellationToken);
         Assert.That(await waits.MoveNextAsync(), Is.True);
         var request = new FailWaitingRequest { Ino = ino, Length = ulong.MaxValue, Errno = 110 };
-        Assert.That(await archive.FailWaitingAsync(request, cancellationToken), Is.EqualTo(1));
+        var reply = await archive.CallAsync(archive.FailWaitingAsync, request, cancellationToken);
+        Assert.That(reply.Count, Is.EqualTo(1));
         var failure = await Assert.ThrowsAsync<NodeAdminException>(() => waiting);
         Assert.That((failure!.Code, failure.Errno), Is.EqualTo((StatusCode.DataLoss, 110)));
 
@@ -231,7 +240,10 @@ public sealed class ArchiveServiceTests
         await using var service = await TestService.StartAsync();
         var archive = service.Client.Archive;
         ulong ino = await MakeFileAsync(service, "a file", new byte[10], cancellationToken);
-        await archive.CreateLinkAsync(ino, "other", cancellationToken);
+        await archive.CallAsync(
+            archive.CreateLinkAsync,
+            new CreateLinkRequest { Ino = ino, Path = archive.ToName("other") },
+            cancellationToken);
         Assert.That(await archive.FindFileAsync("other", cancellationToken), Is.EqualTo(ino));
         Assert.That((await archive.GetFileAsync(ino, cancellationToken)).Nlink, Is.EqualTo(2));
         await ExpectAsync(ino, "other", StatusCode.AlreadyExists);
@@ -241,7 +253,10 @@ public sealed class ArchiveServiceTests
 
         async Task ExpectAsync(ulong file, string path, StatusCode code) => Assert.That(
             (await Assert.ThrowsAsync<NodeAdminException>(
-                () => archive.CreateLinkAsync(file, path, cancellationToken)))!.Code,
+                () => archive.CallAsync(
+                    archive.CreateLinkAsync,
+                    new CreateLinkRequest { Ino = file, Path = archive.ToName(path) },
+                    cancellationToken)))!.Code,
             Is.EqualTo(code));
     }
 
@@ -255,20 +270,24 @@ public sealed class ArchiveServiceTests
         var device = await CreateAsync("device", FileMode.CharDevice, device: Device);
         var again = await CreateAsync("a\udcff", FileMode.Symlink, "b\\c");
         Assert.That((link.IsNew, again.IsNew, again.Ino), Is.EqualTo((true, false, link.Ino)));
-        var special = await archive.ReadSpecialFileAsync(link.Ino, cancellationToken);
+        var special = await archive.CallAsync(
+            archive.ReadSpecialFileAsync, new FileRequest { Ino = link.Ino }, cancellationToken);
         Assert.That(special.Target.ToStringUtf8(), Is.EqualTo("b\\c"));
-        Assert.That((await archive.ReadSpecialFileAsync(device.Ino, cancellationToken)).Device, Is.EqualTo(Device));
+        var reply = await archive.CallAsync(
+            archive.ReadSpecialFileAsync, new FileRequest { Ino = device.Ino }, cancellationToken);
+        Assert.That(reply.Device, Is.EqualTo(Device));
         await ExpectAsync(CreateAsync("a\udcff", FileMode.Symlink, "elsewhere"), StatusCode.AlreadyExists);
         await ExpectAsync(CreateAsync("device", FileMode.Regular), StatusCode.AlreadyExists);
         await ExpectAsync(CreateAsync("", FileMode.Regular), StatusCode.InvalidArgument);
         await ExpectAsync(CreateAsync("../up", FileMode.Regular), StatusCode.InvalidArgument);
         await ExpectAsync(CreateAsync("typeless", 0), StatusCode.InvalidArgument);
 
-        await archive.LinkInodeAsync(device.Ino, 1, "second", cancellationToken);
-        await archive.LinkInodeAsync(device.Ino, 1, "second", cancellationToken);
-        await ExpectAsync(archive.LinkInodeAsync(link.Ino, 1, "second", cancellationToken), StatusCode.AlreadyExists);
+        await LinkAsync(device.Ino);
+        await LinkAsync(device.Ino);
+        await ExpectAsync(LinkAsync(link.Ino), StatusCode.AlreadyExists);
         var mtime = new Time { Seconds = -5, Nanoseconds = 6 };
-        await archive.SetPosixAttributesAsync(
+        await archive.CallAsync(
+            archive.SetPosixAttributesAsync,
             new PosixAttributesRequest { Ino = device.Ino, Uid = 7, Gid = 8, Mode = 0xded, Mtime = mtime },
             cancellationToken);
         var state = await archive.GetFileAsync(device.Ino, cancellationToken);
@@ -276,8 +295,23 @@ public sealed class ArchiveServiceTests
             (state.Nlink, state.Uid, state.Gid, state.Mode, state.Mtime),
             Is.EqualTo((2U, 7U, 8U, FileMode.CharDevice | 0xded, mtime)));
 
+        Task LinkAsync(ulong ino) => archive.CallAsync(
+            archive.LinkInodeAsync,
+            new LinkInodeRequest { Ino = ino, DirectoryIno = 1, Name = archive.ToName("second") },
+            cancellationToken);
+
         Task<CreateInodeReply> CreateAsync(string name, uint mode, string target = "", ulong device = 0) =>
-            archive.CreateInodeAsync(1, name, mode, target, device, cancellationToken);
+            archive.CallAsync(
+                archive.CreateInodeAsync,
+                new CreateInodeRequest
+                {
+                    DirectoryIno = 1,
+                    Name = archive.ToName(name),
+                    Mode = mode,
+                    Target = archive.ToName(target),
+                    Device = device,
+                },
+                cancellationToken);
 
         static async Task ExpectAsync(Task call, StatusCode code) => Assert.That(
             (await Assert.ThrowsAsync<NodeAdminException>(() => call.WaitAsync(CancellationToken.None)))!.Code,
@@ -300,7 +334,10 @@ public sealed class ArchiveServiceTests
 
         async Task<string> ExplainAsync(ulong file, string reason)
         {
-            await archive.ExplainWaitingAsync(file, reason, cancellationToken);
+            await archive.CallAsync(
+                archive.ExplainWaitingAsync,
+                new ExplainWaitingRequest { Ino = file, Reason = reason },
+                cancellationToken);
             var waits = archive.ListWaitingAsync(follows: true, cancellationToken);
             return (await waits.FirstAsync(cancellationToken)).Reason;
         }
@@ -383,7 +420,8 @@ public sealed class ArchiveServiceTests
         await unmounting;
         Assert.That(await service.ExitCode, Is.Zero);
         failure = await Assert.ThrowsAsync<NodeAdminException>(
-            () => service.Client.Archive.GetVolumeAsync(cancellationToken));
+            () => service.Client.Archive.CallAsync(
+                service.Client.Archive.GetVolumeAsync, new VolumeRequest(), cancellationToken));
         Assert.That(failure!.Message, Does.Contain("No volume is mounted"));
     }
 
@@ -394,35 +432,57 @@ public sealed class ArchiveServiceTests
         await using var service = await TestService.ListenAsync(volume: (golden.Meta, golden.DataDevice));
         await service.MountAsync();
         var archive = service.Client.Archive;
-        var found = archive.SearchXattrsAsync("scoutfs.hide.srch.all", cancellationToken);
+        var found = archive.ListAsync(
+            archive.SearchXattrs,
+            new SearchRequest { Name = archive.ToName("scoutfs.hide.srch.all") },
+            piece => piece.Inos,
+            cancellationToken);
         Assert.That(
             await found.ToListAsync(cancellationToken),
             Is.EqualTo(new ulong[] { 11287, 11297, 11307, 11317, 11327, 11337 }));
-        var totals = await archive.ListTotalsAsync(cancellationToken).ToListAsync(cancellationToken);
+        var totals = await archive.ListAsync(
+            archive.ListTotals,
+            new TotalsRequest(),
+            piece => piece.Totals,
+            cancellationToken).ToListAsync(cancellationToken);
         Assert.That(totals, Has.Count.EqualTo(7));
         Assert.That(totals[2], Is.EqualTo(new Total { Name = { 1, 2, 3 }, Sum = 618, Count = 17 }));
-        var index = archive.ListXattrIndexAsync(new XattrIndexRequest(), cancellationToken);
+        var index = archive.ListAsync(
+            archive.ListXattrIndex, new XattrIndexRequest(), piece => piece.Places, cancellationToken);
         Assert.That(await index.CountAsync(cancellationToken), Is.EqualTo(23));
         ulong ino = await archive.FindFileAsync("xattr/f15", cancellationToken);
         Assert.That(ino, Is.EqualTo(11302));
-        var names = archive.ListHiddenXattrsAsync(ino, cancellationToken);
+        var names = archive.ListAsync(
+            archive.ListHiddenXattrs,
+            new FileRequest { Ino = ino },
+            piece => piece.Names.Select(ArchiveStub.ToText),
+            cancellationToken);
         Assert.That(
             await names.ToListAsync(cancellationToken),
             Is.EqualTo(new[] { "scoutfs.hide.srch.beta.0", "scoutfs.hide.totl.tt.3.0.1" }));
-        var links = await archive.ListLinksAsync(ino, withPaths: true, cancellationToken)
+        var links = await archive.ListAsync(
+            archive.ListLinks,
+            new LinksRequest { Ino = ino, WithPaths = true },
+            piece => piece.Links,
+            cancellationToken)
             .ToListAsync(cancellationToken);
-        Assert.That(ArchiveClient.ToText(links.Single().Path), Is.EqualTo("xattr/f15"));
-        var rules = await archive.ListQuotaRulesAsync(cancellationToken).ToListAsync(cancellationToken);
+        Assert.That(ArchiveStub.ToText(links.Single().Path), Is.EqualTo("xattr/f15"));
+        var rules = await archive.ListAsync(
+            archive.ListQuotaRules,
+            new QuotaRulesRequest(),
+            piece => piece.Rules,
+            cancellationToken).ToListAsync(cancellationToken);
         Assert.That(rules, Is.Not.Empty);
         var failure = await Assert.ThrowsAsync<NodeAdminException>(
-            () => archive.AddQuotaRuleAsync(rules[0], cancellationToken));
+            () => archive.CallAsync(archive.AddQuotaRuleAsync, rules[0], cancellationToken));
         Assert.That(failure!.Code, Is.EqualTo(StatusCode.AlreadyExists));
-        await archive.DeleteQuotaRuleAsync(rules[0], cancellationToken);
+        await archive.CallAsync(archive.DeleteQuotaRuleAsync, rules[0], cancellationToken);
         failure = await Assert.ThrowsAsync<NodeAdminException>(
-            () => archive.DeleteQuotaRuleAsync(rules[0], cancellationToken));
+            () => archive.CallAsync(archive.DeleteQuotaRuleAsync, rules[0], cancellationToken));
         Assert.That(failure!.Code, Is.EqualTo(StatusCode.NotFound));
-        var volume = await archive.GetVolumeAsync(cancellationToken);
-        var allocators = await archive.ListAllocatorsAsync(cancellationToken);
+        var volume = await archive.CallAsync(archive.GetVolumeAsync, new VolumeRequest(), cancellationToken);
+        var allocators = (await archive.CallAsync(
+            archive.ListAllocatorsAsync, new AllocatorsRequest(), cancellationToken)).Allocators;
         Assert.That(
             allocators.Where(part => !part.IsMeta).Aggregate(0UL, (sum, part) => sum + part.Blocks),
             Is.EqualTo(volume.FreeDataBlocks));
@@ -434,7 +494,8 @@ public sealed class ArchiveServiceTests
         await using var service = await TestService.StartAsync();
         var archive = service.Client.Archive;
         ulong ino = await MakeFileAsync(service, "restored", [], cancellationToken);
-        await archive.SetFileAsync(
+        await archive.CallAsync(
+            archive.SetFileAsync,
             new SetFileRequest
             {
                 Ino = ino,
@@ -444,7 +505,10 @@ public sealed class ArchiveServiceTests
                 Crtime = new Time { Seconds = 7, Nanoseconds = 8 },
             },
             cancellationToken);
-        await archive.PunchOfflineAsync(ino, 5, 4096, 4096, cancellationToken);
+        await archive.CallAsync(
+            archive.PunchOfflineAsync,
+            new PunchOfflineRequest { Ino = ino, DataVersion = 5, Offset = 4096, Length = 4096 },
+            cancellationToken);
         var state = await archive.GetFileAsync(ino, cancellationToken);
         Assert.That((state.DataVersion, state.Size, state.OfflineBlocks), Is.EqualTo((5UL, 5 * 4096UL, 4UL)));
         Assert.That(state.Crtime, Is.EqualTo(new Time { Seconds = 7, Nanoseconds = 8 }));
@@ -453,12 +517,16 @@ public sealed class ArchiveServiceTests
         while (!await archive.ListWaitingAsync(follows: false, cancellationToken).AnyAsync(cancellationToken))
             await Task.Delay(10, cancellationToken);
         var request = new FailWaitingRequest { Ino = ino, Length = 4096, Errno = 110 };
-        Assert.That(await archive.FailWaitingAsync(request, cancellationToken), Is.EqualTo(1));
+        var reply = await archive.CallAsync(archive.FailWaitingAsync, request, cancellationToken);
+        Assert.That(reply.Count, Is.EqualTo(1));
         Assert.That((await reading).Error, Is.EqualTo(FsError.AgentError + 110));
 
         service.FrontEnd.IsReadOnly = true;
         var failure = await Assert.ThrowsAsync<NodeAdminException>(
-            () => archive.PunchOfflineAsync(ino, 5, 0, 4096, cancellationToken));
+            () => archive.CallAsync(
+                archive.PunchOfflineAsync,
+                new PunchOfflineRequest { Ino = ino, DataVersion = 5, Length = 4096 },
+                cancellationToken));
         Assert.That((failure!.Code, failure.Errno), Is.EqualTo((StatusCode.PermissionDenied, 30)));
     }
 
@@ -608,21 +676,31 @@ public sealed class ArchiveServiceTests
         await using var service = await TestService.StartAsync();
         var archive = service.Client.Archive;
         ulong ino = await MakeFileAsync(service, "a file", [], cancellationToken);
+        var xattr = new XattrRequest { Ino = ino, Name = archive.ToName(name) };
         await archive.SetXattrAsync(ino, name, ByteString.CopyFromUtf8("old"), cancellationToken);
         await archive.SetXattrAsync(ino, name, ByteString.CopyFromUtf8("new"), cancellationToken);
         _ = await service.FrontEnd.Fs.SyncAsync(cancellationToken);
-        Assert.That((await archive.GetXattrAsync(ino, name, cancellationToken)).ToStringUtf8(), Is.EqualTo("new"));
+        var reply = await archive.CallAsync(archive.GetXattrAsync, xattr, cancellationToken);
+        Assert.That(reply.Value.ToStringUtf8(), Is.EqualTo("new"));
         Assert.That(
-            await archive.ListXattrsAsync(ino, cancellationToken).ToListAsync(cancellationToken),
+            await archive.ListAsync(
+                archive.ListXattrs,
+                new FileRequest { Ino = ino },
+                piece => piece.Names.Select(ArchiveStub.ToText),
+                cancellationToken).ToListAsync(cancellationToken),
             Is.EqualTo(new[] { name }));
         Assert.That(
-            await archive.SearchXattrsAsync(name, cancellationToken).ToListAsync(cancellationToken),
+            await archive.ListAsync(
+                archive.SearchXattrs,
+                new SearchRequest { Name = archive.ToName(name) },
+                piece => piece.Inos,
+                cancellationToken).ToListAsync(cancellationToken),
             Is.EqualTo(new[] { ino }));
-        await archive.RemoveXattrAsync(ino, name, cancellationToken);
+        await archive.CallAsync(archive.RemoveXattrAsync, xattr, cancellationToken);
         foreach (var call in new Func<Task>[]
         {
-            () => archive.GetXattrAsync(ino, name, cancellationToken),
-            () => archive.RemoveXattrAsync(ino, name, cancellationToken),
+            () => archive.CallAsync(archive.GetXattrAsync, xattr, cancellationToken),
+            () => archive.CallAsync(archive.RemoveXattrAsync, xattr, cancellationToken),
         })
         {
             var missing = await Assert.ThrowsAsync<NodeAdminException>(() => call());

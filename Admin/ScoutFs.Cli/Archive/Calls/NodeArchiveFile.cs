@@ -27,9 +27,10 @@ internal sealed class NodeArchiveFile : IArchiveFile
         _node = node;
         _path = path;
         _ino = ino;
+        Archive = node.Archive.WithErrors(Failure);
     }
 
-    private ArchiveClient Archive => _node.Archive;
+    private ArchiveStub Archive { get; }
 
     /// <summary>Opens a file if it is on a mount that this user can administer.</summary>
     /// <returns>Null if it is not.</returns>
@@ -40,7 +41,7 @@ internal sealed class NodeArchiveFile : IArchiveFile
             return null;
         try
         {
-            ulong ino = await CallAsync(() => node.Archive.FindFileAsync(inside, cancellationToken));
+            ulong ino = await node.Archive.WithErrors(Failure).FindFileAsync(inside, cancellationToken);
             return new NodeArchiveFile(node, inside, ino);
         }
         catch
@@ -52,14 +53,16 @@ internal sealed class NodeArchiveFile : IArchiveFile
 
     /// <inheritdoc/>
     public Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) =>
-        AllowsLinuxNodesAsync(Archive, cancellationToken);
+        AllowsLinuxNodesAsync(_node.Archive, cancellationToken);
 
     /// <summary>Whether a node's volume allows kernel-module nodes; false if that cannot be read.</summary>
-    public static async Task<bool> AllowsLinuxNodesAsync(ArchiveClient archive, CancellationToken cancellationToken)
+    public static async Task<bool> AllowsLinuxNodesAsync(ArchiveStub archive, CancellationToken cancellationToken)
     {
         try
         {
-            var value = await archive.GetXattrAsync(FormatConstants.RootIno, LinuxNodes.XattrName, cancellationToken);
+            var name = archive.ToName(LinuxNodes.XattrName);
+            var request = new XattrRequest { Ino = FormatConstants.RootIno, Name = name };
+            var value = (await archive.CallAsync(archive.GetXattrAsync, request, cancellationToken)).Value;
             return LinuxNodes.AllowsAny(value.Span);
         }
         catch (NodeAdminException)
@@ -70,26 +73,29 @@ internal sealed class NodeArchiveFile : IArchiveFile
 
     /// <inheritdoc/>
     public Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken) =>
-        CallAsync(() => Archive.GetVolumeAsync(cancellationToken));
+        Archive.CallAsync(Archive.GetVolumeAsync, new VolumeRequest(), cancellationToken);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<Allocator>> ListAllocatorsAsync(CancellationToken cancellationToken) =>
-        CallAsync(() => Archive.ListAllocatorsAsync(cancellationToken));
+    public async Task<IReadOnlyList<Allocator>> ListAllocatorsAsync(CancellationToken cancellationToken) =>
+        (await Archive.CallAsync(Archive.ListAllocatorsAsync, new AllocatorsRequest(), cancellationToken)).Allocators;
 
     /// <inheritdoc/>
     public Task ResizeAsync(ulong totalMetaBlocks, ulong totalDataBlocks, CancellationToken cancellationToken) =>
-        CallAsync(() => Archive.ResizeAsync(totalMetaBlocks, totalDataBlocks, cancellationToken));
+        Archive.CallAsync(
+            Archive.ResizeAsync,
+            new ResizeRequest { TotalMetaBlocks = totalMetaBlocks, TotalDataBlocks = totalDataBlocks },
+            cancellationToken);
 
     /// <inheritdoc/>
     public Task<FileState> GetStateAsync(CancellationToken cancellationToken) =>
-        CallAsync(() => Archive.GetFileAsync(_ino, cancellationToken));
+        Archive.CallAsync(Archive.GetFileAsync, new FileRequest { Ino = _ino }, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<FileState> GetStateOfAsync(string name, CancellationToken cancellationToken) => CallAsync(async () =>
+    public async Task<FileState> GetStateOfAsync(string name, CancellationToken cancellationToken)
     {
         ulong ino = await Archive.FindFileAsync($"{_path}/{name}".TrimStart('/'), cancellationToken);
-        return await Archive.GetFileAsync(ino, cancellationToken);
-    });
+        return await Archive.CallAsync(Archive.GetFileAsync, new FileRequest { Ino = ino }, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public Task<FileState> GetAttributesAsync(ArchiveFields fields, CancellationToken cancellationToken) =>
@@ -99,7 +105,7 @@ internal sealed class NodeArchiveFile : IArchiveFile
     public Task SetAttributesAsync(SetFileRequest changes, CancellationToken cancellationToken)
     {
         changes.Ino = _ino;
-        return CallAsync(() => Archive.SetFileAsync(changes, cancellationToken));
+        return Archive.CallAsync(Archive.SetFileAsync, changes, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -114,7 +120,10 @@ internal sealed class NodeArchiveFile : IArchiveFile
 
     /// <inheritdoc/>
     public Task ReleaseAsync(ulong dataVersion, ulong offset, ulong length, CancellationToken cancellationToken) =>
-        CallAsync(() => Archive.ReleaseAsync(_ino, dataVersion, offset, length, cancellationToken));
+        Archive.CallAsync(
+            Archive.ReleaseAsync,
+            new ReleaseRequest { Ino = _ino, DataVersion = dataVersion, Offset = offset, Length = length },
+            cancellationToken);
 
     /// <inheritdoc/>
     public async Task<int> StageAsync(
@@ -122,13 +131,16 @@ internal sealed class NodeArchiveFile : IArchiveFile
     {
         _ = MemoryMarshal.TryGetArray(contents, out var bytes);
         using var stream = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count);
-        return (int)await CallAsync(() => Archive.StageAsync(_ino, dataVersion, offset, stream, cancellationToken));
+        return (int)await Archive.StageAsync(_ino, dataVersion, offset, stream, cancellationToken);
     }
 
     /// <inheritdoc/>
     public Task PunchOfflineAsync(
         ulong dataVersion, ulong offset, ulong length, CancellationToken cancellationToken) =>
-        CallAsync(() => Archive.PunchOfflineAsync(_ino, dataVersion, offset, length, cancellationToken));
+        Archive.CallAsync(
+            Archive.PunchOfflineAsync,
+            new PunchOfflineRequest { Ino = _ino, DataVersion = dataVersion, Offset = offset, Length = length },
+            cancellationToken);
 
     /// <inheritdoc/>
     public Task MoveBlocksAsync(
@@ -144,75 +156,84 @@ internal sealed class NodeArchiveFile : IArchiveFile
             ToIno = _ino,
             ToOffset = toOffset,
         };
-        return CallAsync(() => Archive.MoveBlocksAsync(request, cancellationToken));
+        return Archive.CallAsync(Archive.MoveBlocksAsync, request, cancellationToken);
     }
 
     /// <inheritdoc/>
     public IAsyncEnumerable<Extent> ListExtentsAsync(CancellationToken cancellationToken) =>
-        ListAsync(Archive.ListExtentsAsync(_ino, 0, 0, cancellationToken));
+        Archive.ListAsync(
+            Archive.ListExtents, new ExtentsRequest { Ino = _ino }, piece => piece.Extents, cancellationToken);
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<InodePlace> WalkInodesAsync(
-        InodeIndex index,
-        InodePlace first,
-        InodePlace last,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<InodePlace> WalkInodesAsync(
+        InodeIndex index, InodePlace first, InodePlace last, CancellationToken cancellationToken)
     {
         var request = new WalkRequest { Index = index, First = first, Last = last };
-        await foreach (var piece in ListAsync(Archive.WalkInodesAsync(request, cancellationToken)))
-        {
-            foreach (var inode in piece.Inodes)
-                yield return inode;
-        }
+        return Archive.ListAsync(Archive.WalkInodes, request, piece => piece.Inodes, cancellationToken);
     }
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<ulong>> ListInodesAsync(ulong firstIno, CancellationToken cancellationToken) =>
-        CallAsync(() => Archive.ListInodesAsync(firstIno, cancellationToken));
+    public async Task<IReadOnlyList<ulong>> ListInodesAsync(ulong firstIno, CancellationToken cancellationToken) =>
+        (await Archive.CallAsync(
+            Archive.ListInodesAsync, new InodesRequest { FirstIno = firstIno }, cancellationToken)).Inos;
 
     /// <inheritdoc/>
     public IAsyncEnumerable<Link> ListLinksAsync(ulong ino, CancellationToken cancellationToken) =>
-        ListAsync(Archive.ListLinksAsync(ino, withPaths: false, cancellationToken));
+        Archive.ListAsync(Archive.ListLinks, new LinksRequest { Ino = ino }, piece => piece.Links, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<string> ListPathsAsync(ulong ino, CancellationToken cancellationToken) =>
-        ListAsync(Archive.ListLinksAsync(ino, withPaths: true, cancellationToken))
-            .Select(link => ArchiveClient.ToText(link.Path));
+        Archive.ListAsync(
+            Archive.ListLinks,
+            new LinksRequest { Ino = ino, WithPaths = true },
+            piece => piece.Links.Select(link => ArchiveStub.ToText(link.Path)),
+            cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<ulong> SearchXattrsAsync(string name, CancellationToken cancellationToken) =>
-        ListAsync(Archive.SearchXattrsAsync(name, cancellationToken));
+        Archive.ListAsync(
+            Archive.SearchXattrs,
+            new SearchRequest { Name = Archive.ToName(name) },
+            piece => piece.Inos,
+            cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<string> ListHiddenXattrsAsync(CancellationToken cancellationToken) =>
-        ListAsync(Archive.ListHiddenXattrsAsync(_ino, cancellationToken));
+        Archive.ListAsync(
+            Archive.ListHiddenXattrs,
+            new FileRequest { Ino = _ino },
+            piece => piece.Names.Select(ArchiveStub.ToText),
+            cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<Total> ListTotalsAsync(CancellationToken cancellationToken) =>
-        ListAsync(Archive.ListTotalsAsync(cancellationToken));
+        Archive.ListAsync(Archive.ListTotals, new TotalsRequest(), piece => piece.Totals, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<XattrIndexPlace> ListXattrIndexAsync(
         XattrIndexPlace first, XattrIndexPlace last, CancellationToken cancellationToken) =>
-        ListAsync(Archive.ListXattrIndexAsync(
-            new XattrIndexRequest { First = first, Last = last }, cancellationToken));
+        Archive.ListAsync(
+            Archive.ListXattrIndex,
+            new XattrIndexRequest { First = first, Last = last },
+            piece => piece.Places,
+            cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<QuotaRule> ListQuotaRulesAsync(CancellationToken cancellationToken) =>
-        ListAsync(Archive.ListQuotaRulesAsync(cancellationToken));
+        Archive.ListAsync(Archive.ListQuotaRules, new QuotaRulesRequest(), piece => piece.Rules, cancellationToken);
 
     /// <inheritdoc/>
     public Task ChangeQuotaRuleAsync(QuotaRule rule, bool isAdded, CancellationToken cancellationToken) =>
-        CallAsync(() => isAdded
-            ? Archive.AddQuotaRuleAsync(rule, cancellationToken)
-            : Archive.DeleteQuotaRuleAsync(rule, cancellationToken));
+        Archive.CallAsync<QuotaRule, QuotaRuleReply>(
+            isAdded ? Archive.AddQuotaRuleAsync : Archive.DeleteQuotaRuleAsync, rule, cancellationToken);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<WaitingBlock> ListWaitingAsync(
         ulong afterIno, ulong afterBlock, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var last = default(WaitingBlock);
-        await foreach (var wait in ListAsync(Archive.ListWaitingAsync(follows: false, cancellationToken)))
+        await foreach (var wait in Archive.ListAsync(
+            Archive.ListWaiting, new WaitingRequest(), piece => piece.Waiting, cancellationToken))
         {
             ulong block = wait.Offset / FormatConstants.SmallBlockBytes;
             if ((wait.Ino, block).CompareTo((afterIno, afterBlock)) <= 0)
@@ -234,7 +255,7 @@ internal sealed class NodeArchiveFile : IArchiveFile
     }
 
     /// <inheritdoc/>
-    public Task<int> FailWaitingAsync(
+    public async Task<int> FailWaitingAsync(
         ulong ino,
         ulong dataVersion,
         ulong offset,
@@ -251,36 +272,11 @@ internal sealed class NodeArchiveFile : IArchiveFile
             Operations = { operation },
             Errno = (uint)errno,
         };
-        return CallAsync(() => Archive.FailWaitingAsync(request, cancellationToken));
+        return (int)(await Archive.CallAsync(Archive.FailWaitingAsync, request, cancellationToken)).Count;
     }
 
     /// <inheritdoc/>
     public void Dispose() => _node.Dispose();
-
-    private static async Task<T> CallAsync<T>(Func<Task<T>> call)
-    {
-        try
-        {
-            return await call();
-        }
-        catch (NodeAdminException exception)
-        {
-            throw Failure(exception);
-        }
-    }
-
-    private static Task<bool> CallAsync(Func<Task> call) => CallAsync(async () =>
-    {
-        await call();
-        return true;
-    });
-
-    private static async IAsyncEnumerable<T> ListAsync<T>(IAsyncEnumerable<T> list)
-    {
-        await using var entries = list.GetAsyncEnumerator();
-        while (await CallAsync(() => entries.MoveNextAsync().AsTask()))
-            yield return entries.Current;
-    }
 
     private static ArchiveCallException Failure(NodeAdminException exception) =>
         new(exception.Errno == 0 ? CliErrno.Io : exception.Errno, exception.Message);

@@ -56,8 +56,9 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         ulong ino = await node.Archive.FindFileAsync("/fifo", default);
         Task[] calls =
         [
-            node.Archive.ReleaseAsync(ino, dataVersion: 0, offset: 0, length: 4096, default),
-            node.Archive.SetFileAsync(new SetFileRequest { Ino = ino, DataVersion = 1, Size = 4096 }, default),
+            node.Archive.CallAsync(node.Archive.ReleaseAsync, new ReleaseRequest { Ino = ino, Length = 4096 }, default),
+            node.Archive.CallAsync(
+                node.Archive.SetFileAsync, new SetFileRequest { Ino = ino, DataVersion = 1, Size = 4096 }, default),
         ];
         foreach (var call in calls)
         {
@@ -74,11 +75,15 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         const uint regular = 0x81a4;
         using var node = (await NodeAdminClient.FindAsync(Mount, default))!;
         ulong root = await node.Archive.FindFileAsync("/", default);
-        ulong ino = (await node.Archive.CreateInodeAsync(root, "unknown", regular, "", 0, default)).Ino;
+        ulong ino = (await node.Archive.CallAsync(
+            node.Archive.CreateInodeAsync,
+            new CreateInodeRequest { DirectoryIno = root, Name = node.Archive.ToName("unknown"), Mode = regular },
+            default)).Ino;
         int daemon = (await node.GetStatusAsync(default)).ProcessId;
         using var shell = new Process { StartInfo = new("sh", ["-c", "printf x >>\"$0\"", At("unknown")]) };
         _ = await PrintAsync("cluster", "freeze", Mount);
-        var restoring = node.Archive.SetFileAsync(new() { Ino = ino, DataVersion = 1, Size = 4096 }, default);
+        var restoring = node.Archive.CallAsync(
+            node.Archive.SetFileAsync, new SetFileRequest { Ino = ino, DataVersion = 1, Size = 4096 }, default);
         try
         {
             // The daemon holds the kernel's inode lock by an lseek on its own mount.
@@ -259,9 +264,20 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
             var (node, inside) = (await NodeAdminClient.FindOfFileAsync(file, default))!.Value;
             using (node)
             {
-                var state = await node.Archive.GetFileAsync(await node.Archive.FindFileAsync(inside, default), default);
+                var state = await node.Archive.CallAsync(
+                    node.Archive.GetFileAsync,
+                    new FileRequest { Ino = await node.Archive.FindFileAsync(inside, default) },
+                    default);
                 byte[] value = file == corrupt ? DamagedVersion.ValueFor(state.DataVersion) : [];
-                await node.Archive.SetXattrAsync(state.Ino, Mark, ByteString.CopyFrom(value), default);
+                await node.Archive.CallAsync(
+                    node.Archive.SetXattrAsync,
+                    new SetXattrRequest
+                    {
+                        Ino = state.Ino,
+                        Name = node.Archive.ToName(Mark),
+                        Value = ByteString.CopyFrom(value),
+                    },
+                    default);
             }
         }
 
