@@ -54,14 +54,6 @@ internal static unsafe partial class LinuxNative
     private const uint BirthTimeField = 0x800; // STATX_BTIME
     private const uint StatusFields = 0x7ff | 0x2000 | BirthTimeField; // STATX_BASIC_STATS | STATX_DIOALIGN
 
-    /// <summary>O_DIRECT, one of the few flags that differ between architectures.</summary>
-    public static int OpenDirect => RuntimeInformation.ProcessArchitecture switch
-    {
-        Architecture.Arm or Architecture.Arm64 => 0x10000,
-        Architecture.Ppc64le => 0x20000,
-        _ => 0x4000,
-    };
-
     /// <summary>statx(2) on a path, following symlinks. Returns false and sets errno on failure.</summary>
     public static bool TryGetStatus(string path, out FileStatus status) =>
         TryGetStatus(CurrentFolder, path, 0, out status);

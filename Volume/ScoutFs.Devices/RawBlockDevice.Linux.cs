@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
@@ -46,7 +47,7 @@ public sealed partial class RawBlockDevice
         // Image files do not need this: the kernel reports a writeback error to every process that has the file open.
         if (options.HasOtherWriters && status.IsBlockDevice)
             flags |= LinuxNative.OpenWriteThrough;
-        var handle = LinuxNative.Open(path, flags | LinuxNative.OpenDirect);
+        var handle = LinuxNative.Open(path, flags | Libc.OpenDirect);
         if (handle.IsInvalid && Marshal.GetLastPInvokeError() == LinuxNative.Einval)
         {
             handle = LinuxNative.Open(path, flags);

@@ -549,7 +549,7 @@ internal sealed class ChangeArchiver(
                 // The file is in the change feed again, or has been deleted.
             }
             catch (Exception exception) when (exception is DamagedCopyException
-                or VolumeCallException { Fault: VolumeFault.Refused } or StoreException { IsMissing: true })
+                or VolumeCallException { Fault: VolumeFault.Refused } or StoreException { IsLoss: true })
             {
                 await fail(file.Inode.Ino, exception);
             }
@@ -570,8 +570,12 @@ internal sealed class ChangeArchiver(
         volume.DescribeEachAsync(
             inos, (ino, exception) => ReportAsync(ino, exception, cancellationToken), cancellationToken);
 
-    private Task RecordAsync(ulong fsid, List<InodeRecord> records, CancellationToken cancellationToken) =>
-        CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
+    private async Task RecordAsync(ulong fsid, List<InodeRecord> records, CancellationToken cancellationToken)
+    {
+        // New records must not use up the space for cleaning either.
+        await store.Set.First.Reserve.RequireAsync(cancellationToken);
+        await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
+    }
 
     // A directory that changes constantly never passes its quiet time. Record it along with its files, or the catalogue
     // would have the files but not their paths.

@@ -1,14 +1,13 @@
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
@@ -136,8 +135,7 @@ internal sealed class ContainerPacker(
         {
             // A store that takes nothing ends the batch here.
             await store.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
-            await store.DiscardAsync(key, cancellationToken);
-            await store.DiscardAsync(ContainerKey.IndexOf(key), cancellationToken);
+            await DeletionExecutor.DiscardUnpublishedAsync(store, [key, ContainerKey.IndexOf(key)], cancellationToken);
             return [];
         }
     }

@@ -65,17 +65,6 @@ internal static class CatalogueProof
             await store.DiscardAsync(ArchiveKeys.ReceiptOf(part), cancellationToken);
     }
 
-    /// <summary>Deletes the parts that others, which are durable and were read back, replace.</summary>
-    public static async Task ReplaceAsync(
-        ArchiveView store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
-    {
-        await MoveReceiptsAsync(store, parts, sources, end);
-
-        // An expiry must outlast the line that it cancels.
-        foreach (string source in sources.OrderBy(source => PartName.Of(source).Range.Last))
-            await store.DeleteAsync(source, end);
-    }
-
     /// <summary>Writes the receipts of parts, and deletes those of the parts that they replace.</summary>
     public static async Task MoveReceiptsAsync(
         ArchiveView store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)

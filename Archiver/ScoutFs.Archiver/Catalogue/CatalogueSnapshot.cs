@@ -77,7 +77,7 @@ internal sealed class CatalogueSnapshot : IAsyncDisposable
                 }
 
                 foreach (string part in parts.Where(part => !_files.ContainsKey(part)))
-                    _files[part] = new FetchedPart(_store, part);
+                    _files[part] = new FetchedPart(_store, part) { FallsBack = true };
                 await FetchAsync(wanted, cancellationToken);
                 return (parts, missing);
             },

@@ -1,12 +1,9 @@
 using System;
-using System.Buffers.Binary;
 using System.Collections.Generic;
-using System.Globalization;
 using System.IO;
 using System.IO.Compression;
 using System.Linq;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Threading;
@@ -43,6 +40,9 @@ internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
 
     /// <summary>What its key says.</summary>
     public PartName Name { get; } = PartName.Of(key);
+
+    /// <summary>If the part is damaged, it is taken from another store.</summary>
+    public bool FallsBack { get; init; }
 
     /// <summary>It has a checksum, and what was fetched matches it.</summary>
     public bool IsVerified => Name.Hash is not null && _fault is null;
@@ -101,7 +101,7 @@ internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
             yield break;
         if (_fault is not null)
         {
-            Report(_fault);
+            await ReportAsync(_fault);
             if (FetchedBytes >= Name.Bytes)
                 yield break;
         }
@@ -125,7 +125,7 @@ internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
             catch (Exception exception) when (exception is JsonException or InvalidDataException)
             {
                 if (_fault is null)
-                    Report($"Line {number} cannot be read: {exception.Message}");
+                    await ReportAsync($"Line {number} cannot be read: {exception.Message}");
                 if (exception is InvalidDataException)
                     yield break;
                 continue;
@@ -136,10 +136,12 @@ internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
         }
 
         if (_fault is null && Name.Hash is null && !EndsWithLength(text.Count))
-            Report("It is truncated.");
+            await ReportAsync("It is truncated.");
 
-        void Report(string fault)
+        async Task ReportAsync(string fault)
         {
+            if (_fault is null)
+                await RecordAsync(fault, cancellationToken);
             var gap = CatalogueGap.OfDamage(store.Name, key, Name.Range, fault);
             if (skip is null)
                 throw new StoreException($"{gap.Message} Run \"scoutfs-archiver verify\".");
@@ -156,21 +158,52 @@ internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
         _skipped.Clear();
     }
 
-    private async Task FetchWholeAsync(CancellationToken cancellation)
+    private async Task FetchWholeAsync(CancellationToken cancellationToken)
     {
-        Dispose();
-        byte[] sha256 = await store.ReadHashedAsync(key, bytes => _file.Append(bytes.Span), cancellation);
-        string? fault = FindLengthFault(Name, FetchedBytes);
-        if (fault is null && Name.Hash is { } hash && hash != PartName.HashOf(sha256))
-            fault = "It does not match its checksum.";
+        bool hasOthers = FallsBack && store.Set.All.Count > 1;
+        if (await DownloadAsync(store) is { } fault)
+        {
+            await RecordAsync(fault, cancellationToken);
+            bool isReplaced = hasOthers && await ArchiveReader.TryReadAsync(store.Set, async other =>
+            {
+                if (await DownloadAsync(other) is { } again)
+                    throw new DamagedCopyException(again);
+            });
+            _fault = isReplaced ? null : hasOthers ? await DownloadAsync(store) : fault;
+        }
 
-        // A gateway may have answered in place of the store.
-        if (fault is not null)
-            await store.RequireAvailableAsync(cancellation);
-        (_isWhole, _fault) = (true, fault);
-        if (fault is null)
-            _ = await ListBlocksAsync(cancellation);
+        _isWhole = true;
+        if (_fault is null)
+            _ = await ListBlocksAsync(cancellationToken);
+
+        // Returns what is wrong with the part.
+        async Task<string?> DownloadAsync(ArchiveView source)
+        {
+            Dispose();
+            try
+            {
+                byte[] hash = await source.ReadHashedAsync(key, bytes => _file.Append(bytes.Span), cancellationToken);
+                bool isIntact = Name.Hash is null
+                    ? !hasOthers || await GzipObjects.IsIntactAsync(source, key, cancellationToken)
+                    : Name.Hash == PartName.HashOf(hash);
+                string? found = FindLengthFault(
+                    Name, FetchedBytes) ?? (isIntact ? null : "It does not match its checksum.");
+
+                // A gateway may have answered in place of the store.
+                if (found is not null)
+                    await source.RequireAvailableAsync(cancellationToken);
+                return found;
+            }
+            catch (StoreException exception) when (exception.IsUnreadable)
+            {
+                return exception.Message;
+            }
+        }
     }
+
+    private Task RecordAsync(string fault, CancellationToken cancellationToken) =>
+        store.Set.Damage.RecordPartAsync(
+            key, CatalogueGap.OfDamage(store.Name, key, Name.Range, fault).Message, cancellationToken);
 
     private async Task<bool> TryFetchBlocksAsync(KeyRanges wanted, CancellationToken cancellationToken)
     {

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;

@@ -4,8 +4,12 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Merging;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -35,6 +39,9 @@ internal sealed class CatalogueCleaner(
     /// <summary>It only takes slices of a sweep that another process has begun.</summary>
     public bool OnlyHelps { get; init; }
 
+    /// <summary>Receives each entry of the plan when it has been carried out.</summary>
+    public Action<Deletion>? Deleted { get; init; }
+
     /// <inheritdoc cref="CatalogueWriter.PartBytes"/>
     public long PartBytes { get; init; } = CatalogueWriter.DefaultPartBytes;
 
@@ -46,145 +53,159 @@ internal sealed class CatalogueCleaner(
 
     /// <summary>Detects deleted inodes, and deletes records and copies older than the retention period.</summary>
     /// <param name="fsid">The volume's number in the archive.</param>
-    /// <param name="isDry">Only counts.</param>
+    /// <param name="isDry">The same work runs on a <see cref="DryRunView"/>.</param>
     /// <param name="progress">Receives the result before it is filled in.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<CleanResult> CleanAsync(
         ulong fsid, bool isDry, Action<CleanResult>? progress, CancellationToken cancellationToken)
     {
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, KeyRanges.None, cancellationToken);
+        using var scratch = new ScratchFile();
+        var view = isDry ? new DryRunView(store, scratch) : store;
+        var owner = await OwnershipProof.AcquireAsync(volume, view, fsid, cancellationToken);
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var result = new CleanResult();
             progress?.Invoke(result);
-            if (await TryCleanAsync(fsid, catalogue, isDry, result, cancellationToken))
+            try
+            {
+                await CleanOnceAsync(view, owner, result, cancellationToken);
                 return result;
-            await catalogue.RefreshAsync(cancellationToken);
+            }
+            catch (StaleCleaningException)
+            {
+                // The next attempt reads everything again.
+            }
         }
 
         throw new StoreException(
             $"Other archivers keep cleaning {store.Name}, or restoring from it. Try again when they have finished.");
     }
 
+    /// <summary>Records the time of a cleaning, and gives the stores their reserves back if there is space.</summary>
+    public async Task FinishAsync(ulong fsid, CancellationToken cancellationToken)
+    {
+        await MaintenanceTimes.NoteCleanedAsync(store, fsid, time, cancellationToken);
+        foreach (var one in store.Set.All.Where(one => one.Fault is null))
+            await one.Reserve.RequireAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     /// <summary>The failure of a cleaning that lacks records.</summary>
     public static StoreException Refusal(CatalogueGap gap) =>
         new($"Nothing is cleaned. {gap.Message} Run \"scoutfs-archiver verify\".");
 
-    // False: another cleaning has replaced the result, or a restore has begun.
-    private async Task<bool> TryCleanAsync(
-        ulong fsid, CatalogueSnapshot catalogue, bool isDry, CleanResult result, CancellationToken cancellationToken)
+    private async Task CleanOnceAsync(
+        ArchiveView view, OwnershipProof owner, CleanResult result, CancellationToken cancellationToken)
     {
-        var merger = new CatalogueMerger(store, fsid, Damaged, time)
+        ulong fsid = owner.Number;
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(view, fsid, KeyRanges.None, cancellationToken);
+        var merger = new CatalogueMerger(view, fsid, Damaged, time)
         {
             PartBytes = PartBytes,
             Progress = text => result.Phase = text,
         };
-        int format = await StoreMark.ReadFormatAsync(store, cancellationToken);
+        int format = await StoreMark.ReadFormatAsync(view, cancellationToken);
         bool hasIndex = format >= StoreMark.IndexFormat;
         Damaged.Clear();
         _damagedContainers.Clear();
-        if (hasIndex && !catalogue.IsIndexed && !isDry)
+        if (hasIndex && !catalogue.IsIndexed)
         {
             _ = await merger.MergeAsync(cancellationToken);
             await catalogue.RefreshAsync(cancellationToken);
         }
 
-        bool isPartial = OnlyHelps || (hasIndex && (ulong)catalogue.Bytes >= settings.RewriteBelow);
-        if (!isPartial)
+        result.IsIncremental = OnlyHelps || (hasIndex && (ulong)catalogue.Bytes >= settings.RewriteBelow);
+        if (!result.IsIncremental)
             await catalogue.SelectAsync(KeyRanges.Inodes, cancellationToken);
         if (catalogue.Missing is [var gap, ..])
             throw Refusal(gap);
+        var retention = await ArchiveRetention.ApplyAsync(volume, view, settings, cancellationToken);
+        result.Remarks.Add(retention.FindNotice(settings));
         if (catalogue.Parts.Count == 0)
-            return true;
-        if (!isDry)
-        {
-            await merger.RequireDeletingAsync(cancellationToken);
+            return;
+        await merger.RequireDeletingAsync(cancellationToken);
 
-            // The deletions that are found get the committed seq.
-            await volume.SyncAsync(cancellationToken);
-        }
-
+        // The deletions that are found get the committed seq.
+        await volume.SyncAsync(cancellationToken);
         var now = new ClockLog.Entry(
             time.GetUtcNow().ToUnixTimeSeconds(), (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq, true);
-        var clock = await ClockLog.ReadAsync(store, fsid, cancellationToken);
-        result.ClockWarning = TrustsClock ? null : clock.FindJump(now.Time, settings.Keep);
-        result.IsIncremental = isPartial;
-        var limit = clock.With(now, settings.Keep).FindLimit(settings.Keep);
-        var expiry = new Expiry(volume, store, fsid, time)
+        var clock = await ClockLog.ReadAsync(view, fsid, cancellationToken);
+        result.ClockWarning = TrustsClock ? null : clock.FindJump(now.Time, retention.Period);
+        var limit = clock.With(now, retention.Period).FindLimit(retention.Period);
+        await new HistoryCoverage(view, fsid).AdvanceAsync(0, cancellationToken);
+        var expiry = new Expiry(volume, view, fsid, time)
         {
-            IsDry = isDry,
-            IsPartial = isPartial,
+            Executor = new DeletionExecutor(view, owner, retention, result.Add + Deleted),
+            IsPartial = result.IsIncremental,
             MergedBytes = format >= StoreMark.MergeFormat ? settings.ContainerSize : 0,
             Now = now,
+            Times = new TimeCorrection(clock, now.Time),
             Limit = TrustsClock ? limit with { Seq = ulong.MaxValue } : limit,
             Result = result,
             ReportDamage = message => _damagedContainers.Add(message),
         };
-        if (!isPartial)
-            return await TryRewriteAsync(fsid, catalogue, expiry, hasIndex, cancellationToken);
-        var cleaning = new IncrementalCleaning(volume, store, fsid, catalogue, expiry, time)
+        var cleaning = new IncrementalCleaning(volume, view, fsid, catalogue, expiry, time)
         {
             Merger = merger,
             Damaged = Damaged,
         };
         if (OnlyHelps)
-            return await cleaning.TryHelpAsync(cancellationToken);
-        if (!await cleaning.TryRunAsync(IsFull, cancellationToken))
-            return false;
-        if (!isDry)
-            _ = await ClockLog.NoteAsync(store, fsid, now, settings.Keep, cancellationToken);
-        return true;
+        {
+            await cleaning.HelpAsync(cancellationToken);
+            return;
+        }
+
+        // An heir that expires now no longer keeps this volume's copies.
+        var retired = new RetiredVolumes(volume, view, fsid, expiry);
+        await retired.ExpireAsync(cancellationToken);
+        await (result.IsIncremental
+            ? cleaning.RunAsync(IsFull, cancellationToken)
+            : RewriteAsync(view, fsid, catalogue, expiry, hasIndex, cancellationToken));
+        _ = await ClockLog.NoteAsync(view, fsid, now, retention.Period, cancellationToken);
+        await retired.CollectAsync(catalogue, cancellationToken);
+        if (_damagedContainers.Count > 0)
+            await view.Set.Damage.RecordAsync(fsid, DamageLedger.BadCopies, cancellationToken);
     }
 
-    private async Task<bool> TryRewriteAsync(
-        ulong fsid, CatalogueSnapshot catalogue, Expiry expiry, bool hasIndex, CancellationToken cancellationToken)
+    private async Task RewriteAsync(
+        ArchiveView view, ulong fsid, CatalogueSnapshot catalogue, Expiry expiry, bool hasIndex, CancellationToken end)
     {
         var parts = catalogue.Parts;
         var range = PartRange.Around(parts.Select(part => PartName.Of(part).Range));
         string run = PartName.NewRun(time.GetUtcNow(), hasIndex);
-        using var writer = new CatalogueWriter(store, fsid, PartName.WholeLevel, range, run) { PartBytes = PartBytes };
+        using var writer = new CatalogueWriter(view, fsid, PartName.WholeLevel, range, run) { PartBytes = PartBytes };
         var unread = new DamagedParts(Damaged);
         var entries = new List<InodeRecord>();
-        var unnamed = hasIndex && !expiry.IsDry ? new UnnamedCopies(volume, store, fsid, expiry) : null;
-        await expiry.BeginStepAsync(isDense: true, cancellationToken);
-        var losses = await catalogue.ListLossesAsync(cancellationToken);
-        await WriteAsync([.. losses.Where(loss => !expiry.Limit.IsAfter(loss))]);
-        await foreach (var records in catalogue.ReadInodesAsync(unread.Add, cancellationToken))
+        var unnamed = hasIndex ? new UnnamedCopies(volume, view, fsid, expiry) : null;
+        await expiry.BeginStepAsync(isDense: true, end);
+        await WriteAsync([.. (await catalogue.ListLossesAsync(end)).Where(loss => !expiry.Limit.IsAfter(loss))]);
+        await foreach (var records in catalogue.ReadInodesAsync(unread.Add, end))
         {
             unnamed?.See(records);
-            await WriteAsync((await expiry.SelectAsync(records, cancellationToken)).Kept);
+            await WriteAsync((await expiry.SelectAsync(records, end)).Kept);
         }
 
-        if (!expiry.IsDry)
+        await WriteAsync([.. IndexEntries.Sort(entries)]);
+        await writer.CompleteAsync(end);
+        if (unnamed is not null)
         {
-            await WriteAsync([.. IndexEntries.Sort(entries)]);
-            await writer.CompleteAsync(cancellationToken);
-            if (unnamed is not null)
-            {
-                await CleanState.ForgetAsync(store, fsid, cancellationToken);
-                await unnamed.ProposeAsync(cancellationToken);
-                await unnamed.FindAsync(KeyRanges.Inodes, cancellationToken);
-            }
-
-            if (!await writer.TryReadBackAsync(parts, cancellationToken)
-                || !await expiry.PrepareAsync(cancellationToken))
-                return false;
-            await CatalogueProof.ReplaceAsync(store, writer.Parts, [.. parts.Except(unread.Keys)], cancellationToken);
-            _ = await ClockLog.NoteAsync(store, fsid, expiry.Now, settings.Keep, cancellationToken);
+            await CleanState.ForgetAsync(view, fsid, end);
+            await unnamed.ProposeAsync(end);
+            await unnamed.FindAsync(KeyRanges.Inodes, end);
         }
 
-        await expiry.DeleteAsync(catalogue, cancellationToken);
-        var abandoned = time.GetUtcNow().UtcDateTime - ContainerCleaner.InProgress;
-        if (!expiry.IsDry)
-            await store.DropUnfinishedAsync(abandoned, cancellationToken);
-        return true;
+        if (!await writer.TryReadBackAsync(parts, end))
+            throw new StaleCleaningException();
+        string[] sources = [.. parts.Except(unread.Keys)];
+        await expiry.CommitAsync(
+            catalogue, () => DeletionExecutor.ReplacePartsAsync(view, writer.Parts, sources, end), end);
+        await view.DropUnfinishedAsync(time.GetUtcNow().UtcDateTime - ContainerCleaner.InProgress, end);
+        expiry.Result.HasSwept = true;
 
         async ValueTask WriteAsync(IReadOnlyList<InodeRecord> kept)
         {
-            foreach (var record in kept.Where(_ => !expiry.IsDry))
-                await writer.AddAsync(record, cancellationToken);
-            if (hasIndex && !expiry.IsDry)
-                entries.AddRange(IndexEntries.Of(fsid, kept));
+            foreach (var record in kept)
+                await writer.AddAsync(record, end);
+            entries.AddRange(hasIndex ? IndexEntries.Of(fsid, kept) : []);
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
+using ScoutFs.Archiver.Deleting;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Cleaning;
 
@@ -30,13 +31,19 @@ internal sealed record CleanResult
         UnprovedCount == 0 ? null :
             $"Old copies of {UnprovedCount} files are kept until archivers have seen clean.keepDays pass. If all "
             + $"clocks were right, \"scoutfs-archiver clean --trust-clock\" deletes them now.",
-    }.OfType<string>();
+    }.Concat(Remarks).OfType<string>();
 
     /// <summary>What the cleaning is doing, for a progress line; null: it examines inodes.</summary>
     public string? Phase { get; set; }
 
     /// <summary>This process may have examined only some inodes.</summary>
     public bool IsIncremental { get; set; }
+
+    /// <summary>All inodes were examined.</summary>
+    public bool HasSwept { get; set; }
+
+    /// <summary>Other things that keep copies in the archive.</summary>
+    public List<string?> Remarks { get; } = [];
 
     /// <summary>Inodes that were examined.</summary>
     public long InodeCount { get; set; }
@@ -55,4 +62,20 @@ internal sealed record CleanResult
 
     /// <summary>How many of these were merged with others.</summary>
     public long MergedCount { get; set; }
+
+    /// <summary>Counts an entry of the plan.</summary>
+    public void Add(Deletion entry)
+    {
+        (ForgottenCount, BytesForgotten) = (ForgottenCount + entry.Copies, BytesForgotten + entry.Bytes);
+        RepackedCount += entry.Action == Deletion.Delete ? 0 : 1;
+        MergedCount += entry.Action == Deletion.Merge ? 1 : 0;
+    }
+
+    /// <summary>The counts as a line.</summary>
+    public string Describe(bool isDry) =>
+        $"{InodeCount} inodes {(IsIncremental ? "examined" : "in the catalogue")}, {DeletedCount} deleted since the "
+        + $"last cleaning; {ForgottenCount} old copies {(isDry ? "would be " : "")}deleted "
+        + $"({ByteText.Of(BytesForgotten)})"
+        + (RepackedCount == 0 ? "" : $", {RepackedCount} containers {(isDry ? "would be " : "")}repacked")
+        + (MergedCount == 0 ? "" : $", {MergedCount} of them merged");
 }

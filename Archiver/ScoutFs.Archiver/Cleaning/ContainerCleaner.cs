@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
@@ -20,7 +21,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// stays dead and every generation of a container has all live members.</para>
 /// </remarks>
 internal sealed class ContainerCleaner(
-    IArchiveVolume volume, ulong fsid, RetentionLimit limit, BorrowedCopies borrowed, TimeProvider time)
+    IArchiveVolume volume, ulong fsid, BorrowedCopies borrowed, TimeProvider time)
 {
     /// <summary>A copy that no record names may belong to a batch in progress for this long.</summary>
     public static readonly TimeSpan InProgress = TimeSpan.FromDays(2);
@@ -30,9 +31,6 @@ internal sealed class ContainerCleaner(
 
     // Space of the members that kept records name, by container. It only selects the containers to examine.
     private readonly Dictionary<string, long> _named = new(StringComparer.Ordinal);
-
-    /// <summary>Only counts.</summary>
-    public bool IsDry { get; init; }
 
     /// <summary>Only the containers that it has been told about are examined, and the store is not listed.</summary>
     public bool IsPartial { get; init; }
@@ -66,12 +64,12 @@ internal sealed class ContainerCleaner(
     /// <summary>Cleans the containers of a store, after the catalogue has forgotten the dropped records. It refreshes
     /// the snapshot, and changes its selection.</summary>
     public async Task CleanAsync(
-        ArchiveView store, CatalogueSnapshot catalogue, CleanResult result, CancellationToken cancellationToken)
+        ArchiveView store, CatalogueSnapshot catalogue, DeletionExecutor executor, CancellationToken cancellationToken)
     {
         if (borrowed.IsRestoring)
             return;
         var inventory = new ContainerInventory(store, ReportDamage);
-        var reclaimer = new ContainerReclaimer(store, fsid, result, time) { IsDry = IsDry, MergedBytes = MergedBytes };
+        var reclaimer = new ContainerReclaimer(store, fsid, executor, time) { MergedBytes = MergedBytes };
         var candidates = new List<ContainerCandidate>();
         int memberCount = 0;
         var stored = IsPartial
@@ -95,17 +93,12 @@ internal sealed class ContainerCleaner(
 
         async Task FinishPassAsync()
         {
-            // A rebuild or restore that registers after these checks reads the catalogue without the dropped records.
             if (candidates.Count > 0 && await KeepRecordedAsync(catalogue, candidates, cancellationToken)
-                && !await VolumeRecord.HasHeirsAsync(store, fsid, cancellationToken))
+                && await executor.MayDeleteAsync(fsid, cancellationToken))
             {
-                result.IsPostponed |= await borrowed.IsOutdatedAsync(cancellationToken);
-                if (!result.IsPostponed)
-                {
-                    foreach (var candidate in candidates)
-                        await KeepNeededAsync(candidate, cancellationToken);
-                    await reclaimer.ReclaimAsync(candidates, cancellationToken);
-                }
+                foreach (var candidate in candidates)
+                    await KeepNeededAsync(candidate, cancellationToken);
+                await reclaimer.ReclaimAsync(candidates, cancellationToken);
             }
 
             candidates.Clear();
@@ -121,7 +114,7 @@ internal sealed class ContainerCleaner(
         : ContainerKey.IsMerged(found.First) || time.GetUtcNow() - found.Written > InProgress;
 
     // The catalogue is listed again, for the records written since. False: some cannot be read.
-    private async Task<bool> KeepRecordedAsync(
+    private static async Task<bool> KeepRecordedAsync(
         CatalogueSnapshot catalogue, List<ContainerCandidate> candidates, CancellationToken cancellationToken)
     {
         var all = candidates.SelectMany(candidate => candidate.Members, (candidate, member) => (candidate, member));
@@ -134,7 +127,7 @@ internal sealed class ContainerCleaner(
         await catalogue.SelectAsync(users.Union(KeyRanges.Of(all.Select(one => one.member.Ino))), cancellationToken);
         await foreach (var records in catalogue.ReadInodesAsync(_ => isComplete = false, cancellationToken))
         {
-            foreach (var record in InodeHistory.Of(records, borrowed.Holds(records) ? RetentionLimit.None : limit).Kept)
+            foreach (var record in records)
             {
                 if (record.Copy is not { } copy)
                     continue;

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -14,7 +15,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// <remarks>Neither changes a record or a tag (<see cref="ContainerKey"/>). A tar file is deleted only after its
 /// successor was read back and is durable, so neither a crash nor a second cleaner can remove the last one. If they
 /// cause a container to be merged twice, both results keep its live members, and either forward is right.</remarks>
-internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanResult result, TimeProvider time)
+internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, DeletionExecutor executor, TimeProvider time)
 {
     // A merged container is never merged again, so fewer sources wait for more.
     private const int MinSources = 4;
@@ -27,9 +28,6 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanRes
     // The source that the last write could not read.
     private ContainerCandidate? _unreadable;
 
-    /// <summary>Only counts.</summary>
-    public bool IsDry { get; init; }
-
     /// <summary>The greatest length of a merged container; 0: the archive's format has none.</summary>
     public long MergedBytes { get; init; }
 
@@ -40,14 +38,20 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanRes
     /// <summary>Deletes, repacks or merges the containers of one pass, whose live members are known.</summary>
     public async Task ReclaimAsync(IReadOnlyList<ContainerCandidate> candidates, CancellationToken cancellationToken)
     {
+        // These need no space, and make room for the others.
+        var dead = new List<Deletion>();
+        foreach (var candidate in candidates.Where(one => one.Live.Count == 0))
+            dead.Add(await PlanAsync(Deletion.Delete, candidate, cancellationToken));
+        _ = await executor.RunAsync(dead, cancellationToken);
         var group = new List<ContainerCandidate>();
         var (bytes, count) = (0L, 0);
-        foreach (var candidate in candidates.OrderBy(one => one.Stored.First, StringComparer.Ordinal))
+        foreach (var candidate in candidates.Where(one => one.Live.Count > 0)
+            .OrderBy(one => one.Stored.First, StringComparer.Ordinal))
         {
             long space = ContainerImage.SpaceOf(candidate.Live) + ContainerImage.EndBytes;
             if (!IsSparse(candidate, space) || await store.IsColdAsync(candidate.Key, cancellationToken))
             {
-                await ReclaimOneAsync(candidate, cancellationToken);
+                await RepackAsync(candidate, cancellationToken);
                 continue;
             }
 
@@ -75,14 +79,20 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanRes
         do
         {
             _unreadable = null;
-            isMerged = sources.Count >= MinSources && (IsDry || await TryMergeAsync(sources, cancellationToken));
+            isMerged = sources.Count >= MinSources && await TryMergeAsync(sources, cancellationToken);
         }
         while (_unreadable is not null && sources.Remove(_unreadable));
 
-        result.RepackedCount += isMerged ? sources.Count : 0;
-        result.MergedCount += isMerged ? sources.Count : 0;
+        var plan = new List<Deletion>();
         foreach (var source in sources)
-            await (isMerged ? DeleteAsync(source, cancellationToken) : ReclaimOneAsync(source, cancellationToken));
+        {
+            if (isMerged)
+                plan.Add(await PlanAsync(Deletion.Merge, source, cancellationToken));
+            else
+                await RepackAsync(source, cancellationToken);
+        }
+
+        _ = await executor.RunAsync(plan, cancellationToken);
     }
 
     private async Task<bool> TryMergeAsync(List<ContainerCandidate> sources, CancellationToken cancellationToken)
@@ -96,8 +106,7 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanRes
         catch (StoreException)
         {
             // It would stay as long as its members, although it may have failed its read-back.
-            await store.DeleteAsync(key, cancellationToken);
-            await store.DeleteAsync(ContainerKey.IndexOf(key), cancellationToken);
+            await DeletionExecutor.DiscardUnpublishedAsync(store, [key, ContainerKey.IndexOf(key)], cancellationToken);
             throw;
         }
 
@@ -113,55 +122,45 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanRes
         return true;
     }
 
-    private async Task ReclaimOneAsync(ContainerCandidate candidate, CancellationToken cancellationToken)
+    private async Task RepackAsync(ContainerCandidate candidate, CancellationToken cancellationToken)
     {
         var stored = candidate.Stored;
-        if (candidate.Live.Count > 0)
-        {
-            int next = stored.Generations.Max + 1;
-            bool isWorthIt = stored.Generations.Count > 1 || candidate.IsMostlyDead;
-            if (!isWorthIt || next > ContainerKey.LastGeneration || stored.Lengths.Count == 0)
-                return;
-
-            // If the index exists, another cleaner has begun it.
-            string key = ContainerKey.WithGeneration(stored.First, next);
-            if (!IsDry && (await store.IsColdAsync(candidate.Key, cancellationToken)
-                || await store.FindLengthAsync(ContainerKey.IndexOf(key), cancellationToken) is not null
-                || !await TryWriteAsync([candidate], key, cancellationToken)))
-                return;
-            result.RepackedCount++;
-        }
-
-        await DeleteAsync(candidate, cancellationToken);
-    }
-
-    private async Task DeleteAsync(ContainerCandidate candidate, CancellationToken cancellationToken)
-    {
-        var dead = candidate.Members.Except(candidate.Live).ToList();
-        result.ForgottenCount += dead.Count;
-        result.BytesForgotten += dead.Sum(member => (long)member.Bytes);
-        if (IsDry)
+        int next = stored.Generations.Max + 1;
+        bool isWorthIt = stored.Generations.Count > 1 || candidate.IsMostlyDead;
+        if (!isWorthIt || next > ContainerKey.LastGeneration || stored.Lengths.Count == 0)
             return;
 
-        // The earliest one last, or a crash could leave readers with an unverified one.
-        foreach (int generation in candidate.Stored.Generations.Reverse())
-        {
-            string key = ContainerKey.WithGeneration(candidate.Stored.First, generation);
-            await store.DeleteAsync(key, cancellationToken);
-            await store.DeleteAsync(ContainerKey.IndexOf(key), cancellationToken);
-        }
+        // If the index exists, another cleaner has begun it.
+        string key = ContainerKey.WithGeneration(stored.First, next);
+        if (await store.IsColdAsync(candidate.Key, cancellationToken)
+            || await store.FindLengthAsync(ContainerKey.IndexOf(key), cancellationToken) is not null
+            || !await TryWriteAsync([candidate], key, cancellationToken))
+            return;
+        _ = await executor.RunAsync(
+            [await PlanAsync(Deletion.Repack, candidate, cancellationToken)], cancellationToken);
+    }
 
+    private async Task<Deletion> PlanAsync(
+        string action, ContainerCandidate candidate, CancellationToken cancellationToken)
+    {
+        // The earliest one last, or a crash could leave readers with an unverified one.
+        var objects = candidate.Stored.Generations.Reverse()
+            .Select(generation => ContainerKey.WithGeneration(candidate.Stored.First, generation))
+            .SelectMany(key => new[] { key, ContainerKey.IndexOf(key) }).ToList();
+        var dead = candidate.Members.Except(candidate.Live).ToList();
         var ended = dead.Select(member => member.Origin).Except(candidate.Live.Select(member => member.Origin));
         foreach (string origin in ended.OfType<string>())
         {
             // What a repair has brought back since may have other members.
             if (await _containers.ReadForwardAsync(origin, cancellationToken) == candidate.Stored.First)
-                await store.DeleteAsync(ContainerKey.ForwardOf(origin), cancellationToken);
+                objects.Add(ContainerKey.ForwardOf(origin));
 
             // This leaves a tombstone for the stores that have not merged it.
             if (await store.FindLengthAsync(origin, cancellationToken) is null)
-                await store.DeleteAsync(origin, cancellationToken);
+                objects.Add(origin);
         }
+
+        return new Deletion(action, candidate.Key, objects, dead.Count, dead.Sum(member => (long)member.Bytes));
     }
 
     // False: the sources stay as they are. Verifying reports what is wrong with their members.
@@ -171,16 +170,18 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanRes
         ContainerCandidate? reading = null;
         try
         {
-            _ = await new ContainerWriter(store, to, readsBack: true).WriteAsync(
+            _ = await new ContainerWriter(store, to, readsBack: !store.IsDryRun).WriteAsync(
                 ReadAsync(), sources.Sum(source => ContainerImage.SpaceOf(source.Live)), cancellationToken);
         }
         catch (Exception exception) when (exception is DamagedCopyException
-            || (reading is not null && exception is StoreException and ({ IsCold: true } or { IsMissing: true })))
+            || (reading is not null && exception is StoreException and ({ IsCold: true } or { IsLoss: true })))
         {
+            if (exception is DamagedCopyException or StoreException { IsUnreadable: true })
+                await store.Set.Damage.RecordAsync(fsid, DamageLedger.BadCopies, cancellationToken);
             _unreadable = reading;
             return false;
         }
-        catch (StoreException exception) when (exception.IsConflict)
+        catch (StoreException exception) when (exception.IsConflict || exception.IsFull)
         {
             return false;
         }
@@ -205,7 +206,9 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, CleanRes
                 {
                     yield return (
                         member with { Origin = ContainerKey.IsMerged(to) ? source.OriginOf(member) : null },
-                        await cursor.ReadAsync(member.ToCopy(source.Stored.First), cancellationToken));
+                        store.IsDryRun
+                            ? new byte[member.Bytes]
+                            : await cursor.ReadAsync(member.ToCopy(source.Stored.First), cancellationToken));
                 }
             }
 

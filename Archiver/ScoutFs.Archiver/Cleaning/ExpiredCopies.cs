@@ -51,7 +51,7 @@ internal sealed class ExpiredCopies(ArchiveView store, ulong fsid)
                         _ = _inherited.Add(copy.Key);
                 }
             }
-            catch (Exception exception) when (exception is IOException or StoreException { IsMissing: true })
+            catch (Exception exception) when (exception is IOException or StoreException { IsLoss: true })
             {
                 // Another cleaning has replaced it. If not, the next one reads it.
                 _ = _lists.Remove(key);

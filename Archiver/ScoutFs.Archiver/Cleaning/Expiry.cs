@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Retention;
@@ -16,9 +17,8 @@ namespace ScoutFs.Archiver.Cleaning;
 /// <summary>Decides for one cleaning which records stay, and deletes the copies of the others. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// <para>It works in steps: <see cref="BeginStepAsync"/>, <see cref="SelectAsync"/> for each inode,
-/// <see cref="PrepareAsync"/>, the caller's change of the catalogue, and <see cref="DeleteAsync"/>. So file data is
-/// deleted last, when no record names it.</para>
+/// <para>It works in steps: <see cref="BeginStepAsync"/>, <see cref="SelectAsync"/> for each inode, and
+/// <see cref="CommitAsync"/>. File data is deleted last, when no record names it.</para>
 /// <para>Only the volume that made a copy deletes it, and not even that one once another volume has been rebuilt from
 /// its copies. A copy that backs offline blocks is kept, whatever the catalogue says. So are the
 /// <see cref="BorrowedCopies"/>, with their records.</para>
@@ -32,8 +32,14 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
     private ExpiredCopies _expired = new(store, fsid);
     private ContainerCleaner? _containers;
 
-    /// <summary>Only counts.</summary>
-    public required bool IsDry { get; init; }
+    // When the last of the dropped records stopped being current.
+    private long _historyStart;
+
+    /// <summary>Carries out its plans.</summary>
+    public required DeletionExecutor Executor { get; init; }
+
+    /// <summary>Corrects the times that wrong clocks have recorded.</summary>
+    public required TimeCorrection Times { get; init; }
 
     /// <summary>The time and seq that deletions get.</summary>
     public required ClockLog.Entry Now { get; init; }
@@ -65,15 +71,12 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
         if (_containers is null)
         {
             await _expired.ReadAsync(cancellationToken);
-            await _borrowed.FindAsync(Now.Time, IsDry, cancellationToken);
-            Result.IsPostponed = _borrowed.IsRestoring;
+            await _borrowed.FindAsync(Now.Time, cancellationToken);
+            (Result.IsPostponed, Executor.KnownLeases) = (_borrowed.IsRestoring, _borrowed.Leases);
         }
 
-        // The records of other steps have not expired yet.
-        var limit = IsPartial && !IsDry ? RetentionLimit.None : Limit;
-        _containers = new ContainerCleaner(volume, fsid, limit, _borrowed, time)
+        _containers = new ContainerCleaner(volume, fsid, _borrowed, time)
         {
-            IsDry = IsDry,
             IsPartial = IsPartial,
             SeesAllMembers = isDense,
             MergedBytes = MergedBytes,
@@ -93,7 +96,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
         IReadOnlyList<InodeRecord> all, CancellationToken cancellationToken)
     {
         Result.InodeCount++;
-        await _inherited.ProtectAsync(IsDry ? null : all[^1].Copy, cancellationToken);
+        await _inherited.ProtectAsync(all[^1].Copy, cancellationToken);
         var last = all[^1];
         var presence = await _census.FindAsync(last.Ino, cancellationToken);
 
@@ -126,6 +129,14 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
             && ForgetsCopy(history.Kept, InodeHistory.Of(history.Kept, Limit with { Seq = ulong.MaxValue })))
             Result.UnprovedCount++;
 
+        for (int i = 1, kept = 0; i < all.Count; i++)
+        {
+            if (kept < history.Kept.Count && ReferenceEquals(history.Kept[kept], all[i - 1]))
+                kept++;
+            else
+                _historyStart = Math.Max(_historyStart, Times.Apply([all[i]])[0].Time);
+        }
+
         _containers!.See(all, history.Kept);
         foreach (var copy in CopiesOf(history.Kept))
             _expired.Keep(copy);
@@ -137,52 +148,45 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
     /// <summary>Adds an object or a container that no record names.</summary>
     public void AddUnnamed(ulong ino, CopyRecord copy) => _expired.Add(ino, copy);
 
-    /// <summary>Saves the list of copies, before the catalogue forgets them.</summary>
-    /// <returns>False: a restore has begun, which needs the records, too.</returns>
-    public async Task<bool> PrepareAsync(CancellationToken cancellationToken)
+    /// <summary>Ends a step: records its intent, has the caller remove the records, and then plans and deletes the
+    /// copies. It refreshes the snapshot, and changes its selection.</summary>
+    public async Task CommitAsync(
+        CatalogueSnapshot catalogue, Func<Task> removeRecords, CancellationToken cancellationToken)
     {
+        await Executor.RequireAuthorityAsync(cancellationToken);
         if (await _borrowed.IsOutdatedAsync(cancellationToken))
-            return false;
+            throw new StaleCleaningException();
         await _expired.SaveAsync(cancellationToken);
-        return true;
-    }
+        await new HistoryCoverage(store, fsid).AdvanceAsync(_historyStart, cancellationToken);
+        await removeRecords();
 
-    /// <summary>Deletes the copies of the step, after the catalogue has forgotten them. It refreshes the
-    /// snapshot, and changes its selection.</summary>
-    public async Task DeleteAsync(CatalogueSnapshot catalogue, CancellationToken cancellationToken)
-    {
+        // The copies of earlier lists, and those without a record, may have one that this step has not seen.
         var objects = _expired.Objects.ToList();
-        if (objects.Count > 0 && !IsDry && await StoreMark.HasIndexAsync(store, cancellationToken))
+        if (objects.Count > 0 && await StoreMark.HasIndexAsync(store, cancellationToken))
         {
-            // The copies of earlier lists, and those without a record, may have one that this step has not seen.
             await catalogue.RefreshAsync(KeyRanges.None, cancellationToken);
             var unnamed = await catalogue.FindUnnamedAsync(objects.Select(file => file.Copy.Key), cancellationToken);
             _ = objects.RemoveAll(file => !unnamed.Contains(file.Copy.Key));
         }
 
-        // A rebuild or restore that registers after these checks reads the catalogue without the dropped records.
-        Result.IsPostponed |= !IsDry && await _borrowed.IsOutdatedAsync(cancellationToken);
-        bool isShared = await VolumeRecord.HasHeirsAsync(store, fsid, cancellationToken);
-        List<(ulong Ino, CopyRecord Copy)> remaining = [.. _expired.Members.Where(_ => isShared && IsPartial)];
+        var (plan, remaining) = (new List<Deletion>(), new List<(ulong Ino, CopyRecord Copy)>());
         foreach (var (ino, copy) in objects)
         {
-            if (Result.IsPostponed || isShared || _borrowed.Contains(copy.Key)
-                || await IsNeededAsync(ino, copy, cancellationToken))
-            {
+            if (_borrowed.Contains(copy.Key) || await IsNeededAsync(ino, copy, cancellationToken))
                 remaining.Add((ino, copy));
-                continue;
-            }
-
-            Result.ForgottenCount++;
-            Result.BytesForgotten += (long)copy.Bytes;
-            foreach (string key in copy.Keys.Where(_ => !IsDry))
-                await store.DeleteAsync(key, cancellationToken);
+            else
+                plan.Add(new Deletion(Deletion.Delete, copy.Key, copy.Keys, 1, (long)copy.Bytes));
         }
 
         _containers!.Examine(_expired.Members.Select(file => file.Copy));
-        await _containers.CleanAsync(store, catalogue, Result, cancellationToken);
-        if (!IsDry && !Result.IsPostponed)
-            await _expired.FinishAsync(remaining, cancellationToken);
+        if (!Result.IsPostponed && await Executor.RunAsync(plan, cancellationToken))
+        {
+            await _containers.CleanAsync(store, catalogue, Executor, cancellationToken);
+            if (await Executor.MayDeleteAsync(fsid, cancellationToken))
+                await _expired.FinishAsync(remaining, cancellationToken);
+        }
+
+        Result.IsPostponed |= await _borrowed.IsOutdatedAsync(cancellationToken);
     }
 
     private static IEnumerable<CopyRecord> CopiesOf(IEnumerable<InodeRecord> records) =>

@@ -20,7 +20,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// <para>It examines the inodes that have changed or were deleted, and those that an earlier cleaning has listed as
 /// due. Their expired records are canceled by appended lines, and leave the catalogue with a later merge.</para>
 /// <para>An inode that it misses only keeps its copies longer. A <i>sweep</i> of all inodes finds it, when the
-/// cleanings since the last one have earned that. Its methods return false if a restore has begun.</para>
+/// cleanings since the last one have earned that.</para>
 /// </remarks>
 internal sealed class IncrementalCleaning(
     IArchiveVolume volume,
@@ -53,19 +53,15 @@ internal sealed class IncrementalCleaning(
     public required DamagedParts Damaged { get; init; }
 
     /// <summary>Examines the changes, and then sweeps if that is wanted, due or unfinished.</summary>
-    public async Task<bool> TryRunAsync(bool isFull, CancellationToken cancellationToken)
+    public async Task RunAsync(bool isFull, CancellationToken cancellationToken)
     {
         var (positions, _) = await MoverGroup.ReadAllAsync(store, fsid, cancellationToken);
         ulong archived = Math.Min(expiry.Now.Seq, positions.ToDurable().Min());
         var state = await CleanState.ReadAsync(store, fsid, cancellationToken);
         isFull |= state is null || state.CommittedSeq > expiry.Now.Seq || !catalogue.IsIndexed
             || state.Credit * BytesOfInode >= catalogue.Bytes;
-        if (expiry.IsDry && (isFull || state!.Sweep is not null))
-            return await TrySweepAsync(0, KeyRanges.LastIno, null, cancellationToken);
-        if (state is not null && !await TryChangesAsync(state, archived, cancellationToken))
-            return false;
-        if (expiry.IsDry)
-            return true;
+        if (state is not null)
+            await ExamineChangesAsync(state, archived, cancellationToken);
 
         // A change that is not archived yet is examined once more. A file that keeps failing must not add up.
         state = new CleanState(
@@ -75,26 +71,24 @@ internal sealed class IncrementalCleaning(
             state?.Sweep);
         if (isFull || state.Sweep is not null)
         {
-            if (!await TryCompleteSweepAsync(state, cancellationToken))
-                return false;
+            await CompleteSweepAsync(state, cancellationToken);
             state = state with { Credit = 0, Sweep = null };
         }
 
         await state.WriteAsync(store, fsid, cancellationToken);
-        return true;
     }
 
     /// <summary>Takes slices of an unfinished sweep until none is free.</summary>
-    public async Task<bool> TryHelpAsync(CancellationToken cancellationToken)
+    public async Task HelpAsync(CancellationToken cancellationToken)
     {
         expiry.RecordsDeletions = false;
         string? id = (await CleanState.ReadAsync(store, fsid, cancellationToken))?.Sweep;
         var passes = await SharedPass.ListAsync(store, fsid, Kind, time, cancellationToken);
-        return passes.FirstOrDefault(one => one.Id == id) is not { } pass
-            || await TryTakeSlicesAsync(pass, cancellationToken);
+        if (passes.FirstOrDefault(one => one.Id == id) is { } pass)
+            await TakeSlicesAsync(pass, cancellationToken);
     }
 
-    private async Task<bool> TryChangesAsync(CleanState state, ulong archived, CancellationToken cancellationToken)
+    private async Task ExamineChangesAsync(CleanState state, ulong archived, CancellationToken cancellationToken)
     {
         // Before any step adds lists.
         var lists = await _due.ListAsync(expiry.Limit, cancellationToken);
@@ -105,9 +99,8 @@ internal sealed class IncrementalCleaning(
             if (inodes.Count >= ChangesOfRound)
             {
                 await DeletedInodes.AddAsync(inodes, volume, catalogue, Refuse, cancellationToken);
-                if (!await TryExamineAsync(inodes, cancellationToken))
-                    return false;
-                if (!expiry.IsDry && change.Seq <= archived)
+                await ExamineAsync(inodes, cancellationToken);
+                if (change.Seq <= archived)
                     await (state with { Seq = change.Seq - 1 }).WriteAsync(store, fsid, cancellationToken);
                 inodes = new InodeSet();
             }
@@ -124,29 +117,24 @@ internal sealed class IncrementalCleaning(
 
         // The records of losses.
         _ = inodes.Add(0);
-        if (!await TryExamineAsync(inodes, cancellationToken))
-            return false;
-        foreach (string list in lists.Where(_ => !expiry.IsDry))
+        await ExamineAsync(inodes, cancellationToken);
+        foreach (string list in lists)
             await store.DeleteAsync(list, cancellationToken);
-        return true;
     }
 
-    private async Task<bool> TryExamineAsync(InodeSet inodes, CancellationToken cancellationToken)
+    private async Task ExamineAsync(InodeSet inodes, CancellationToken cancellationToken)
     {
         var (start, done) = (time.GetTimestamp(), 0L);
         foreach (ulong[] some in inodes.List().Chunk(InodesOfStep))
         {
-            if (!await TryStepAsync(KeyRanges.Of(some), isDense: false, cancellationToken))
-                return false;
+            await StepAsync(KeyRanges.Of(some), isDense: false, cancellationToken);
             done += some.Length;
             expiry.Result.Phase = "Examining changes: " + SharedPass.TextOf(
                 (double)done / inodes.Count, time.GetElapsedTime(start) / done * (inodes.Count - done));
         }
-
-        return true;
     }
 
-    private async Task<bool> TryCompleteSweepAsync(CleanState state, CancellationToken cancellationToken)
+    private async Task CompleteSweepAsync(CleanState state, CancellationToken cancellationToken)
     {
         var passes = await SharedPass.ListAsync(store, fsid, Kind, time, cancellationToken);
         if (passes.FirstOrDefault(one => one.Id == state.Sweep) is not { } pass)
@@ -162,52 +150,47 @@ internal sealed class IncrementalCleaning(
         for (int polls = 0; !pass.IsDone; polls++)
         {
             await Task.Delay(polls == 0 ? TimeSpan.Zero : PollInterval, time, cancellationToken);
-            if (!await TryTakeSlicesAsync(pass, cancellationToken))
-                return false;
+            await TakeSlicesAsync(pass, cancellationToken);
             expiry.Result.Phase = $"Waiting for other archivers to sweep: {pass.Describe()}";
         }
 
         expiry.Result.Phase = "Listing the store";
         await expiry.BeginStepAsync(isDense: false, cancellationToken);
         await new UnnamedCopies(volume, store, fsid, expiry).ProposeContainersAsync(catalogue, cancellationToken);
-        await expiry.DeleteAsync(catalogue, cancellationToken);
+        expiry.Result.HasSwept = true;
+        await expiry.CommitAsync(catalogue, () => Task.CompletedTask, cancellationToken);
         await store.DropUnfinishedAsync(time.GetUtcNow().UtcDateTime - ContainerCleaner.InProgress, cancellationToken);
-        return true;
     }
 
-    private async Task<bool> TryTakeSlicesAsync(SharedPass pass, CancellationToken cancellationToken)
+    private async Task TakeSlicesAsync(SharedPass pass, CancellationToken cancellationToken)
     {
         while (true)
         {
             await using var slice = await pass.TryTakeAsync(cancellationToken);
             if (slice is null)
-                return true;
+                return;
             expiry.Result.Phase = $"Sweeping all inodes: {pass.Describe()}";
             ulong low = ulong.TryParse(slice.State, CultureInfo.InvariantCulture, out ulong next) ? next : slice.Low;
-            if (!await TrySweepAsync(low, slice.High, slice, cancellationToken))
-                return false;
+            await SweepAsync(low, slice.High, slice, cancellationToken);
             await slice.CompleteAsync("", cancellationToken);
         }
     }
 
-    private async Task<bool> TrySweepAsync(ulong low, ulong high, PassSlice? slice, CancellationToken cancellationToken)
+    private async Task SweepAsync(ulong low, ulong high, PassSlice? slice, CancellationToken cancellationToken)
     {
         while (low <= high)
         {
             // A restore needs one deletion time for a tree, and none before the tree existed. So the deletions that
             // helpers and later steps find are listed as due, for the next cleaning.
-            expiry.RecordsDeletions &= expiry.IsDry || time.GetElapsedTime(_started) < MaxDeletionDelay;
+            expiry.RecordsDeletions &= time.GetElapsedTime(_started) < MaxDeletionDelay;
             ulong end = await catalogue.FindEndAsync(low, InodesOfStep * BytesOfInode, cancellationToken);
-            if (!await TryStepAsync(KeyRanges.Between(low, Math.Min(end, high)), isDense: true, cancellationToken))
-                return false;
+            await StepAsync(KeyRanges.Between(low, Math.Min(end, high)), isDense: true, cancellationToken);
             low = end + 1;
             slice?.State = low.ToString(CultureInfo.InvariantCulture);
         }
-
-        return true;
     }
 
-    private async Task<bool> TryStepAsync(KeyRanges inodes, bool isDense, CancellationToken cancellationToken)
+    private async Task StepAsync(KeyRanges inodes, bool isDense, CancellationToken cancellationToken)
     {
         await expiry.BeginStepAsync(isDense, cancellationToken);
         await catalogue.RefreshAsync(inodes, cancellationToken);
@@ -220,27 +203,17 @@ internal sealed class IncrementalCleaning(
         // A file comes back with its deleted directory only if its own deletion was not recorded earlier.
         for (var next = inodes; await ExamineAsync(next) is { Count: > 0 } directories;)
             await catalogue.SelectAsync(next = KeyRanges.Of(directories), cancellationToken);
-        if (!expiry.IsDry)
-        {
-            if (inodes.Contains(0))
-                await unnamed.ProposeAsync(cancellationToken);
-            if (isDense)
-                await unnamed.FindAsync(inodes, cancellationToken);
-            if (!await expiry.PrepareAsync(cancellationToken))
-                return false;
-            foreach (var day in due.GroupBy(inode => inode.Time / DaySeconds))
-            {
-                var numbers = day.Select(inode => inode.Ino.ToString(CultureInfo.InvariantCulture));
-                await _due.AddAsync(day.Min(inode => inode.Time), 0, numbers, cancellationToken);
-            }
-
-            await CatalogueWriter.AppendAsync(store, fsid, lines, time.GetUtcNow(), cancellationToken);
-        }
-
-        await expiry.DeleteAsync(catalogue, cancellationToken);
-        if (!expiry.IsDry)
-            _ = await Merger.MergeAsync(cancellationToken);
-        return true;
+        if (inodes.Contains(0))
+            await unnamed.ProposeAsync(cancellationToken);
+        if (isDense)
+            await unnamed.FindAsync(inodes, cancellationToken);
+        foreach (var day in due.GroupBy(inode => inode.Time / DaySeconds))
+            await _due.AddAsync(day.Min(one => one.Time), 0, day.Select(one => $"{one.Ino}"), cancellationToken);
+        await expiry.CommitAsync(
+            catalogue, () =>
+                CatalogueWriter.AppendAsync(store, fsid, lines, time.GetUtcNow(), cancellationToken),
+                cancellationToken);
+        _ = await Merger.MergeAsync(cancellationToken);
 
         // Returns the deleted directories of the inodes that it has found deleted, unless the step has them.
         async Task<List<ulong>> ExamineAsync(KeyRanges selected)
@@ -258,7 +231,7 @@ internal sealed class IncrementalCleaning(
                     due.Add((dueTime, records[0].Ino));
                 foreach (ulong parent in records[^1].Links.Where(_ => isGone).Select(link => link.Directory))
                 {
-                    if (!expiry.IsDry && !inodes.Contains(parent) && added.Add(parent)
+                    if (!inodes.Contains(parent) && added.Add(parent)
                         && await volume.FindInodeAsync(parent, cancellationToken) is null)
                         directories.Add(parent);
                 }

@@ -1,14 +1,12 @@
 using System;
 using System.CommandLine;
-using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Cleaning;
-using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Sessions;
-using ScoutFs.Archiver.Verifying;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -21,7 +19,8 @@ internal static class CleanCommand
     public static Command Create(ArchiverHost host)
     {
         var config = ArchiverSession.ConfigOption();
-        var dryRun = new Option<bool>("--dry-run") { Description = "Count what would be deleted, but change nothing." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "List what would be deleted, but change nothing." };
+        var list = new Option<bool>("--list") { Description = "List what is deleted." };
         var trust = new Option<bool>("--trust-clock")
         {
             Description = "Also count the time in which no archiver ran, or a clock jumped, toward clean.keepDays.",
@@ -32,79 +31,65 @@ internal static class CleanCommand
         };
         var command = new Command(
             "clean",
-            "Deletes the copies of data that was deleted or overwritten more than clean.keepDays ago. \"run\" does "
+            "Deletes the copies of data that was deleted or overwritten before the retention period. \"run\" does "
             + "this automatically every clean.everyHours.")
         {
-            config, dryRun, trust, full,
+            config, dryRun, list, trust, full,
         };
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            host, parse.GetValue(config), parse.GetValue(dryRun), parse.GetValue(trust), parse.GetValue(full),
-            cancellationToken));
+        command.SetAction(async (parse, cancellationToken) =>
+        {
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            var cleaner = new CatalogueCleaner(session.Volume, session.Store, session.Settings.Clean, session.Time)
+            {
+                TrustsClock = parse.GetValue(trust),
+                IsFull = parse.GetValue(full),
+                Deleted = parse.GetValue(list) || parse.GetValue(dryRun) ? Print : null,
+            };
+            return await RunAsync(session, cleaner, parse.GetValue(dryRun), cancellationToken);
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        ArchiverHost host,
-        string? config,
-        bool isDry,
-        bool trustsClock,
-        bool isFull,
-        CancellationToken cancellationToken)
+    /// <summary>Prints an entry of a plan.</summary>
+    public static void Print(Deletion entry) => Console.WriteLine(NameText.Escape($"{entry.Action} {entry.Key}"));
+
+    /// <summary>Runs a cleaner with a progress line, and prints its result.</summary>
+    public static async Task<CleanResult> ShowAsync(
+        CatalogueCleaner cleaner, ulong number, bool isDry, CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
-        await session.RequireAccessAsync(cancellationToken);
-        ulong number = await (isDry
-            ? session.FindNumberAsync(cancellationToken)
-            : session.ClaimNumberAsync(cancellationToken));
-        if (!isDry)
-            await session.FillFirstAsync(number, cancellationToken);
-        var cleaner = new CatalogueCleaner(session.Volume, session.Store, session.Settings.Clean, session.Time)
-        {
-            TrustsClock = trustsClock,
-            IsFull = isFull,
-        };
         var result = new CleanResult();
         await ProgressLine.RunAsync(
             () => $"{result.InodeCount} inodes checked. {result.Phase}",
-            async _ =>
-            {
-                var merger = new CatalogueMerger(session.Store, number, cleaner.Damaged, session.Time)
-                {
-                    Progress = text => result.Phase = text,
-                };
-                try
-                {
-                    result = await cleaner.CleanAsync(number, isDry, begun => result = begun, cancellationToken);
-                    if (!isDry)
-                        await merger.ContinueAsync(cancellationToken);
-                }
-                finally
-                {
-                    await CatalogueRepair.RequestAsync(
-                        session.Store, number, isDry ? [] : cleaner.Damaged.Messages, cancellationToken);
-                }
-            });
-        string which = result.IsIncremental ? "examined" : "in the catalogue";
-        Console.WriteLine($"{result.InodeCount} inodes {which}, {result.DeletedCount} deleted since the last cleaning; "
-            + $"{result.ForgottenCount} old copies {(isDry ? "would be " : "")}deleted "
-            + $"({ByteText.Of(result.BytesForgotten)})"
-            + (result.RepackedCount == 0 ? "" :
-                $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked")
-            + (result.MergedCount == 0 ? "" : $", {result.MergedCount} of them merged"));
-        foreach (string notice in result.Notices)
-            await Console.Error.WriteLineAsync(notice);
-        if (await VolumeRecord.HasHeirsAsync(session.Store, number, cancellationToken))
+            _ => cleaner.CleanAsync(number, isDry, begun => result = begun, cancellationToken),
+            () => result.BytesForgotten,
+            isHidden: cleaner.Deleted is not null && !Console.IsOutputRedirected);
+        Console.WriteLine(result.Describe(isDry));
+        foreach (string notice in result.Notices.Concat(cleaner.Damage))
+            await Console.Error.WriteLineAsync(NameText.Escape(notice));
+        return result;
+    }
+
+    private static async Task<int> RunAsync(
+        ArchiverSession session, CatalogueCleaner cleaner, bool isDry, CancellationToken cancellationToken)
+    {
+        await session.RequireAccessAsync(cancellationToken);
+        ulong number = await session.FindNumberAsync(cancellationToken);
+        if (!isDry)
+            await session.FillFirstAsync(number, cancellationToken);
+        _ = await ShowAsync(cleaner, number, isDry, cancellationToken);
+        bool isComplete = !cleaner.Damage.Any();
+        if (!isDry)
         {
-            await Console.Error.WriteLineAsync(
-                "No copies are deleted, because a clone or a rebuilt volume uses them. If that no longer exists, see "
-                + "docs/how-to/rebuild-from-the-archive.md.");
+            string phase = "";
+            var merger = new CatalogueMerger(session.Store, number, cleaner.Damaged, session.Time)
+            {
+                Progress = text => phase = text,
+            };
+            await ProgressLine.RunAsync(() => $"Finishing. {phase}", _ => merger.ContinueAsync(cancellationToken));
+            isComplete = await session.ReplicateAsync(number, cancellationToken) && !cleaner.Damage.Any();
+            await cleaner.FinishAsync(number, cancellationToken);
         }
 
-        foreach (string damage in cleaner.Damage)
-            await Console.Error.WriteLineAsync(NameText.Escape(damage));
-        if (!isDry)
-            await MaintenanceTimes.NoteCleanedAsync(session.Store, number, session.Time, cancellationToken);
-        bool isComplete = isDry || await session.ReplicateAsync(number, cancellationToken);
-        return cleaner.Damage.Any() || !isComplete ? ExitCodes.Failed : ExitCodes.Success;
+        return isComplete ? ExitCodes.Success : ExitCodes.Failed;
     }
 }

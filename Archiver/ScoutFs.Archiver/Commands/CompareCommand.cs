@@ -1,4 +1,3 @@
-using System;
 using System.CommandLine;
 using System.IO;
 using System.Linq;
@@ -47,7 +46,7 @@ internal static class CompareCommand
         });
         command.SetAction(async (parse, cancellationToken) =>
         {
-            using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             var output = new FileOutput("matched", parse.GetValue(json));
             return await RunAsync(
                 session, parse.GetValue(paths) ?? [], parse.GetValue(restore), output, cancellationToken);

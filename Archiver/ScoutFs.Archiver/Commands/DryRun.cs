@@ -21,7 +21,7 @@ internal static class DryRun
     /// <summary>Prints a line for each file. Nothing is changed, on the volume or in the store.</summary>
     public static async Task<int> RunAsync(ArchiverHost host, string? config, CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
+        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.WarnOfPathsAsync(cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
         var (volume, store, settings) = (session.Volume, session.Store, session.Settings);

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
-using System.Globalization;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
@@ -11,7 +10,6 @@ using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -43,7 +41,7 @@ internal static class ExplainCommand
     private static async Task<int> RunAsync(
         ArchiverHost host, string? config, string[] paths, CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
+        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.WarnOfPathsAsync(cancellationToken);
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
         var report = new MoverReport(session.Time, Console.Error.WriteLine);

@@ -2,19 +2,10 @@ using System;
 using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Archiving;
-using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Ownership;
-using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
-using ScoutFs.Archiver.Recalling;
-using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Archiver.StoreSets;
-using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -95,7 +86,7 @@ internal static class FileCommands
         var command = new Command(name, description) { paths, config, json };
         command.SetAction(async (parse, cancellationToken) =>
         {
-            using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             await session.WarnOfPathsAsync(cancellationToken);
             var output = new FileOutput(done, parse.GetValue(json));
             var operation = await makeOperation(session, output.Report, cancellationToken);

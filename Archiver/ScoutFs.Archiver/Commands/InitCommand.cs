@@ -6,11 +6,15 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Files;
@@ -110,7 +114,7 @@ internal static class InitCommand
             TrustedPaths.WriteNewFile(file, "configuration file", Describe(volume!, store!, endpoint, region));
         try
         {
-            return await SetUpAsync(host, file, replaced, abandoned, takesOver, cancellationToken);
+            return await SetUpAsync(host, file, replaced, abandoned, takesOver, isNew, cancellationToken);
         }
         catch when (isNew)
         {
@@ -124,7 +128,7 @@ internal static class InitCommand
         string file,
         string[] replaced,
         string[] abandoned,
-        bool takesOver,
+        bool takesOver, bool isNewFile,
         CancellationToken cancellationToken)
     {
         var settings = host.ReadSettings(file);
@@ -132,6 +136,8 @@ internal static class InitCommand
             await host.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
         using var setup = new StoreSetup(settings.Stores, host.OpenStore, host.Time);
         await setup.InspectAsync(replaced, cancellationToken);
+        if (setup.IsNewArchive && !takesOver)
+            await RecoverMarkAsync(host, settings, setup, cancellationToken);
         using var volume = await FindVolumeAsync(host, settings.Volume, setup.Mark.Id, takesOver, cancellationToken);
         string? owner = volume is null ? null : await ArchiveAccess.FindOwnerAsync(volume, cancellationToken);
         if (owner is not null && !takesOver)
@@ -147,8 +153,14 @@ internal static class InitCommand
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
 
+        if (setup.HasFirst)
+        {
+            using var set = await host.OpenStoresAsync(settings, cancellationToken);
+            await RecordRetentionAsync(volume, set.First, settings.Clean, isNewFile, cancellationToken);
+        }
+
         // A new archive marks its volume now, so that a second one is refused before it is created.
-        if (volume is not null && (owner is not null || stores.All(store => store.IsNew)))
+        if (volume is not null && (owner is not null || setup.IsNewArchive))
         {
             try
             {
@@ -181,6 +193,42 @@ internal static class InitCommand
 
         Console.WriteLine($"The configuration is {file}. Start archiving with \"scoutfs-archiver run\".");
         return setup.Unavailable.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    // If the store has only lost its mark, the volume knows the archive's ID.
+    private static async Task RecoverMarkAsync(
+        ArchiverHost host, ArchiverSettings settings, StoreSetup setup, CancellationToken cancellationToken)
+    {
+        using var any = await FindVolumeAsync(host, settings.Volume, setup.Mark.Id, false, cancellationToken);
+        if (any is null || await ArchiveAccess.FindOwnerAsync(any, cancellationToken) is not { } id)
+            return;
+        using var volume = await host.OpenVolumeAsync(settings.Volume, id, cancellationToken);
+        if (await setup.TryRecoverMarkAsync(volume, id, cancellationToken))
+            Console.WriteLine(
+                $"The store has this volume's archive, but had lost {StoreMark.Key}. It is written again.");
+    }
+
+    private static async Task RecordRetentionAsync(
+        IArchiveVolume? volume, ArchiveStore store, CleanSettings settings, bool isNewFile, CancellationToken end)
+    {
+        // A new configuration says nothing about what the archivers of an existing archive have kept.
+        bool isUnknown = isNewFile && await ArchiveRetention.ReadAsync(volume, store, end) is null
+            && (await VolumeRecord.ListNumbersAsync(store, end)).Count > 0;
+        var retention = isUnknown ? ArchiveRetention.Unknown : await ArchiveRetention.FindAsync(
+            volume, store, settings, end);
+        try
+        {
+            await retention.WriteAsync(null, store, "", end);
+        }
+        catch (StoreException exception)
+        {
+            // A read-only store must remain usable for a rebuild.
+            await Console.Error.WriteLineAsync(
+                NameText.Escape($"Set clean.keepDays before cleaning. {exception.Message}"));
+        }
+
+        if (retention.FindNotice(settings) is { } notice)
+            await Console.Error.WriteLineAsync(notice);
     }
 
     // Stores can be set up before the volume is mounted. "run" then checks which archive owns it.

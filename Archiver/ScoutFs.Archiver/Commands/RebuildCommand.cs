@@ -1,6 +1,5 @@
 using System;
 using System.CommandLine;
-using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -31,7 +30,7 @@ internal static class RebuildCommand
             HelpName = "FSID",
         };
         var at = TimeOption.Create(
-            "Rebuild the state at a time within clean.keepDays, such as 2026-05-01T12:00Z. [default: the latest]");
+            "Rebuild the state at a time in the retention period, such as 2026-05-01T12:00Z. [default: the latest]");
         var join = new Option<bool>("--join")
         {
             Description = "Take a share of a rebuild that is running on another node of the volume.",
@@ -48,7 +47,7 @@ internal static class RebuildCommand
             parse.GetValue(config),
             parse.GetRequiredValue(into),
             parse.GetValue(lost),
-            parse.GetValue(at),
+            TimeOption.Read(parse, at),
             parse.GetValue(join),
             cancellationToken));
         return command;
@@ -59,11 +58,11 @@ internal static class RebuildCommand
         string? config,
         string into,
         string? lost,
-        DateTimeOffset? at,
+        long? at,
         bool isJoining,
         CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken, volume: into);
+        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken, volume: into);
         await session.CombineStoresAsync(cancellationToken);
         var store = new DeferredObjects(
             session.Volume, session.Store, [.. session.Stores.All.Where(one => one.IsReadable)]);
@@ -78,13 +77,6 @@ internal static class RebuildCommand
                 + "changed. Rebuild into a new volume.");
         }
 
-        var keep = session.Settings.Clean.Keep;
-        if (at < session.Time.GetUtcNow() - keep)
-        {
-            await Console.Error.WriteLineAsync(
-                $"--at is more than clean.keepDays ({keep.Days}) ago. Files that changed since then may be missing.");
-        }
-
         VolumeRebuild? rebuild = null;
         var progress = new RebuildProgress(host.Time);
         await ProgressLine.RunAsync(
@@ -96,7 +88,7 @@ internal static class RebuildCommand
                     IsJoining = isJoining,
                     Progress = progress,
                 };
-                long time = at?.ToUnixTimeSeconds() ?? long.MaxValue;
+                long time = at ?? long.MaxValue;
                 await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.ParallelCount, cancellationToken);
             },
             () => progress.Activity);
@@ -114,7 +106,7 @@ internal static class RebuildCommand
         return isWhole && rebuild.Result is { FaultCount: 0, OutdatedCount: 0 } ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    // Archivers of earlier formats did not record their progress in every store.
+    // Archivers of earlier formats did not record their progress in every store, and an upgrade does not add it.
     private static async Task<bool> HasHadFullPassAsync(DeferredObjects store, ulong fsid, CancellationToken end)
     {
         long until = await ArchivedUntil.ReadAsync(store, fsid, end);
@@ -122,7 +114,9 @@ internal static class RebuildCommand
         {
             await Console.Error.WriteLineAsync($"Changes after {ClockLog.TextOf(until)} may not have been archived.");
         }
-        else if (await StoreMark.HasProofAsync(store, end))
+        else if (await StoreMark.HasProofAsync(store, end)
+            && (await MoverGroup.ReadAllAsync(store, fsid, end)).Movers.Values.All(mover => mover.Time > 0)
+            && (await CatalogueReader.ListOnceAsync(store, fsid, end)).All(part => PartName.Of(part).Range.First > 0))
         {
             await Console.Error.WriteLineAsync(
                 "Any number of files may be missing: the archive does not show that an archiver has gone through all "

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
-using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Threading;
@@ -75,10 +74,10 @@ internal sealed class RestoreCommand(
         });
         command.SetAction(async (parse, cancellationToken) =>
         {
-            using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             var wanted = new Wanted(parse.GetRequiredValue(paths), parse.GetValue(to))
             {
-                At = parse.GetValue(at)?.ToUnixTimeSeconds(),
+                At = TimeOption.Read(parse, at),
                 Version = parse.GetValue(version),
                 From = parse.GetValue(from),
             };
@@ -92,10 +91,15 @@ internal sealed class RestoreCommand(
         ArchiverSession session, Wanted wanted, FileOutput output, CancellationToken cancellationToken)
     {
         string? fault = await session.Stores.First.CheckAsync(cancellationToken);
-        if (fault is not null)
+        var search = fault is null ? await HistorySearch.OpenAsync(session, wanted.From, cancellationToken) : null;
+        if (search is null
+            || (session.Stores.All.Count > 1 && await search.Catalogue.LacksPartsAsync(cancellationToken)))
+        {
             await session.CombineStoresAsync(cancellationToken);
-        var search = await HistorySearch.OpenAsync(session, wanted.From, cancellationToken);
-        var leases = new DeferredObjects(session.Volume, session.Store, fault is null ? [session.Store] : []);
+            search = await HistorySearch.OpenAsync(session, wanted.From, cancellationToken);
+        }
+
+        var leases = new DeferredObjects(session.Volume, session.Store, fault is null ? [session.Stores.First] : []);
         var guard = new RestoreGuard(
             session.Volume, leases, search.OwnNumber, search.Catalogue.Number, session.Time);
         var restore = new RestoreCommand(session, search, guard, leases, output)
@@ -162,7 +166,11 @@ internal sealed class RestoreCommand(
             ? history.At(At ?? long.MaxValue, interrupted?.Ino)
             : history.Versions.FirstOrDefault(version => version.Id == Version)?.Record;
         if (record is null || record.Ino != (interrupted?.Ino ?? record.Ino))
-            return "The archive has no such version. \"scoutfs-archiver versions\" lists those that it has.";
+        {
+            return "The archive has no such version. \"scoutfs-archiver versions\" lists those that it has."
+                + $" {await search.Catalogue.Coverage.FindGapAsync(At ?? long.MaxValue, cancellationToken)}".TrimEnd();
+        }
+
         if (search.IsOwn && record.Ino == existing?.Ino)
             return exists;
         if (existing is null && Version is null && history.FindPartial(At ?? long.MaxValue) is { } partial)
@@ -224,6 +232,8 @@ internal sealed class RestoreCommand(
                 search.Catalogue, record.Ino, Math.Min(At ?? end, end), ignoredDeletions: end, cancellationToken);
             ulong top = await restore.RestoreTreeAsync(
                 record, tree, place, new RestoreMarker(record.Ino, Request), ArchiveAsync, cancellationToken);
+            if (await search.Catalogue.Coverage.FindGapAsync(At ?? long.MaxValue, cancellationToken) is { } gap)
+                Fail(place.Path, gap);
             var found = await session.Volume.DescribeAsync([top], cancellationToken);
             if (found.Any(directory => RestoreMarker.Of(directory.Xattrs) is not null))
                 output.Report.Warn($"{place.Path} is unfinished. Correct the cause, and repeat the command to resume.");

@@ -1,6 +1,5 @@
 using System;
 using System.CommandLine;
-using System.Globalization;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
@@ -101,7 +100,7 @@ internal static class RunCommand
             report = new MoverReport(host.Time, log.Warn, log.Inform);
             await using var service =
                 isOnce ? null : new ArchiverService(config, report, () => mover, host);
-            using var session = service is null
+            await using var session = service is null
                 ? await ArchiverSession.OpenAsync(host, config, cancellationToken)
                 : await WaitForSessionAsync(service, cancellationToken);
             if (session is null)

@@ -39,7 +39,7 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(
         ArchiverHost host, string? config, bool isJson, CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
+        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.WarnOfPathsAsync(cancellationToken);
         var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
         if (epoch.Notice is { } notice)
@@ -91,6 +91,8 @@ internal static class StatusCommand
         yield return $"To do    {status.OpenChanges}{more} changed files";
         if (status.OldestChange is { } age)
             yield return $"Oldest   {(long)age.TotalHours}:{age:mm\\:ss} (h:mm:ss) unarchived";
+        if (status.CleanRefusal is not null)
+            yield return $"Clean    {status.CleanRefusal}";
         if (status.ReleaseRefusal is { } refusal)
             yield return $"Release  {refusal}";
         foreach (var (_, path, cause) in status.Failed)
@@ -112,6 +114,7 @@ internal static class StatusCommand
             writer.WriteNumber("used_percent", Math.Round(status.UsedPercent, 1));
             writer.WriteNumber("open_changes", status.OpenChanges);
             writer.WriteString("release_refused", status.ReleaseRefusal);
+            writer.WriteString("clean_refused", status.CleanRefusal);
             WriteTexts(writer, "movers", status.Alive);
             writer.WriteNumber("oldest_change_seconds", (long)(status.OldestChange?.TotalSeconds ?? 0));
             writer.WriteNumber("failed_count", status.FailedCount);
@@ -142,7 +145,7 @@ internal static class StatusCommand
 
             writer.WriteEndArray();
             writer.WritePropertyName("scrub");
-            JsonSerializer.Serialize(writer, status.Scrub, ScrubJson.Default.ScrubState);
+            JsonSerializer.Serialize(writer, status.Scrub, PassJson.Default.ScrubState);
             writer.WriteBoolean("healthy", problems.Count == 0);
             WriteTexts(writer, "problems", problems);
             writer.WriteEndObject();

@@ -4,9 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Sessions;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;

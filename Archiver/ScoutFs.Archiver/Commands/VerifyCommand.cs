@@ -1,12 +1,10 @@
 using System;
 using System.CommandLine;
-using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Verifying;
@@ -60,7 +58,7 @@ internal static class VerifyCommand
         bool resumes,
         CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
+        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
         var epoch = await session.BeginEpochAsync(cancellationToken);
         var (volume, store, number, time) = (session.Volume, session.Store, epoch.Number, session.Time);
@@ -93,8 +91,6 @@ internal static class VerifyCommand
             if (paths.Length == 0 && totals.Faults > check.FaultCount)
                 report("Other processes of this verification found faults, or left out a store. See their output.");
             totals = totals.Add(new CheckTotals(Faults: repair.RepairedCount, Repaired: repair.RepairedCount));
-
-            await CatalogueRepair.RequestAsync(store, number, isIntact ? check.Gaps : [], cancellationToken);
 
             // The check reads only the records that it needs, and no index.
             if (!isIntact && totals.Faults == totals.Repaired)

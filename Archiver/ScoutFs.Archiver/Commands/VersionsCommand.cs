@@ -38,7 +38,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
         };
         command.SetAction(async (parse, cancellationToken) =>
         {
-            using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             await session.CombineStoresAsync(cancellationToken);
             var search = await HistorySearch.OpenAsync(session, parse.GetValue(from), cancellationToken);
             return await new VersionsCommand(session.Volume, search, parse.GetValue(json))
@@ -75,6 +75,8 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
             }
         }
 
+        if (!isJson && await search.Catalogue.Coverage.FindGapAsync(0, cancellationToken) is { } gap)
+            await Console.Error.WriteLineAsync(gap);
         var doubts = search.Catalogue.ListDoubts(at: null).ToList();
         foreach (string doubt in doubts)
             await MarkedErrors.WriteAsync(NameText.Escape(doubt));

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Contents;

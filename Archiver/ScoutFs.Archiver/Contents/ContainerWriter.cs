@@ -159,10 +159,6 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
     }
 
     private Task<bool> HasAsync(string name, byte[] expected, CancellationToken cancellationToken) =>
-        new ContainerStore(store).GuardAsync(name, async () =>
-        {
-            await using var stream = await store.OpenAsync(name, 0, null, cancellationToken);
-            await using var buffered = new BufferedStream(stream, (int)Math.Min(_bytes + 1, ChunkBytes));
-            return (await SHA256.HashDataAsync(buffered, cancellationToken)).AsSpan().SequenceEqual(expected);
-        });
+        new ContainerStore(store).GuardAsync(
+            name, async () => (await store.ReadHashedAsync(name, null, cancellationToken)).SequenceEqual(expected));
 }

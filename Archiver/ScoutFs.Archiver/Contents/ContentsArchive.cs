@@ -195,7 +195,7 @@ internal sealed class ContentsArchive
                     || await _store.TryWriteNewTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
             }
             catch (Exception exception)
-                when (StoreFallback.IsLoss(exception) || exception is StoreException { IsCold: true } or IOException)
+                when (ArchiveReader.IsLoss(exception) || exception is StoreException { IsCold: true } or IOException)
             {
                 return false;
             }
@@ -299,7 +299,7 @@ internal sealed class ContentsArchive
         {
             return exception.Message;
         }
-        catch (StoreException exception) when (exception.IsMissing)
+        catch (StoreException exception) when (exception.IsLoss)
         {
             return exception.Message;
         }

@@ -1,13 +1,11 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
@@ -133,23 +131,9 @@ internal sealed class DataComparer(IArchiveVolume volume, ContentsArchive conten
         return isSame;
     }
 
-    private async Task<bool> TryReadAsync(Func<ContentsArchive, Task> read)
-    {
-        foreach (var store in contents.Store.Set.InReadOrder)
-        {
-            try
-            {
-                await read(contents.ForStore(store));
-                return true;
-            }
-            catch (Exception exception) when (exception is StoreException or DamagedCopyException or IOException)
-            {
-                // The checks of copies report this.
-            }
-        }
-
-        return false;
-    }
+    // The checks of copies report what fails.
+    private Task<bool> TryReadAsync(Func<ContentsArchive, Task> read) =>
+        ArchiveReader.TryReadAsync(contents.Store.Set, store => read(contents.ForStore(store)));
 
     private async Task<string> HashAsync(
         InodeState inode, IEnumerable<FileExtent> extents, CancellationToken cancellationToken)

@@ -7,7 +7,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 

@@ -12,9 +12,6 @@ namespace ScoutFs.Archiver.Contents;
 /// <summary>Reads copies for recalls, from whichever store has them. Thread-safe.</summary>
 internal sealed class RecallSources
 {
-    // The scrub finds the rest.
-    private const int MaxSuspects = 10_000;
-
     private readonly StoreSet _stores;
     private readonly Dictionary<ArchiveStore, ContentsArchive> _contents;
 
@@ -39,7 +36,7 @@ internal sealed class RecallSources
         ulong ino, CopyRecord copy, Func<ContentsArchive, Task> read, CancellationToken cancellationToken)
     {
         bool isSuspect = false;
-        _ = await StoreFallback.ReadAsync(
+        _ = await ArchiveReader.ReadAsync(
             _stores.InReadOrder,
             async store =>
             {
@@ -48,15 +45,15 @@ internal sealed class RecallSources
                     await ReadTwiceAsync(_contents[store]);
                     return store;
                 }
-                catch (Exception exception) when (StoreFallback.IsLoss(exception))
+                catch (Exception exception) when (ArchiveReader.IsLoss(exception))
                 {
                     isSuspect = true;
                     throw;
                 }
             },
             store => _contents[store].RequestRestoreAsync(copy, cancellationToken));
-        if (isSuspect && _stores.Suspects.Count < MaxSuspects)
-            _stores.Suspects[copy.Key] = (ino, copy);
+        if (isSuspect)
+            _stores.Damage.Suspect(ino, copy);
 
         // A gateway's web page has the wrong checksum, too. Only a second read of a working store is proof.
         async Task ReadTwiceAsync(ContentsArchive contents)
@@ -68,7 +65,8 @@ internal sealed class RecallSources
                     await read(contents);
                     return;
                 }
-                catch (DamagedCopyException)
+                catch (Exception exception)
+                    when (exception is DamagedCopyException or StoreException { IsUnreadable: true })
                 {
                     await contents.RequireStoreAsync(cancellationToken);
                     if (wasDamaged)
@@ -87,7 +85,7 @@ internal sealed class RecallSources
         {
             return await from.ReadMapAsync(copy, cancellationToken);
         }
-        catch (Exception exception) when (StoreFallback.IsLoss(exception) && copy.MapSha256 is not null)
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception) && copy.MapSha256 is not null)
         {
             IReadOnlyList<ContentsPiece> pieces = [];
             await ReadAsync(

@@ -8,7 +8,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Explorer;
 
 /// <summary>The mount and archive that one request works on.</summary>
-internal interface IVerbTarget : IDisposable
+internal interface IVerbTarget : IAsyncDisposable
 {
     /// <summary>The volume.</summary>
     IArchiveVolume Volume { get; }

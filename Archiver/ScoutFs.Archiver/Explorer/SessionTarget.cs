@@ -1,6 +1,5 @@
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
@@ -37,5 +36,5 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
         };
 
     /// <inheritdoc/>
-    public void Dispose() => session.Dispose();
+    public ValueTask DisposeAsync() => session.DisposeAsync();
 }

@@ -1,5 +1,3 @@
-using ScoutFs.Archiver.Volumes;
-
 namespace ScoutFs.Archiver.Explorer;
 
 /// <summary>An entry of Explorer's context menu.</summary>

@@ -100,7 +100,7 @@ internal sealed class VerbService(
 
     private async Task RunAsync(VerbRequest request, Progress progress, CancellationToken cancellationToken)
     {
-        using var target = await open(cancellationToken);
+        await using var target = await open(cancellationToken);
         var allowed = new List<NamedFile>();
         foreach (var (ticket, isGenuine) in request.Tickets.Zip(target.Check([.. request.Tickets])))
         {

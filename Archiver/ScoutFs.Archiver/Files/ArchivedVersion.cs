@@ -1,4 +1,3 @@
-using System.Globalization;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
 

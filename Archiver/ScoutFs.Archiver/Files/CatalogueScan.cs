@@ -6,7 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Files;
@@ -32,9 +32,17 @@ internal sealed class CatalogueScan(ArchiveView store, ulong number)
     /// <summary>A message for each missing or damaged part that was skipped.</summary>
     public IReadOnlyCollection<string> Damage => _damage;
 
+    /// <summary>For which times it is complete.</summary>
+    public HistoryCoverage Coverage { get; } = new(store, number);
+
+    /// <summary>Whether a listing shows missing parts.</summary>
+    public async Task<bool> LacksPartsAsync(CancellationToken cancellationToken) =>
+        (await CatalogueProof.ListAsync(store, number, cancellationToken)).Gaps.Count > 0;
+
     /// <summary>Lists the parts, for an <see cref="IndexSearch"/> and for <see cref="ReadAsync"/>.</summary>
     public async Task<CatalogueSnapshot> OpenAsync(CancellationToken cancellationToken)
     {
+        await Coverage.RequireAnyAsync(cancellationToken);
         Clock = await ClockLog.ReadAsync(store, number, cancellationToken);
         _times ??= new TimeCorrection(Clock, Time.GetUtcNow().ToUnixTimeSeconds());
         return await CatalogueSnapshot.TakeAsync(store, number, KeyRanges.None, cancellationToken);

@@ -7,12 +7,12 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Sharing;
-using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
@@ -101,8 +101,6 @@ internal sealed class FileArchiving(
             foreach (var (message, isRepaired) in faults)
                 results[file.Inode.Ino] = isRepaired ? FileResult.Done : FileResult.Failed(message);
         });
-        if (results.Values.Any(result => result.Outcome == FileOutcome.Failed))
-            await KnownLosses.NoteBadCopyAsync(contents.Store, epoch.Number, cancellationToken);
         return results;
     }
 

@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Recalling;
+using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -177,7 +178,8 @@ internal sealed class FileComparing(
         try
         {
             var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
-            var findings = await check.InspectAsync(copy, isQuick: false, cancellationToken);
+            var gate = new ReleaseGate(volume, check, contents, new ReplicationBacklog(records.Number));
+            var findings = await gate.InspectForCorruptAsync(inode.Ino, copy, cancellationToken);
             if (findings.All(found => found.State != CopyState.Good))
             {
                 if (findings.FirstOrDefault(found => found.State == CopyState.Cold) is not { Store: { } cold })
@@ -195,7 +197,7 @@ internal sealed class FileComparing(
 
             copy = copy with { Version = inode.DataVersion };
             var tag = await TagAsync(file, copy, cancellationToken);
-            Require(await volume.ReleaseAsync(
+            Require(await gate.ReleaseAsync(
                 [new FileRelease(inode, copy, file.Released, ReleaseIndex.AttributeOf(tag)!)], cancellationToken));
             if (await _recall.RecallAsync(inode.Ino, 0, inode.Size, cancellationToken) is null)
                 return FileResult.Failed("Its data was corrupt, and it is offline now. Repeat the command.");

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
@@ -12,9 +13,6 @@ namespace ScoutFs.Archiver.Files;
 /// <summary>Recalls whole files. It needs no running mover.</summary>
 internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFileOperation
 {
-    /// <summary>Called after a batch in which every copy of a file was lost.</summary>
-    public Func<CancellationToken, Task>? OnCopiesLost { get; init; }
-
     /// <inheritdoc/>
     public bool IsRecalling => true;
 
@@ -25,15 +23,12 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
         var isOffline = inodes.Where(found => found.Inode.IsFile).ToLookup(found => found.Inode.OfflineBlocks > 0);
         foreach (var found in isOffline[false])
             finish(found.Inode.Ino, FileResult.Unchanged);
-        bool hasLoss = false;
         await new BulkRecall(recall).RecallManyAsync(isOffline[true], parallelCount, Finish, cancellationToken);
-        if (hasLoss && OnCopiesLost is not null)
-            await OnCopiesLost(cancellationToken);
 
         void Finish(RecallOutcome outcome)
         {
-            if (outcome.Failure is DamagedCopyException or StoreException { IsMissing: true })
-                hasLoss = true;
+            if (outcome.Failure is DamagedCopyException or StoreException { IsLoss: true })
+                recall.Damage.Note(DamageLedger.LostFiles);
             finish(outcome.Ino, ResultOf(outcome));
         }
     }

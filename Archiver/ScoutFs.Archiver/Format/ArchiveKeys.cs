@@ -41,6 +41,14 @@ internal static class ArchiveKeys
     /// <summary>Checks whether a key is from <see cref="NewBusyContents"/>.</summary>
     public static bool IsBusyContents(string key) => key.Contains(".busy", StringComparison.Ordinal);
 
+    /// <summary>The key under which records name an object.</summary>
+    public static string RecordedKeyOf(string key) => ContainerKey.TryParse(key)?.First
+        ?? (key.EndsWith(".map", StringComparison.Ordinal) ? key[..key.LastIndexOf('.')] : key);
+
+    /// <summary>Whether the loss of an object can cost file data or records.</summary>
+    public static bool IsArchivedData(string key) =>
+        key.Split('/') is [_, _, StoreKeys.Contents or "manifests" or "indexes" or "forwards" or "catalogue", _, ..];
+
     /// <summary>Folder of the catalogue.</summary>
     public static string Catalogue(ulong fsid) => StoreKeys.OfVolume(fsid) + "catalogue/";
 

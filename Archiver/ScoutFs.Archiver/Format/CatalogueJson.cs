@@ -1,6 +1,4 @@
 using System.Text.Json.Serialization;
-using ScoutFs.Archiver.Sharing;
-using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Format;
 

@@ -9,8 +9,6 @@ namespace ScoutFs.Archiver.Format;
 /// <summary>Progress and findings of the current or last scrub of a volume, kept in the first store.</summary>
 internal sealed record ScrubState
 {
-    private const string Lost = "yes\n";
-
     /// <summary>When it began, in seconds since 1970; 0: there has been none.</summary>
     [JsonPropertyName("started")]
     public long Started { get; init; }
@@ -63,39 +61,16 @@ internal sealed record ScrubState
     [JsonPropertyName("seconds_left")]
     public long SecondsLeft { get; init; }
 
-    /// <summary>A recall or a check found offline files without a copy. The scrub may not see those, since the
-    /// catalogue may lack them, so this is an object of its own.</summary>
-    [JsonIgnore]
-    public bool HasLostFiles { get; init; }
-
-    /// <summary>What an administrator must attend to; null: nothing.</summary>
-    [JsonIgnore]
-    public string? Problem => (HasLostFiles, Unrepaired + EarlierUnrepaired) switch
-    {
-        (true, _) => "The archive lacks the data of offline files: copies are missing or damaged. "
-            + "Keep all former stores and backups, and run \"scoutfs-archiver verify\", which names the files.",
-        (_, > 0) =>
-            "The scrub found faults that it could not repair. The log names them; run \"scoutfs-archiver verify\".",
-        _ => null,
-    };
-
-    /// <summary>Sets or clears <see cref="HasLostFiles"/>.</summary>
-    public static Task SetLostFilesAsync(
-        IObjectStore store, ulong fsid, bool hasLostFiles, CancellationToken cancellationToken) =>
-        store.WriteTextAsync(LostKeyOf(fsid), hasLostFiles ? Lost : "no\n", cancellationToken);
-
     /// <summary>Reads it. A damaged one only makes the scrub start over.</summary>
-    public static async Task<ScrubState> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
-    {
-        bool hasLostFiles = await store.ReadTextAsync(LostKeyOf(fsid), cancellationToken) == Lost;
-        return Parse(await store.ReadTextAsync(KeyOf(fsid), cancellationToken)) with { HasLostFiles = hasLostFiles };
-    }
+    public static async Task<ScrubState> ReadAsync(
+        IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        Parse(await store.ReadTextAsync(KeyOf(fsid), cancellationToken));
 
     /// <summary>Reads <see cref="ToText"/>; an empty state if the text is none.</summary>
-    public static ScrubState Parse(string? text) => StoreCalls.TryParse(text, ScrubJson.Default.ScrubState) ?? new();
+    public static ScrubState Parse(string? text) => StoreCalls.TryParse(text, PassJson.Default.ScrubState) ?? new();
 
     /// <summary>Its stored form.</summary>
-    public string ToText() => JsonSerializer.Serialize(this, ScrubJson.Default.ScrubState);
+    public string ToText() => JsonSerializer.Serialize(this, PassJson.Default.ScrubState);
 
     /// <summary>Adds the counts of a slice.</summary>
     public ScrubState Add(ScrubState other) => this with
@@ -113,6 +88,4 @@ internal sealed record ScrubState
         store.WriteTextAsync(KeyOf(fsid), ToText(), cancellationToken);
 
     private static string KeyOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "scrub";
-
-    private static string LostKeyOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "lost-files";
 }

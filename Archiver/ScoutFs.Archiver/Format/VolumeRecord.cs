@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Threading;
 using System.Threading.Tasks;
@@ -52,19 +51,10 @@ internal sealed record VolumeRecord
         var volumes = new List<VolumeRecord>();
         foreach (ulong number in await ListNumbersAsync(store, cancellationToken))
         {
-            var volume = new VolumeRecord { Fsid = $"{number:x16}", MountPoint = "", Time = 0 };
-            try
-            {
-                string text = await store.ReadTextAsync(KeyOf(number), cancellationToken) ?? "";
-                if (JsonSerializer.Deserialize(text, CatalogueJson.Default.VolumeRecord) is { } found)
-                    volume = found with { Fsid = volume.Fsid };
-            }
-            catch (JsonException)
-            {
-                // Its catalogue does not depend on the record.
-            }
-
-            volumes.Add(volume);
+            var found = await store.TryReadJsonAsync(
+                KeyOf(number), CatalogueJson.Default.VolumeRecord, cancellationToken);
+            volumes.Add(
+                new() { Fsid = $"{number:x16}", MountPoint = found?.MountPoint ?? "", Time = found?.Time ?? 0 });
         }
 
         return volumes;
@@ -75,12 +65,8 @@ internal sealed record VolumeRecord
     public static async Task AddHeirAsync(
         IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken)
     {
-        await using (var writer = store.Create(KeyOfHeir(fsid, heir), 0))
-        {
-            await writer.WriteAsync("Its files are in copies of this volume.\n"u8.ToArray(), cancellationToken);
-            await writer.CompleteAsync(cancellationToken);
-        }
-
+        await store.WriteTextAsync(
+            KeyOfHeir(fsid, heir), "Its files are in copies of this volume.\n", cancellationToken);
         await store.FlushAsync(cancellationToken);
     }
 
@@ -113,10 +99,7 @@ internal sealed record VolumeRecord
     {
         string name = fsid.ToString("x16", CultureInfo.InvariantCulture);
         var volume = new VolumeRecord { Fsid = name, MountPoint = mountPoint, Time = time };
-        await using var writer = store.Create(KeyOf(fsid), 0);
-        byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(volume, CatalogueJson.Default.VolumeRecord);
-        await writer.WriteAsync(bytes, cancellationToken);
-        await writer.CompleteAsync(cancellationToken);
+        await store.WriteJsonAsync(KeyOf(fsid), volume, CatalogueJson.Default.VolumeRecord, cancellationToken);
     }
 
     /// <summary>The object that <see cref="AddHeirAsync"/> writes.</summary>

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
@@ -69,6 +68,9 @@ internal sealed record ArchiveStatus
     /// <summary>Why no file is released; null: files are.</summary>
     public string? ReleaseRefusal { get; init; }
 
+    /// <summary>Why this node deletes nothing; null: it may.</summary>
+    public string? CleanRefusal { get; init; }
+
     /// <summary>All stores.</summary>
     public IReadOnlyList<StoreHealth> Stores { get; init; } = [];
 
@@ -81,11 +83,14 @@ internal sealed record ArchiveStatus
     /// <summary>The problems that <see cref="Divergence"/> has found.</summary>
     public IReadOnlyList<string> Clones { get; init; } = [];
 
+    /// <summary>What the daemon reports of its mount.</summary>
+    public IReadOnlyList<string> NodeProblems { get; init; } = [];
+
     /// <summary>The catalogue parts that a listing shows to be missing or damaged.</summary>
     public IReadOnlyList<CatalogueGap> Gaps { get; init; } = [];
 
-    /// <summary>The <see cref="StoreSets.StandingProblems"/>, by name.</summary>
-    public IReadOnlyDictionary<string, string> Standing { get; init; } = new Dictionary<string, string>();
+    /// <summary>The <see cref="StoreSets.DamageLedger"/>, by name.</summary>
+    public IReadOnlyDictionary<string, string> Damage { get; init; } = new Dictionary<string, string>();
 
     /// <summary>What an administrator must attend to; nothing when it is healthy.</summary>
     public IEnumerable<string> ListProblems(ArchiverSettings settings)
@@ -94,14 +99,14 @@ internal sealed record ArchiveStatus
             yield return Refusal;
         foreach (string problem in Stores.Select(store => store.FindProblem(settings.OverdueAfter)).OfType<string>())
             yield return problem;
-        foreach (string problem in Clones.Concat(Standing.Values))
+        foreach (string problem in Clones.Concat(Damage.Values))
             yield return problem;
-        if (Gaps is [var gap, ..] && !Standing.Values.Any(text => text.Contains(gap.Message, StringComparison.Ordinal)))
+        if (Gaps is [var gap, ..] && !Damage.Values.Any(text => text.Contains(gap.Message, StringComparison.Ordinal)))
             yield return $"{gap.Message} \"scoutfs-archiver run\" or \"verify\" repairs the catalogue.";
         foreach (string hang in Hangs)
             yield return hang;
-        if (Scrub.Problem is not null)
-            yield return Scrub.Problem;
+        foreach (string problem in NodeProblems)
+            yield return $"The volume has a problem: {problem} See \"scoutfs status\".";
         if (MarkedCount > 0)
         {
             yield return $"{MarkedCount}"

@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Sharing;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Health;
@@ -53,7 +52,7 @@ internal static class Divergence
                 problems.Add(
                     $"The archiver {name} on {record.Host} archives a clone of this volume into the same archive, as "
                     + $"{number:x16}. Their data is kept apart, but copies that they share are never cleaned. Either "
-                    + "may be the original. Stop the archiver of the other, or give that an archive of its own.");
+                    + "may be the original. Stop the archiver of the other, and \"scoutfs-archiver retire\" it.");
                 return problems;
             }
         }

@@ -9,7 +9,6 @@ using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
@@ -88,9 +87,14 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),
             Clones = await Divergence.ListProblemsAsync(store, space.Fsid, life, time, cancellationToken),
             Gaps = await CatalogueProof.FindGapsAsync(store, life.Number, cancellationToken),
-            Standing = await StandingProblems.ListAsync(store, life.Number, cancellationToken),
+            NodeProblems = (await volume.GetNodeAsync(cancellationToken)).Problems,
+            Damage = await DamageLedger.ListAsync(
+                new DeferredObjects(volume, store, []), life.Number, cancellationToken),
             Refusal = await ArchiveAccess.FindOwnerAsync(volume, cancellationToken) is { } owner
                 ? ArchiveAccess.DescribeOwner(owner, store.Name)
+                : null,
+            CleanRefusal = await life.JudgeDisksAsync(cancellationToken) == DiskVerdict.Unknown
+                ? OwnershipProof.UnknownDisks
                 : null,
             ReleaseRefusal = await LinuxReaders.WhyNotReleaseAsync(volume, release, cancellationToken),
         };

@@ -1,10 +1,10 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -23,9 +23,13 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
     /// <summary>Age of the oldest of them.</summary>
     public TimeSpan Lag { get; init; }
 
+    /// <inheritdoc cref="ReserveStore.IsSpentAsync"/>
+    public bool IsFull { get; init; }
+
     /// <summary>What an administrator must attend to; null: nothing.</summary>
     public string? FindProblem(TimeSpan overdueAfter) =>
         Fault is not null ? $"The store \"{Name}\" is unavailable: {Fault}"
+        : IsFull ? $"The store \"{Name}\" is full. Add space, and run \"scoutfs-archiver clean\"."
         : Lag > overdueAfter ? $"Replication to the store \"{Name}\" is overdue. See the archiver's log."
         : null;
 
@@ -42,12 +46,14 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
         {
             var health = new StoreHealth(
                 store.Label.Name, store.Name, await (store.IsFirst ? first : store.CheckAsync(cancellationToken)));
-            if (store.IsFirst || health.Fault is not null || fsid is null || await first is not null)
+            if (health.Fault is not null || fsid is null || await first is not null)
                 return health;
             try
             {
-                var pending = await CatalogueReplicas.ListPendingAsync(store, fsid.Value, cancellationToken);
-                var lag = time.GetUtcNow() - pending.Select(TimeOf).Min();
+                health = health with { IsFull = await store.Reserve.IsSpentAsync(cancellationToken) };
+                var pending = store.IsFirst ? [] : await CatalogueReplicas.ListPendingAsync(
+                    store, fsid.Value, cancellationToken);
+                var lag = time.GetUtcNow() - pending.Min(part => (DateTimeOffset?)PartName.Of(part).Time);
                 return health with { PendingParts = pending.Count, Lag = lag > TimeSpan.Zero ? lag.Value : default };
             }
             catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
@@ -56,10 +62,4 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
             }
         }));
     }
-
-    private static DateTimeOffset? TimeOf(string part) => part.Split('-') is [_, var text, _]
-        && DateTimeOffset.TryParseExact(
-            text, "yyyyMMddTHHmmss", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? time
-            : null;
 }

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Hosting;

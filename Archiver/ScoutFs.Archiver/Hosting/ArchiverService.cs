@@ -9,9 +9,7 @@ using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
-using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Hosting;
 
@@ -78,7 +76,8 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         }
         catch
         {
-            session?.Dispose();
+            if (session is not null)
+                await session.DisposeAsync();
             throw;
         }
     }

@@ -1,10 +1,10 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Replication;
@@ -120,7 +120,7 @@ internal sealed class CatalogueMerger(ArchiveView store, ulong fsid, DamagedPart
 
         if (await WriteAsync(next, 0, ulong.MaxValue, parts, cancellationToken) is not var (written, intact))
             return 0;
-        await CatalogueProof.ReplaceAsync(store, written, intact, cancellationToken);
+        await DeletionExecutor.ReplacePartsAsync(store, written, intact, cancellationToken);
         return sources.Length;
     }
 
@@ -167,7 +167,7 @@ internal sealed class CatalogueMerger(ArchiveView store, ulong fsid, DamagedPart
             var present = await CatalogueReplicas.ListAsync(store, fsid, cancellation);
             if (written.All(part => present.TryGetValue(part, out long bytes) && bytes == PartName.Of(part).Bytes)
                 && merge.IsCoveredBy(written))
-                await CatalogueProof.ReplaceAsync(store, written, merge.Sources, cancellation);
+                await DeletionExecutor.ReplacePartsAsync(store, written, merge.Sources, cancellation);
         }
 
         await pass.DeleteAsync(cancellation);
@@ -219,7 +219,7 @@ internal sealed class CatalogueMerger(ArchiveView store, ulong fsid, DamagedPart
             await writer.AddAsync(entry, cancellationToken);
         await writer.CompleteAsync(cancellationToken);
         if (await writer.TryReadBackAsync(listed, cancellationToken))
-            await CatalogueProof.ReplaceAsync(store, writer.Parts, [part], cancellationToken);
+            await DeletionExecutor.ReplacePartsAsync(store, writer.Parts, [part], cancellationToken);
 
         async Task AppendAsync()
         {

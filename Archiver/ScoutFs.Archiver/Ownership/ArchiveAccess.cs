@@ -1,6 +1,5 @@
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
@@ -56,7 +55,7 @@ internal static class ArchiveAccess
         var life = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
         if (await FindOwnerAsync(volume, cancellationToken) is not null
             && await OfflineCoverage.HasUnknownAsync(volume, cancellationToken))
-            await ScrubState.SetLostFilesAsync(store, life.Number, hasLostFiles: true, cancellationToken);
+            await store.Set.Damage.RecordAsync(life.Number, DamageLedger.LostFiles, cancellationToken);
         await volume.SyncAsync(cancellationToken);
         await life.MarkAsync((await volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
     }

@@ -6,7 +6,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 

@@ -43,9 +43,31 @@ internal sealed class VolumeClaims(IArchiveVolume volume, ArchiveView store, ulo
         if (head <= HeadOf(theirs))
             return;
         foreach (var claim in ours.Where(claim => claim.Step == head))
-            await replica.WriteTextAsync(FolderOf(number) + claim.Name, Text, end);
+        {
+            string key = FolderOf(number) + claim.Name;
+            await replica.WriteTextAsync(key, await first.ReadTextAsync(key, end) ?? Text, end);
+        }
+
         foreach (var old in theirs.OrderByDescending(claim => claim.Step).Take(MaxAttempts))
             await replica.DiscardAsync(FolderOf(number) + old.Name, end);
+    }
+
+    /// <summary>The texts of the newest claims.</summary>
+    public static async Task<string?[]> ReadLastAsync(ArchiveView store, ulong number, CancellationToken end)
+    {
+        var claims = await ListAsync(store, number, 0, end);
+        ulong head = HeadOf(claims);
+        return await Task.WhenAll(claims.Where(claim => claim.Step == head)
+            .Select(claim => store.ReadTextAsync(FolderOf(number) + claim.Name, end)));
+    }
+
+    /// <summary>Takes a number from its volume, with a claim that no volume has.</summary>
+    public static async Task RevokeAsync(ArchiveView store, ulong number, string text, CancellationToken end)
+    {
+        // The step is beyond any that the volume has, even if this store has lost the last claims.
+        var claim = new Claim(0, HeadOf(await ListAsync(store, number, 0, end)) + (1UL << 40), UniqueIds.New());
+        await store.WriteTextAsync(FolderOf(number) + claim.Name, text, end);
+        await store.FlushAsync(end);
     }
 
     /// <summary>Whether an available further store has a claim that the volume should have, but lacks. Then the volume

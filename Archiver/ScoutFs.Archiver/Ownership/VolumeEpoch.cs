@@ -7,9 +7,11 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Ownership;
 
@@ -22,7 +24,8 @@ namespace ScoutFs.Archiver.Ownership;
 /// store. A snapshot that has the marker has all of these changes. So a volume was rolled back if its marker is older
 /// than the store's, however far its seqs have advanced since. No clocks are compared.</para>
 /// <para>Seqs cannot tell two clones apart that both advance; <see cref="VolumeClaims"/> do. The clone that archives a
-/// change second is treated as rolled back, and so is one that was taken over as a copy.</para>
+/// change second is treated as rolled back, and so is one that was taken over as a copy, or whose disks show that it is
+/// one (<see cref="DiskOwnership"/>).</para>
 /// <para>An instance is valid for one mount.</para>
 /// </remarks>
 internal sealed class VolumeEpoch
@@ -31,14 +34,16 @@ internal sealed class VolumeEpoch
     private readonly ArchiveView _store;
     private readonly ulong _life;
     private readonly VolumeClaims _claims;
+    private readonly DiskOwnership _disks;
 
     // The seq of a marker that is durable on the volume and in the store.
     private ulong _reached;
 
-    private VolumeEpoch(IArchiveVolume volume, ArchiveView store, ulong fsid, ulong life)
+    private VolumeEpoch(IArchiveVolume volume, ArchiveView store, ulong fsid, ulong life, DiskIdentity disks)
     {
         (_volume, _store, _life, Number) = (volume, store, life, unchecked(fsid + life));
         _claims = new VolumeClaims(volume, store, Number, life);
+        _disks = new DiskOwnership(volume, disks, life);
     }
 
     /// <summary>The volume's number in the archive. It equals the FSID until the first rollback.</summary>
@@ -51,18 +56,20 @@ internal sealed class VolumeEpoch
     /// </summary>
     public string? Notice => Earlier is null
         ? null
-        : "The volume was rolled back to an earlier state, or has diverged from a clone that uses the same archive. "
-            + $"The archive keeps its existing copies (restore them with --from {unchecked(Number - 1):x16}), and "
-            + $"records the volume from now on as {Number:x16}.";
+        : "The volume was rolled back to an earlier state, has diverged from a clone, is a copy, or was retired. If "
+        + "it was only moved, run \"scoutfs-archiver adopt\" before its archiver. Otherwise the archive keeps its "
+        + $"existing copies (restore them with --from {unchecked(Number - 1):x16}), and records the volume from now "
+        + $"on as {Number:x16}.";
 
     /// <summary>Determines the epoch of a mount without changing anything.</summary>
     public static async Task<VolumeEpoch> FindAsync(
         IArchiveVolume volume, ArchiveView store, CancellationToken cancellationToken)
     {
         ulong fsid = (await volume.GetSpaceAsync(cancellationToken)).Fsid;
+        var disks = (await volume.GetNodeAsync(cancellationToken)).Disks;
         for (ulong life = 0; ; life++)
         {
-            var epoch = new VolumeEpoch(volume, store, fsid, life);
+            var epoch = new VolumeEpoch(volume, store, fsid, life, disks);
             if (await epoch.InspectAsync(cancellationToken) is not var (reached, mark)
                 || await epoch._claims.IsTakenElsewhereAsync(cancellationToken))
                 continue;
@@ -70,6 +77,44 @@ internal sealed class VolumeEpoch
             return epoch;
         }
     }
+
+    /// <summary>The number that a volume had when it was last archived. It needs no store.</summary>
+    public static async Task<ulong> FindMarkedNumberAsync(IArchiveVolume volume, CancellationToken end) =>
+        unchecked((await volume.GetSpaceAsync(end)).Fsid + (await volume.FindMarkAsync(end)).Life);
+
+    /// <summary>Gives that number to the mounted disks. The old disks then lack its last claim.</summary>
+    /// <returns>False: they have it already.</returns>
+    /// <exception cref="NodeException">The original is in use, or has been since the disks were copied.</exception>
+    public static async Task<bool> AdoptAsync(
+        IArchiveVolume volume, ArchiveView store, CancellationToken cancellationToken)
+    {
+        ulong fsid = (await volume.GetSpaceAsync(cancellationToken)).Fsid;
+        ulong life = (await volume.FindMarkAsync(cancellationToken)).Life;
+        var disks = new DiskOwnership(volume, (await volume.GetNodeAsync(cancellationToken)).Disks, life);
+        var verdict = await disks.JudgeAsync(cancellationToken);
+
+        // Without a disk identity, only the markers and the claims decide.
+        var epoch = new VolumeEpoch(volume, store, fsid, life, new DiskIdentity("", ""));
+        if (await epoch.HasEndedAsync(cancellationToken)
+            || await epoch._claims.IsTakenElsewhereAsync(cancellationToken))
+        {
+            throw new NodeException(
+                $"The volume cannot continue as {epoch.Number:x16}: the archive has later changes, or it was retired "
+                + "or declared a copy. Nothing was changed. \"scoutfs-archiver run\" gives it a new number.");
+        }
+
+        if (verdict == DiskVerdict.Owner)
+            return false;
+        if (verdict == DiskVerdict.Copy)
+            await MoverLiveness.RequireNoneAsync(store, epoch.Number, cancellationToken);
+        await epoch.ClaimAsync(cancellationToken);
+        await disks.RecordAsync(cancellationToken);
+        return true;
+    }
+
+    /// <inheritdoc cref="DiskOwnership.JudgeAsync"/>
+    public Task<DiskVerdict> JudgeDisksAsync(CancellationToken cancellationToken) =>
+        _disks.JudgeAsync(cancellationToken);
 
     /// <summary>Whether a clone has taken the number since, so that the volume needs the next one.</summary>
     public async Task<bool> HasEndedAsync(CancellationToken cancellationToken) =>
@@ -103,18 +148,22 @@ internal sealed class VolumeEpoch
         // A read-only snapshot fails before this, and so does not stop the cleaning of its original.
         if (Earlier is { } earlier)
             await VolumeRecord.EnsureHeirAsync(_store, earlier, Number, cancellationToken);
+        if (await JudgeDisksAsync(cancellationToken) == DiskVerdict.Unrecorded)
+            await _disks.RecordAsync(cancellationToken);
     }
 
     /// <summary>Prepares for recording a state of the root and the quota rules, given as any text. A clone that merely
     /// starts its archiver records the same state again, and so takes nothing from the original.</summary>
     public async Task ClaimRootAsync(string state, CancellationToken cancellationToken)
     {
-        string key = StoreKeys.OfVolume(Number) + "root";
-        string digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(state)));
-        if (await _store.ReadTextAsync(key, cancellationToken) == digest)
+        const string Prefix = "root.";
+        string note = Prefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(state)));
+        var notes = await _volume.ListNotesAsync(cancellationToken);
+        if (notes.Contains(note))
             return;
         await ClaimAsync(cancellationToken);
-        await _store.WriteTextAsync(key, digest, cancellationToken);
+        await _volume.ChangeNotesAsync(
+            note, notes.Where(old => old.StartsWith(Prefix, StringComparison.Ordinal)), cancellationToken);
     }
 
     /// <summary>Prepares for archiving changes up to a seq. Writes nothing if there are no changes.</summary>
@@ -206,12 +255,14 @@ internal sealed class VolumeEpoch
         var mark = await _volume.FindMarkAsync(cancellationToken);
         return mark.Life > _life || (seqs.Count > 0 && mark.IsBefore(stored))
             || (mark.Life == _life && await _volume.IsInheritedAsync(mark, cancellationToken))
+            || await JudgeDisksAsync(cancellationToken) == DiskVerdict.Copy
             || await _claims.IsTakenAsync(cancellationToken)
                 ? null
                 : (stored.Seq, mark);
     }
 
-    private StoreException Diverged() => new(
+    /// <summary>The failure of work for a number that the volume has lost.</summary>
+    public StoreException Diverged() => new(
         $"The volume has diverged from a clone that uses the archive {_store.Name} too, and needs a number of its own "
         + "there. A running archiver gets it automatically; repeat any other command.");
 

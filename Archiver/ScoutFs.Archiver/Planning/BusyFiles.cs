@@ -1,6 +1,6 @@
 using System;
 using System.Collections.Generic;
-using ScoutFs.Archiver.Volumes;
+using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Planning;
 

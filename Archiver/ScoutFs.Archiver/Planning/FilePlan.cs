@@ -1,5 +1,4 @@
 using System;
-using System.Globalization;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Settings;

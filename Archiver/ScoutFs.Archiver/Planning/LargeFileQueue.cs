@@ -2,8 +2,8 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Sharing;
-using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Planning;
 

@@ -7,7 +7,7 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>Finds paths and patterns in the configuration that probably match nothing.</summary>
+/// <summary>Finds paths and patterns in the configuration that match nothing, or more than they seem to.</summary>
 /// <remarks>They are not errors: such a pattern can match later, and a user's new directory must not keep the archiver
 /// from starting.</remarks>
 internal static class PathWarnings
@@ -48,6 +48,11 @@ internal static class PathWarnings
                 yield return $"archive.exclude: \"{pattern}\" is a directory. Its files need \"{pattern}/*\".";
             else if (pattern.Contains(", ", StringComparison.Ordinal))
                 yield return $"archive.exclude: \"{pattern}\" is one pattern. Several need a list: [\"a\", \"b\"].";
+            if (CrossesDirectories(pattern))
+            {
+                yield return $"archive.exclude: \"{pattern}\" also excludes files in subdirectories, because its "
+                    + "wildcards match \"/\". If that is intended, write \"**\". Otherwise name the files.";
+            }
         }
     }
 
@@ -67,6 +72,12 @@ internal static class PathWarnings
 
         return (true, null);
     }
+
+    // "**", and a last "/*" below a directory, look like whole trees, which they are.
+    private static bool CrossesDirectories(string pattern) =>
+        pattern.Contains('/', StringComparison.Ordinal)
+        && (pattern is [_, .., '/', '*'] ? pattern[..^1] : pattern)
+            .Replace("**", "", StringComparison.Ordinal).AsSpan().ContainsAny('*', '?');
 
     // The mount may compare names in another way than policies do.
     private static string? FindDirectory(string parent, string name, VolumeNames names)

@@ -41,6 +41,14 @@ internal sealed class ScratchFile : IDisposable
     /// <summary>Starts a sequential read.</summary>
     public BinaryReader ReadFrom(long offset) => new(new BufferedStream(Open((offset, Length - offset))));
 
+    /// <summary>All bytes, in chunks of up to 1 MiB.</summary>
+    public IEnumerable<byte[]> ReadChunks()
+    {
+        using var reader = new BinaryReader(Open((0, Length)));
+        for (long left = Length; left > 0; left -= 1 << 20)
+            yield return reader.ReadBytes((int)Math.Min(left, 1 << 20));
+    }
+
     /// <summary>Fills a buffer.</summary>
     public void Read(long offset, Span<byte> buffer)
     {

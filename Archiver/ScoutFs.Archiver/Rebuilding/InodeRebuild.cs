@@ -5,7 +5,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
@@ -21,7 +20,6 @@ internal sealed class InodeRebuild(
     private volatile bool _isRepeatable;
 
     // Interlocked.
-    private bool _hasLostFiles;
 
     /// <summary>Something failed that another run may complete.</summary>
     public bool IsRepeatable => _isRepeatable;
@@ -69,8 +67,7 @@ internal sealed class InodeRebuild(
         {
             result.Fail();
             report($"{Path()} cannot be read: {copy.Key} is missing or truncated. Restore that object from a backup.");
-            if (!Interlocked.Exchange(ref _hasLostFiles, true))
-                await KnownLosses.TryNoteLostFileAsync(volume, contents.Store, cancellationToken);
+            contents.Store.Set.Damage.Note(DamageLedger.LostFiles);
         }
 
         if (progress == RestoreProgress.Done)

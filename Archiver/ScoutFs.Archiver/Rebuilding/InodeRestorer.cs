@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
 
@@ -134,15 +135,16 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         IReadOnlyList<ContentsPiece> pieces;
         try
         {
-            pieces = await contents.ReadMapAsync(copy, cancellationToken);
+            pieces = await new RecallSources(contents).ReadMapAsync(ino, copy, contents, cancellationToken);
         }
         catch (StoreException exception) when (exception.IsCold)
         {
             // A recall fills the holes with zeros.
             return null;
         }
-        catch (Exception exception) when (exception is DamagedCopyException or StoreException { IsMissing: true })
+        catch (Exception exception) when (exception is DamagedCopyException or StoreException { IsLoss: true })
         {
+            contents.Store.Set.Damage.Note(DamageLedger.BadCopies);
             return exception.Message;
         }
 

@@ -1,12 +1,12 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -25,8 +25,6 @@ namespace ScoutFs.Archiver.Rebuilding;
 internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Action<string> report)
 {
     private const string Lost = RebuildTree.Lost;
-
-    private readonly IArchiveVolume _volume = volume;
 
     /// <summary>The clock of this host.</summary>
     public TimeProvider Time { get; init; } = store.Set.Time;
@@ -52,6 +50,8 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
     public async Task RunAsync(
         ulong fsid, ulong number, long time, int parallelCount, CancellationToken cancellationToken)
     {
+        var coverage = new HistoryCoverage(store, fsid);
+        await coverage.RequireAnyAsync(cancellationToken);
         await using var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
         var damage = new HashSet<string>(StringComparer.Ordinal);
         var clock = await ClockLog.ReadAsync(store, fsid, cancellationToken);
@@ -65,6 +65,7 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
         }
 
         // A cleaning that began before that may be deleting copies, but only ones that the catalogue no longer names.
+        await coverage.RequireAnyAsync(cancellationToken);
         if (await catalogue.IsOutdatedAsync(cancellationToken))
         {
             await catalogue.RefreshAsync(cancellationToken);
@@ -79,11 +80,12 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
             return;
         await RestoreQuotaAsync(fsid, cancellationToken);
         await (isRepeatable
-            ? RebuildMark.SetIncompleteAsync(_volume, store, number, cancellationToken)
-            : RebuildMark.SetAsync(_volume, store, number, cancellationToken));
+            ? RebuildMark.SetIncompleteAsync(volume, store, number, cancellationToken)
+            : RebuildMark.SetAsync(volume, store, number, cancellationToken));
         var losses = times.Apply(await catalogue.ListLossesAsync(cancellationToken));
         foreach (string doubt in losses.Where(loss => time < loss.Time).Select(loss => loss.DescribeLoss())
-            .Append(times.FindDoubt(time)).OfType<string>())
+            .Append(times.FindDoubt(time)).Append(await coverage.FindGapAsync(time, cancellationToken))
+            .OfType<string>())
         {
             Result.Fail();
             report(doubt);
@@ -110,7 +112,8 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
             {
                 throw new StoreException(
                     $"The catalogue of volume {fsid:x16} has no record of that time. Nothing was created. Choose a "
-                    + "later time with --at, or another volume with --from.");
+                    + "later time with --at, or another volume with --from."
+                    + $" {await coverage.FindGapAsync(time, cancellationToken)}".TrimEnd());
             }
         }
 
@@ -129,13 +132,13 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
         ulong fsid, ulong number, IAsyncEnumerable<InodeRecord> states, int parallelCount, CancellationToken end)
     {
         using var plan = new RebuildPlan(fsid, SliceInodes);
-        using var tree = new RebuildTree(_volume, Result, report);
+        using var tree = new RebuildTree(volume, Result, report);
         await tree.ReadAsync(states, plan.Add, end);
-        var contents = new ContentsArchive(_volume, store, readsBack: false);
-        var inodes = new InodeRebuild(_volume, contents, tree, Result, report);
+        var contents = new ContentsArchive(volume, store, readsBack: false);
+        var inodes = new InodeRebuild(volume, contents, tree, Result, report);
         var options = new ParallelOptions { MaxDegreeOfParallelism = parallelCount, CancellationToken = end };
         await using var slices = new SliceRebuild(
-            states, plan, new RebuildCheckpoints(_volume, plan), tree, inodes, Result, Progress, options);
+            states, plan, new RebuildCheckpoints(volume, plan), tree, inodes, Result, Progress, options);
         await slices.BeginAsync(end);
         var sharing = new RebuildSharing(store, number, plan, Time, report);
         if (IsJoining)
@@ -186,12 +189,12 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
     private async Task RestoreQuotaAsync(ulong fsid, CancellationToken cancellationToken)
     {
         string text = await store.ReadTextAsync(ArchiveKeys.Quota(fsid), cancellationToken) ?? "";
-        var present = await _volume.ListQuotaRulesAsync(cancellationToken);
+        var present = await volume.ListQuotaRulesAsync(cancellationToken);
         foreach (string rule in text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Except(present))
         {
             try
             {
-                await _volume.AddQuotaRuleAsync(rule, cancellationToken);
+                await volume.AddQuotaRuleAsync(rule, cancellationToken);
             }
             catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
             {

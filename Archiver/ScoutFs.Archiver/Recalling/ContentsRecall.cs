@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Recalling;
@@ -17,28 +18,26 @@ namespace ScoutFs.Archiver.Recalling;
 /// stage call names the data_version, which guarantees that the blocks are still offline. Data moves in
 /// windows of <see cref="ContentsPiece.MaxBytes"/>, each locked from its download until it is staged, so overlapping
 /// calls fetch each byte once.</remarks>
-internal sealed class ContentsRecall
+internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stores)
 {
     private const int ParallelWindows = 4;
     private const ulong BlockBytes = 4096;
 
-    private readonly IArchiveVolume _volume;
-    private readonly RecallSources _sources;
+    private readonly RecallSources _sources = new(stores);
     private readonly KeyedLock<(ulong Ino, ulong Window)> _windows = new();
     private readonly MapCache _maps = new();
 
-    /// <summary>Creates an instance that recalls from the given archive.</summary>
-    public ContentsRecall(IArchiveVolume volume, ContentsArchive archive) =>
-        (_volume, _sources) = (volume, new RecallSources(archive));
-
     /// <summary>Receives the bytes of each step of a file that is recalled by itself, for a progress line.</summary>
     public Action<ulong>? Staged { get; init; }
+
+    /// <summary>Where the caller notes a file that cannot be recalled.</summary>
+    public DamageLedger Damage => stores.Store.Set.Damage;
 
     /// <summary>The source of its buffers.</summary>
     public BufferPool Buffers { get; init; } = BufferPool.Shared;
 
     /// <summary>The volume that it stages to.</summary>
-    public IArchiveVolume Volume => _volume;
+    public IArchiveVolume Volume => volume;
 
     /// <summary>The stores that it reads.</summary>
     public RecallSources Sources => _sources;
@@ -59,7 +58,7 @@ internal sealed class ContentsRecall
         {
             try
             {
-                if (await _volume.DescribeAsync([ino], cancellationToken)
+                if (await volume.DescribeAsync([ino], cancellationToken)
                     is not [{ Inode: { OfflineBlocks: > 0 } inode } found])
                     return recalled;
                 if (OfflineCopy.Of(found) is not { } copy)
@@ -90,7 +89,7 @@ internal sealed class ContentsRecall
         ulong ino, IEnumerable<ulong> pieces, Action<ulong> staged, CancellationToken cancellationToken)
     {
         _ = RetryBudget.Begin();
-        if (await _volume.DescribeAsync([ino], cancellationToken) is not [{ Inode: { OfflineBlocks: > 0 } inode } found]
+        if (await volume.DescribeAsync([ino], cancellationToken) is not [{ Inode: { OfflineBlocks: > 0 } inode } found]
             || OfflineCopy.Of(found) is not { } copy)
             return;
         var windows = pieces.Select(piece => piece * ContentsPiece.MaxBytes).TakeWhile(offset => offset < inode.Size)
@@ -118,7 +117,7 @@ internal sealed class ContentsRecall
     private async Task<List<FileExtent>> ListOfflineAsync(
         InodeState inode, ulong offset, ulong end, CancellationToken cancellationToken)
     {
-        var extents = await _volume.ListExtentsAsync(inode.Ino, offset, end - offset, cancellationToken);
+        var extents = await volume.ListExtentsAsync(inode.Ino, offset, end - offset, cancellationToken);
         return
         [
             .. from extent in extents
@@ -210,7 +209,7 @@ internal sealed class ContentsRecall
                 foreach (var part in Join(parts))
                 {
                     var data = buffer.Memory.Slice((int)(part.Offset - start), (int)part.Length);
-                    await _volume.StageAsync(inode.Ino, inode.DataVersion, part.Offset, data, cancellationToken);
+                    await volume.StageAsync(inode.Ino, inode.DataVersion, part.Offset, data, cancellationToken);
                     RetryBudget.Current?.Refill();
                     staged(part.Length);
                     Staged?.Invoke(part.Length);

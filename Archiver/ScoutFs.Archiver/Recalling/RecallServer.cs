@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Recalling;
@@ -81,9 +82,6 @@ internal sealed class RecallServer : IDisposable
 
     /// <summary>Requests for free space, which the releaser serves.</summary>
     public SpaceRequests Space { get; } = new();
-
-    /// <summary>Called after a recall has failed because every copy is lost.</summary>
-    public Func<CancellationToken, Task>? OnCopiesLost { get; init; }
 
     /// <summary>The numbers of queued and running recalls.</summary>
     public (int Waiting, int Running) Count
@@ -430,13 +428,7 @@ internal sealed class RecallServer : IDisposable
                 await afterSuccess(recalled);
             return true;
         }
-        catch (DamagedCopyException exception)
-        {
-            _report.Warn($"Inode {ino} cannot be recalled: {exception.Message} Waiting processes get EIO.");
-            await FailAsync(ino, cancellationToken);
-            return true;
-        }
-        catch (StoreException exception) when (exception.IsMissing)
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
         {
             _report.Warn($"Inode {ino} cannot be recalled: {exception.Message} Waiting processes get EIO.");
             await FailAsync(ino, cancellationToken);
@@ -478,13 +470,12 @@ internal sealed class RecallServer : IDisposable
     private async Task FailAsync(ulong ino, CancellationToken cancellationToken)
     {
         _failures.Add(1);
+        _recall.Damage.Note(DamageLedger.LostFiles);
         try
         {
             await _volume.FailWaitingAsync(ino, Eio, cancellationToken);
-            if (OnCopiesLost is not null)
-                await OnCopiesLost(cancellationToken);
         }
-        catch (Exception exception) when (exception is VolumeCallException or StoreException)
+        catch (VolumeCallException exception)
         {
             _report.Warn(exception.Message);
         }

@@ -37,11 +37,9 @@ internal sealed class SpaceReleaser(
     // A call frees nothing before all of its copies are read, so it takes no further file after 1 GiB.
     private const ulong BlocksOfCall = 1 << 18;
 
-    private readonly IArchiveVolume _volume = volume;
     private readonly ReplicationBacklog _backlog = new(fsid);
     private readonly ReleaseSettings _settings = settings;
     private readonly ExcludedPaths _excluded = new(exclude);
-    private readonly CopyRepair _repair = new(volume, fsid, contents);
 
     // By cause, so that many pinned files do not delay a few that wait for replication.
     private readonly SkippedFiles _kept = new(time);
@@ -55,7 +53,7 @@ internal sealed class SpaceReleaser(
     /// <returns>Files that were released.</returns>
     public async Task<int> ReleaseAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
-        var space = await _volume.GetSpaceAsync(cancellationToken);
+        var space = await volume.GetSpaceAsync(cancellationToken);
         if (space.UsedPercent < _settings.StartPercent || await IsRefusedAsync(cancellationToken))
             return 0;
         foreach (var skipped in (SkippedFiles[])[_kept, _recent, _lackingCopies])
@@ -103,7 +101,7 @@ internal sealed class SpaceReleaser(
         foreach (ulong[] batch in recalled.Chunk(VolumeQueries.BatchInodes))
         {
             var changes = new List<TagChange>();
-            foreach (var file in await _volume.PeekEachAsync(
+            foreach (var file in await volume.PeekEachAsync(
                 batch, (ino, exception) => WarnAsync(ino, exception, cancellationToken), cancellationToken))
             {
                 if (file is not { Tag: { Copy: not null } tag, HasNewVersion: false, IsIndexed: false }
@@ -115,24 +113,24 @@ internal sealed class SpaceReleaser(
 
             // A file that fails here is still in the change feed.
             if (changes.Count > 0)
-                _ = await _volume.SetTagsAsync(changes, cancellationToken);
+                _ = await volume.SetTagsAsync(changes, cancellationToken);
         }
     }
 
     /// <summary>Whether a file that changed at or after a seq may be released once it has been archived.</summary>
     public async Task<bool> HasFutureCandidateAsync(ulong firstSeq, CancellationToken cancellationToken)
     {
-        ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
         if (firstSeq > committed)
             return false;
         ulong minSize = _settings.Loosest().MinSize;
-        var changed = _volume.ListChangesAsync(firstSeq, committed, cancellationToken).Select(change => change.Ino);
+        var changed = volume.ListChangesAsync(firstSeq, committed, cancellationToken).Select(change => change.Ino);
         await foreach (ulong[] batch in changed.Chunk(VolumeQueries.BatchInodes).WithCancellation(cancellationToken))
         {
-            var files = await _volume.PeekEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
+            var files = await volume.PeekEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
             var online = files.Where(file => file is { Inode: { IsFile: true } inode, HasReleasableData: true }
                 && inode.Size >= minSize && !IsHeld(inode.Ino)).ToList();
-            if ((await KeptFiles.FindAsync(_volume, online, cancellationToken)).Count < online.Count)
+            if ((await KeptFiles.FindAsync(volume, online, cancellationToken)).Count < online.Count)
                 return true;
         }
 
@@ -145,7 +143,7 @@ internal sealed class SpaceReleaser(
 
     private async Task<bool> IsRefusedAsync(CancellationToken cancellationToken)
     {
-        if (await LinuxReaders.WhyNotReleaseAsync(_volume, _settings, cancellationToken) is not { } reason)
+        if (await LinuxReaders.WhyNotReleaseAsync(volume, _settings, cancellationToken) is not { } reason)
             return false;
         report.Warn(reason);
         return true;
@@ -184,8 +182,8 @@ internal sealed class SpaceReleaser(
                 continue;
 
             // Freed space becomes visible only with the next commit.
-            await _volume.SyncAsync(cancellationToken);
-            space = await _volume.GetSpaceAsync(cancellationToken);
+            await volume.SyncAsync(cancellationToken);
+            space = await volume.GetSpaceAsync(cancellationToken);
         }
 
         return (count, true);
@@ -243,7 +241,7 @@ internal sealed class SpaceReleaser(
         {
             var found = await DescribeAsync(files, cancellationToken);
             var moves = new List<TagChange>();
-            var kept = await KeptFiles.FindAsync(_volume, found.Values, cancellationToken);
+            var kept = await KeptFiles.FindAsync(volume, found.Values, cancellationToken);
             foreach (ulong ino in kept.Keys)
                 _kept.Add(ino);
             foreach (var file in files.Where(file => !kept.ContainsKey(file.Ino)))
@@ -259,7 +257,7 @@ internal sealed class SpaceReleaser(
             }
 
             if (!isDry && moves.Count > 0)
-                _ = await _volume.SetTagsAsync(moves, cancellationToken);
+                _ = await volume.SetTagsAsync(moves, cancellationToken);
             while (next.TryPeek(out _, out var rank) && rank.CompareTo(RankOf(files[^1])) <= 0)
                 yield return next.Dequeue();
         }
@@ -286,7 +284,7 @@ internal sealed class SpaceReleaser(
     private async Task<Dictionary<ulong, InodeDescription>> DescribeAsync(
         IEnumerable<IndexedFile> files, CancellationToken cancellationToken)
     {
-        var found = await _volume.DescribeEachAsync(
+        var found = await volume.DescribeEachAsync(
             [.. files.Select(file => file.Ino).Distinct()],
             (ino, exception) => WarnAsync(ino, exception, cancellationToken),
             cancellationToken);
@@ -294,7 +292,7 @@ internal sealed class SpaceReleaser(
     }
 
     private async Task WarnAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
-        report.Warn($"{await _volume.NameAsync(ino, cancellationToken)} cannot be released: {exception.Message}");
+        report.Warn($"{await volume.NameAsync(ino, cancellationToken)} cannot be released: {exception.Message}");
 
     private async IAsyncEnumerable<IndexedFile> ListIndexedAsync(
         ReleaseSettings settings, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -307,7 +305,7 @@ internal sealed class SpaceReleaser(
         {
             foreach (int sizeClass in classes.Reverse())
             {
-                await foreach (var file in _volume.ListIndexAsync(sizeClass, lastUsed, cancellationToken))
+                await foreach (var file in volume.ListIndexAsync(sizeClass, lastUsed, cancellationToken))
                     yield return file;
             }
 
@@ -320,7 +318,7 @@ internal sealed class SpaceReleaser(
         {
             foreach (int sizeClass in classes)
             {
-                open.Add(_volume.ListIndexAsync(sizeClass, lastUsed, cancellationToken)
+                open.Add(volume.ListIndexAsync(sizeClass, lastUsed, cancellationToken)
                     .GetAsyncEnumerator(cancellationToken));
                 await AdvanceAsync(open[^1]);
             }
@@ -353,7 +351,7 @@ internal sealed class SpaceReleaser(
         CopyCheck check,
         CancellationToken cancellationToken)
     {
-        var copies = new RequiredCopies(check.NewRound(), _repair, contents, _backlog);
+        var gate = new ReleaseGate(volume, check, contents, _backlog);
         var found = await DescribeAsync(files, cancellationToken);
         var releases = new Dictionary<ulong, FileRelease>();
         var (examined, planned) = (0, 0UL);
@@ -361,7 +359,7 @@ internal sealed class SpaceReleaser(
         {
             examined++;
             if (!IsHeld(file.Ino) && found.TryGetValue(file.Ino, out var now)
-                && await PlanAsync(file, now, settings, copies, cancellationToken) is { } release)
+                && await PlanAsync(file, now, settings, gate, cancellationToken) is { } release)
             {
                 releases[file.Ino] = release;
                 planned += release.FreedBlocks;
@@ -371,8 +369,8 @@ internal sealed class SpaceReleaser(
         await NoteDataSeqsAsync([.. releases.Keys.Select(ino => found[ino])], cancellationToken);
 
         // Checked last: a file may have been pinned or moved while its copies were being verified.
-        var latest = await _volume.DescribeAsync(releases.Keys, cancellationToken);
-        var kept = await KeptFiles.FindAsync(_volume, latest, cancellationToken);
+        var latest = await volume.DescribeAsync(releases.Keys, cancellationToken);
+        var kept = await KeptFiles.FindAsync(volume, latest, cancellationToken);
         foreach (var file in latest)
         {
             if (kept.ContainsKey(file.Inode.Ino) || IsHeld(file.Inode.Ino)
@@ -380,7 +378,7 @@ internal sealed class SpaceReleaser(
                 _ = releases.Remove(file.Inode.Ino);
         }
 
-        foreach (var (ino, exception) in await _volume.ReleaseAsync(releases.Values, cancellationToken))
+        foreach (var (ino, exception) in await gate.ReleaseAsync(releases.Values, cancellationToken))
         {
             _ = releases.Remove(ino);
             if (exception.Fault == VolumeFault.Lost)
@@ -408,12 +406,12 @@ internal sealed class SpaceReleaser(
             .ToDictionary(file => file.Inode.Ino, file => file.Inode);
         if (stale.Count == 0)
             return;
-        await _volume.SyncAsync(cancellationToken);
+        await volume.SyncAsync(cancellationToken);
         var changes =
-            from file in await _volume.DescribeAsync(stale.Keys, cancellationToken)
+            from file in await volume.DescribeAsync(stale.Keys, cancellationToken)
             where !file.HasNewVersion && file.Inode.DataSeq == stale[file.Inode.Ino].DataSeq
             select new TagChange(file.Inode.Ino, file.Tag! with { DataSeq = file.Inode.DataSeq }, null, null);
-        _ = await _volume.SetTagsAsync([.. changes], cancellationToken);
+        _ = await volume.SetTagsAsync([.. changes], cancellationToken);
     }
 
     /// <summary>The settings for a file; null if its paths are unknown, and so it must stay online.</summary>
@@ -421,7 +419,7 @@ internal sealed class SpaceReleaser(
     {
         try
         {
-            return await _settings.ForFileAsync(_volume, ino, cancellationToken);
+            return await _settings.ForFileAsync(volume, ino, cancellationToken);
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
@@ -433,7 +431,7 @@ internal sealed class SpaceReleaser(
         IndexedFile file,
         InodeDescription found,
         ReleaseSettings? settings,
-        RequiredCopies copies,
+        ReleaseGate gate,
         CancellationToken cancellationToken)
     {
         string attribute = ReleaseIndex.AttributeOf(file.SizeClass, file.Used);
@@ -443,12 +441,12 @@ internal sealed class SpaceReleaser(
             bool isCurrent = tag is not null && ReleaseIndex.AttributeOf(tag) == attribute;
             if (!isCurrent || inode.OnlineBlocks == 0)
             {
-                await _volume.RemoveXattrAsync(file.Ino, attribute, cancellationToken);
+                await volume.RemoveXattrAsync(file.Ino, attribute, cancellationToken);
                 return null;
             }
 
-            bool isExcluded = await _excluded.CoversAsync(_volume, found, cancellationToken);
-            var policy = await (settings ?? _settings).ForFileAsync(_volume, file.Ino, cancellationToken);
+            bool isExcluded = await _excluded.CoversAsync(volume, found, cancellationToken);
+            var policy = await (settings ?? _settings).ForFileAsync(volume, file.Ino, cancellationToken);
             if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, time.GetUtcNow())
                 is not null || inode.OnlineBlocks <= policy.KeptBlocks)
             {
@@ -461,7 +459,7 @@ internal sealed class SpaceReleaser(
                 return null;
             }
 
-            if (await copies.WhyNotReleaseAsync(file.Ino, tag!.Copy!, policy, WarnFaultAsync, cancellationToken)
+            if (await gate.WhyNotReleaseAsync(file.Ino, tag!.Copy!, policy, WarnFaultAsync, cancellationToken)
                 is not { } reason)
                 return new FileRelease(inode, tag.Copy!, found.Released, attribute, policy.KeptBlocks);
             _lackingCopies.Add(file.Ino);
@@ -480,6 +478,6 @@ internal sealed class SpaceReleaser(
         }
 
         async Task WarnFaultAsync(string fault) =>
-            report.Warn($"{await _volume.NameAsync(file.Ino, cancellationToken)} {fault}");
+            report.Warn($"{await volume.NameAsync(file.Ino, cancellationToken)} {fault}");
     }
 }

@@ -141,7 +141,7 @@ internal static class CatalogueReplicas
                     await GzipObjects.CopyAsync(source, store, part, hash, cancellationToken);
                     faults.Add(($"{damage} It was repaired from another store.", true));
                 }
-                catch (Exception exception) when (StoreFallback.IsLoss(exception))
+                catch (Exception exception) when (ArchiveReader.IsLoss(exception))
                 {
                     if (!store.IsFirst)
                         faults.Add(($"{damage} No store has it intact.", false));
@@ -154,6 +154,6 @@ internal static class CatalogueReplicas
 
     /// <summary>The first of some stores that has a part intact, and the hash of the part.</summary>
     public static Task<(ArchiveStore Store, byte[] Hash)> FindIntactAsync(
-        IEnumerable<ArchiveStore> stores, string part, CancellationToken cancellationToken) => StoreFallback.ReadAsync(
+        IEnumerable<ArchiveStore> stores, string part, CancellationToken cancellationToken) => ArchiveReader.ReadAsync(
         stores, async store => (store, await GzipObjects.VerifyAsync(store, part, cancellationToken)));
 }

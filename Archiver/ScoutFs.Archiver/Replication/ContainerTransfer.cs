@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -46,13 +47,13 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         {
             try
             {
-                (key, index) = await StoreFallback.ReadAsync(_sources, ReadLayoutAsync);
+                (key, index) = await ArchiveReader.ReadAsync(_sources, ReadLayoutAsync);
             }
-            catch (Exception exception) when (StoreFallback.IsLoss(exception) && index is null)
+            catch (Exception exception) when (ArchiveReader.IsLoss(exception) && index is null)
             {
                 return await CopyWithoutIndexAsync(own, members, cancellationToken);
             }
-            catch (Exception exception) when (StoreFallback.IsLoss(exception))
+            catch (Exception exception) when (ArchiveReader.IsLoss(exception))
             {
                 // The target's own index is the best there is.
             }
@@ -68,8 +69,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         if (intact.Count > 0 && own is not null && string.CompareOrdinal(own, key) < 0)
         {
             // Readers would get the earlier generation, which is damaged.
-            await target.FlushAsync(cancellationToken);
-            await target.DeleteAsync(own, cancellationToken);
+            await DeletionExecutor.DeleteReplacedAsync(target, [own], cancellationToken);
         }
 
         return [.. members.Where(member => !intact.Contains(member.Sha256))];
@@ -101,7 +101,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
             _ = await GzipObjects.VerifyAsync(store, ContainerKey.IndexOf(key), cancellationToken);
             return await new ContainerStore(store).ReadIndexAsync(key, cancellationToken);
         }
-        catch (Exception exception) when (StoreFallback.IsLoss(exception))
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
         {
             return null;
         }
@@ -145,7 +145,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
             // The next pass would accept it by its length, although its read-back failed. An intact one stays: another
             // replicator may have written it, and counts on it.
             if (await writer.MayHaveLeftDamageAsync(cancellationToken))
-                await target.DiscardAsync(key, cancellationToken);
+                await DeletionExecutor.DiscardUnpublishedAsync(target, [key], cancellationToken);
             throw;
         }
 
@@ -164,7 +164,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
                     data = await ReadAsync(cursors, member.ToCopy(container), cancellationToken);
                     _ = intact.Add(member.Sha256);
                 }
-                catch (Exception exception) when (StoreFallback.IsLoss(exception))
+                catch (Exception exception) when (ArchiveReader.IsLoss(exception))
                 {
                     data = new byte[member.Bytes];
                 }
@@ -185,7 +185,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         {
             var (source, lost) = own is not null
                 ? await ListLostAsync(target)
-                : await StoreFallback.ReadAsync(_sources, ListLostAsync);
+                : await ArchiveReader.ReadAsync(_sources, ListLostAsync);
             if (source == target || lost.Count == members.Count
                 || await new ContainerStore(source).FindCurrentAsync(container, cancellationToken) is not { } current)
                 return lost;
@@ -194,7 +194,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
                 await new ContainerStore(target).WriteForwardAsync(container, current.Key, cancellationToken);
             return lost;
         }
-        catch (Exception exception) when (StoreFallback.IsLoss(exception))
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
         {
             return [.. members];
         }
@@ -236,7 +236,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
     }
 
     private Task<ReadOnlyMemory<byte>> ReadAsync(
-        ContainerCursors cursors, CopyRecord member, CancellationToken cancellationToken) => StoreFallback.ReadAsync(
+        ContainerCursors cursors, CopyRecord member, CancellationToken cancellationToken) => ArchiveReader.ReadAsync(
         _sources,
         store => cursors.In(store).ReadAsync(member, cancellationToken),
         async store =>

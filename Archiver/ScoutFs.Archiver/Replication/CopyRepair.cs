@@ -1,9 +1,12 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Replication;
@@ -14,12 +17,44 @@ namespace ScoutFs.Archiver.Replication;
 /// <param name="contents">The first store.</param>
 internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArchive contents)
 {
+    /// <summary>Repairs the suspects of the <see cref="DamageLedger"/>, and saves all other damage.</summary>
+    public static async Task SettleAsync(
+        IArchiveVolume volume, ContentsArchive contents, Action<string> report, CancellationToken cancellationToken)
+    {
+        var ledger = contents.Store.Set.Damage;
+        if (!ledger.HasUnsaved)
+            return;
+        ulong number = await VolumeEpoch.FindMarkedNumberAsync(volume, cancellationToken);
+        try
+        {
+            var repair = new CopyRepair(volume, number, contents);
+            while (ledger.Suspects.Values.FirstOrDefault() is (var ino, { } copy))
+            {
+                var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
+
+                // The ledger keeps what an archiver that may only recall has found.
+                await ArchiveAccess.RequireAsync(volume, contents.Store, cancellationToken);
+                if ((await VolumeEpoch.FindAsync(volume, contents.Store, cancellationToken)).Number != number)
+                    break;
+                var findings = await check.InspectAsync(copy, isQuick: false, cancellationToken);
+                foreach (var (message, _) in (await repair.RepairAsync(
+                    check, ino, copy, findings, cancellationToken)).Faults)
+                    report($"{await volume.NameAsync(ino, cancellationToken)}: {message}");
+                _ = ledger.Suspects.TryRemove(copy.Key, out _);
+            }
+        }
+        finally
+        {
+            await ledger.SaveAsync(volume, number, CancellationToken.None);
+        }
+    }
+
     /// <summary>Repairs what a check has found.</summary>
     /// <returns>A message for each bad copy, and whether it was repaired; and the copy that the file has now.</returns>
     public async Task<(IReadOnlyList<(string Message, bool IsRepaired)> Faults, CopyRecord Copy)> RepairAsync(
         CopyCheck check, ulong ino, CopyRecord copy, IEnumerable<CopyFinding> findings, CancellationToken cancellation)
     {
-        var faults = new List<(string, bool)>();
+        var faults = new List<(string, bool IsRepaired)>();
         var left = new List<(CopyFinding Found, CopyFinding Repair)>();
         foreach (var found in findings)
         {
@@ -51,6 +86,8 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
             });
         }
 
+        if (faults.Exists(fault => !fault.IsRepaired))
+            await check.Stores.Damage.RecordAsync(fsid, DamageLedger.BadCopies, cancellation);
         return (faults, fresh ?? copy);
     }
 

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
@@ -44,11 +45,11 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
             int tried = maps.Count;
             try
             {
-                maps.Add(await StoreFallback.ReadAsync(sources, ReadOtherMapAsync, RestoreAsync));
+                maps.Add(await ArchiveReader.ReadAsync(sources, ReadOtherMapAsync, RestoreAsync));
                 _ = await StoreRetry.UntilItFitsAsync(() => WriteAsync(maps[^1]));
                 break;
             }
-            catch (Exception exception) when (StoreFallback.IsLoss(exception))
+            catch (Exception exception) when (ArchiveReader.IsLoss(exception))
             {
                 // A damaged checksum in a map makes the data of every store look damaged.
                 if (maps.Count == tried || !copy.IsMapped)
@@ -60,7 +61,7 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
         {
             // It would be taken for a finished copy. A repaired one may have pieces that no other store has.
             if (isNew)
-                await target.DiscardAsync(copy.Key, cancellationToken);
+                await DeletionExecutor.DiscardUnpublishedAsync(target, [copy.Key], cancellationToken);
             throw new StoreException($"{fault} It was written just now. Check the store.");
         }
 
@@ -82,7 +83,7 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
             await using var writer = target.Create(copy.Key, (long)copy.Bytes);
             foreach (var piece in pieces)
             {
-                var data = await StoreFallback.ReadAsync(
+                var data = await ArchiveReader.ReadAsync(
                     sources,
                     async store =>
                     {

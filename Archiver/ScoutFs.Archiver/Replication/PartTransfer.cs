@@ -8,7 +8,6 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -234,7 +233,7 @@ internal sealed class PartTransfer(
             if (!isRepaired)
                 _ = Interlocked.Increment(ref _lostCount);
             if (!isRepaired && isOwn)
-                await KnownLosses.NoteBadCopyAsync(contents.Store, ownFsid, cancellationToken);
+                await target.Set.Damage.RecordAsync(ownFsid, DamageLedger.BadCopies, cancellationToken);
         }
     }
 }

@@ -5,7 +5,9 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 
@@ -40,11 +42,11 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         {
             foreach (string part in deleted.Where(Tombstones.IsPart))
             {
-                await replica.DeleteAsync(part, cancellationToken);
+                await DeletionExecutor.DeleteReplacedAsync(replica, [part], cancellationToken);
 
                 // The cleaner may have been interrupted after writing the tombstone.
                 if (await _first.FindLengthAsync(part, cancellationToken) is not null)
-                    await _first.DeleteAsync(part, cancellationToken);
+                    await DeletionExecutor.DeleteReplacedAsync(_first, [part], cancellationToken);
                 done.Add(part);
             }
         }
@@ -55,7 +57,7 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         }
 
         var data = deleted.Where(StoreKeys.IsOfContents).ToList();
-        if (data.Count > 0 && !await VolumeRecord.HasHeirsAsync(_first, fsid, cancellationToken))
+        if (data.Count > 0 && await Retirement.ListUsersAsync(_first, fsid, cancellationToken) is [])
         {
             // The search for incomplete writes lists the whole store. In a large one it follows only a full merge.
             bool listsStore = parts.Count < MaxSmallParts
@@ -66,15 +68,10 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         return [.. done, .. data];
     }
 
-    // The key under which records name an object.
-    private static string RecordedKeyOf(string key) => ContainerKey.TryParse(key)?.First
-        ?? (key.EndsWith(".map", StringComparison.Ordinal) ? key[..key.LastIndexOf('.')] : key);
-
     private async Task DeleteDataAsync(List<string> keys, bool listsStore, CancellationToken cancellation)
     {
         await using var catalogue = await CatalogueSnapshot.TakeAsync(replica, fsid, KeyRanges.None, cancellation);
-        var unnamed = await catalogue.FindUnnamedAsync(keys.Select(RecordedKeyOf), cancellation);
-        ArchiveView store = replica;
+        var unnamed = await catalogue.FindUnnamedAsync(keys.Select(ArchiveKeys.RecordedKeyOf), cancellation);
 
         // After a repair or a transfer, this store may have tar files that the first store knows nothing of.
         var containers = keys.Select(key => ContainerKey.TryParse(key)?.First).OfType<string>().Distinct().ToList();
@@ -87,25 +84,24 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
 
         foreach (string key in keys.Union(others).Order(StringComparer.Ordinal))
         {
-            string recorded = RecordedKeyOf(key);
+            string recorded = ArchiveKeys.RecordedKeyOf(key);
             if (ContainerKey.TryParse(key) is null)
             {
-                if (unnamed.Contains(recorded) && await _first.FindLengthAsync(key, cancellation) is null)
-                    await store.DiscardAsync(key, cancellation);
+                if (unnamed.Contains(recorded))
+                    await DeletionExecutor.MirrorAsync(replica, key, cancellation);
             }
             else if (await replica.FindLengthAsync(key, cancellation) is not null
                 && await MayDeleteContainerAsync(catalogue, key, recorded, unnamed.Contains(recorded), cancellation))
             {
-                await store.DiscardAsync(key, cancellation);
-                await store.DiscardAsync(ContainerKey.IndexOf(key), cancellation);
+                await DeletionExecutor.MirrorAsync(replica, key, cancellation);
+                await DeletionExecutor.MirrorAsync(replica, ContainerKey.IndexOf(key), cancellation);
             }
         }
 
         foreach (string forward in containers.Where(unnamed.Contains).Select(ContainerKey.ForwardOf))
         {
-            if (await replica.FindLengthAsync(forward, cancellation) is not null
-                && await _first.FindLengthAsync(forward, cancellation) is null)
-                await store.DiscardAsync(forward, cancellation);
+            if (await replica.FindLengthAsync(forward, cancellation) is not null)
+                await DeletionExecutor.MirrorAsync(replica, forward, cancellation);
         }
 
         try

@@ -20,6 +20,9 @@ internal sealed class ReplicationBacklog(ulong fsid)
 
     private readonly ConcurrentDictionary<(ArchiveStore Store, string Part), Task<HashSet<ulong>>> _parts = new();
 
+    /// <summary>The volume's number in the archive.</summary>
+    public ulong Number => fsid;
+
     /// <summary>The inodes with missing records, for each part that a store lacks.</summary>
     /// <exception cref="StoreException">That cannot be found out now.</exception>
     public async Task<IReadOnlyList<HashSet<ulong>>> ListAsync(ArchiveStore store, CancellationToken cancellationToken)

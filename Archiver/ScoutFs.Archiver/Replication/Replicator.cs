@@ -8,6 +8,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
@@ -150,7 +151,17 @@ internal sealed class Replicator : IDisposable
         });
         foreach (ulong fsid in volumes.Distinct())
         {
-            string? failure = await AttemptAsync(() => work(fsid));
+            string? failure = await AttemptAsync(async () =>
+            {
+                if (fsid == _fsid || !(await Retirement.HasExpiredAsync(_stores.First, fsid, cancellationToken)
+                    || await Retirement.HasExpiredAsync(replica, fsid, cancellationToken)))
+                    return await work(fsid);
+
+                // The catalogues of its heirs name what is left of its copies.
+                await StoreNotes.CopyAsync(replica, _stores.First, fsid, cancellationToken);
+                await StoreNotes.CopyAsync(_stores.First, replica, fsid, cancellationToken);
+                return true;
+            });
             fault ??= failure;
         }
 

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 
@@ -24,6 +25,8 @@ internal static class StoreNotes
         if (mark.Format > (await StoreMark.ReadAsync(target, cancellationToken)).Format)
             await mark.WriteAsync(target, cancellationToken);
 
+        // Before the clock log, from which a missing start would be estimated.
+        await new HistoryCoverage(source, fsid).CopyToAsync(target, cancellationToken);
         string[] changing = [ArchiveKeys.Quota(fsid), ArchiveKeys.Clock(fsid)];
         var keys = (await VolumeRecord.ListHeirsAsync(source, fsid, cancellationToken))
             .Select(heir => VolumeRecord.KeyOfHeir(fsid, heir))
@@ -31,17 +34,17 @@ internal static class StoreNotes
             .Concat(changing);
         foreach (string key in keys)
         {
-            if (await source.ReadTextAsync(key, cancellationToken) is not { } text)
+            if (await source.ReadTextAsync(key, cancellationToken) is not { } text || text == StoreCalls.Unreadable)
                 continue;
             string? old = await target.ReadTextAsync(key, cancellationToken);
-            if (old is null || (old != text && source.IsFirst && changing.Contains(key)))
+            if (old is null or StoreCalls.Unreadable || (old != text && source.IsFirst && changing.Contains(key)))
                 await target.WriteTextAsync(key, text, cancellationToken);
         }
 
         if (target.IsFirst && await CatalogueProof.FindHeadAsync(source, fsid, cancellationToken) is { } head
             && await CatalogueProof.FindHeadAsync(target, fsid, cancellationToken) is null)
             await CatalogueProof.WriteHeadAsync(target, fsid, head, cancellationToken);
-        if (source.IsFirst)
+        if (source.IsFirst || await Retirement.FindAsync(source, fsid, cancellationToken) is not null)
             await VolumeClaims.CopyAsync(source, target, fsid, cancellationToken);
         await CopyReachedAsync(source, target, fsid, cancellationToken);
         await target.FlushAsync(cancellationToken);

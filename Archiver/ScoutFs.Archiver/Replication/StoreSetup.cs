@@ -30,6 +30,12 @@ internal sealed class StoreSetup(
     /// <summary>A message for each store that cannot be set up now.</summary>
     public IReadOnlyList<string> Unavailable => _unavailable;
 
+    /// <summary>No store holds an archive, after <see cref="InspectAsync"/>.</summary>
+    public bool IsNewArchive { get; private set; }
+
+    /// <summary>The first store can be set up.</summary>
+    public bool HasFirst => _found[0].Settings == _settings[0];
+
     /// <summary>Names of the stores that the labels list and the configuration no longer has. A store that is
     /// configured under another name is still there.</summary>
     public IEnumerable<string> Removed => _found.SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
@@ -82,7 +88,29 @@ internal sealed class StoreSetup(
             empty.Store.Dispose();
         }
 
+        IsNewArchive = marked.Count == 0;
         Mark = marked.Select(store => store.Mark!).MaxBy(mark => mark.Format) ?? Mark;
+    }
+
+    /// <summary>Takes the ID of the volume's archive, if the first store has the volume's last marker.</summary>
+    public async Task<bool> TryRecoverMarkAsync(IArchiveVolume volume, string id, CancellationToken cancellationToken)
+    {
+        var store = _found[0].Store;
+        ulong number = await VolumeEpoch.FindMarkedNumberAsync(volume, cancellationToken);
+        string seq = $"{(await volume.FindMarkAsync(cancellationToken)).Seq}";
+        if (await store.FindLengthAsync(ArchiveKeys.Reached(number) + seq, cancellationToken) is null
+            && await store.ReadTextAsync(ArchiveKeys.Announced(number), cancellationToken) != seq)
+            return false;
+
+        // The objects show the format.
+        var parts = await store.ListAsync(ArchiveKeys.Catalogue(number), cancellationToken)
+            .Select(found => PartName.TryParse(found.Key)).OfType<PartName>().ToListAsync(cancellationToken);
+        int format = parts.Count == 0 || parts.Exists(part => part.IsIndexed) ? StoreMark.CurrentFormat
+            : await store.ListAsync(ArchiveKeys.Receipts(number), cancellationToken).AnyAsync(cancellationToken)
+                ? StoreMark.ProofFormat
+                : 2;
+        (Mark, IsNewArchive) = (new StoreMark { Format = format, Id = id }, false);
+        return true;
     }
 
     /// <summary>Refuses to remove stores while an offline file has no copy in the remaining ones.</summary>
@@ -170,7 +198,7 @@ internal sealed class StoreSetup(
     // Before an archiver starts on a new first store, that needs the volume's last seq and its heirs.
     private async Task CopyNotesAsync(CancellationToken cancellationToken)
     {
-        if (_found[0].Settings != _settings[0])
+        if (!HasFirst)
             return;
         using var stores = new StoreSet(
             Mark.Id, [.. _found.Select(store => store.Settings)], open, time);

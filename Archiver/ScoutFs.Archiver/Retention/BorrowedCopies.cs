@@ -4,7 +4,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
@@ -17,7 +16,9 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, ArchiveView store, u
 {
     private readonly HashSet<(string Key, string Sha256)> _copies = [];
     private readonly HashSet<string> _keys = [];
-    private IReadOnlyList<RestoreLease> _leases = [];
+
+    /// <summary>The leases that it has allowed for.</summary>
+    public IReadOnlyList<RestoreLease> Leases { get; private set; } = [];
 
     /// <summary>A restore may still borrow any copy, so none may be deleted.</summary>
     public bool IsRestoring { get; private set; }
@@ -25,33 +26,32 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, ArchiveView store, u
     /// <summary>Finds the copies that ended restores still borrow, and deletes the leases that are no longer
     /// needed.</summary>
     /// <param name="now">The time, in seconds since 1970.</param>
-    /// <param name="isDry">Nothing is deleted.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task FindAsync(long now, bool isDry, CancellationToken cancellationToken)
+    public async Task FindAsync(long now, CancellationToken cancellationToken)
     {
-        _leases = await RestoreLease.ListAsync(store, fsid, cancellationToken);
-        IsRestoring = _leases.Any(lease => lease.Until > now);
+        Leases = await RestoreLease.ListAsync(store, fsid, cancellationToken);
+        IsRestoring = Leases.Any(lease => lease.Until > now);
         if (IsRestoring)
             return;
 
         // The oldest lease covers the files of all later ones.
-        var oldest = _leases.Where(lease => (lease.Volume ?? fsid) == fsid).MinBy(lease => lease.Seq);
+        var oldest = Leases.Where(lease => (lease.Volume ?? fsid) == fsid).MinBy(lease => lease.Seq);
         if (oldest is not null)
             await ScanAsync(oldest.Seq, cancellationToken);
 
         // Another cleaner learns of a newly borrowed copy only from its own lease.
-        if (isDry || _leases.Count == 0 || _copies.Count > 0)
+        if (Leases.Count == 0 || _copies.Count > 0)
             return;
 
         // A crash must not bring back a borrowed tag that the scan saw replaced.
         await volume.SyncAsync(cancellationToken);
-        foreach (var lease in _leases)
+        foreach (var lease in Leases)
             await store.DeleteAsync(lease.Key, cancellationToken);
     }
 
     /// <summary>Whether a restore has begun since <see cref="FindAsync"/>, which may need any copy.</summary>
     public async Task<bool> IsOutdatedAsync(CancellationToken cancellationToken) =>
-        !IsRestoring && (await RestoreLease.ListAsync(store, fsid, cancellationToken)).Except(_leases).Any();
+        !IsRestoring && (await RestoreLease.ListAsync(store, fsid, cancellationToken)).Except(Leases).Any();
 
     /// <summary>Whether all records of an inode must stay.</summary>
     public bool Holds(IEnumerable<InodeRecord> records) => IsRestoring

@@ -6,10 +6,10 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
-using ScoutFs.Archiver.Verifying;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Service;
@@ -32,15 +32,22 @@ internal sealed class CatalogueUpkeep(
     private static readonly TimeSpan RetryRepair = TimeSpan.FromMinutes(10);
 
     private readonly CatalogueCleaner _cleaner = new(volume, store, settings, time);
+    private ArchiveRetention? _retention;
     private long? _cleaningBegan;
     private long? _repairFailed;
 
-    /// <summary>Adds to the <see cref="ClockLog"/>, and reports a jump.</summary>
+    /// <summary>Records the retention, adds to the <see cref="ClockLog"/>, and reports a jump.</summary>
     public async Task NoteClockAsync(CancellationToken cancellationToken)
     {
+        var retention = await ArchiveRetention.ApplyAsync(volume, store, settings, cancellationToken);
+        if (_retention is not null && retention != _retention)
+            report.Warn($"The retention has changed from {_retention.Period.Days} to {retention.Period.Days} days.");
+        if (retention != _retention && retention.FindNotice(settings) is { } notice)
+            report.Warn(notice);
+        _retention = retention;
         ulong seq = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
         var now = new ClockLog.Entry(time.GetUtcNow().ToUnixTimeSeconds(), seq);
-        if (await ClockLog.NoteAsync(store, epoch.Number, now, settings.Keep, cancellationToken) is { } jump)
+        if (await ClockLog.NoteAsync(store, epoch.Number, now, retention.Period, cancellationToken) is { } jump)
             report.Warn(jump);
     }
 
@@ -101,38 +108,27 @@ internal sealed class CatalogueUpkeep(
             await MakeMerger().ContinueAsync(cancellationToken);
             if (isLeader())
                 continue;
-            if (_cleaner.Damaged.Keys.Count > 0)
-                await ReportDamageAsync(cancellationToken);
+
+            // The ledger has these, and the leading archiver repairs them.
+            _cleaner.Damaged.Clear();
+            _ = await ArchiveRetention.ApplyAsync(volume, store, settings, cancellationToken);
             if (settings.Every == TimeSpan.Zero
                 || await CleanState.ReadAsync(store, epoch.Number, cancellationToken) is not { Sweep: not null }
                 || !await stores.FillFirstAsync(cancellationToken))
                 continue;
-            await epoch.ClaimAsync(cancellationToken);
-            await DeferredObjects.DeliverAsync(volume, store, cancellationToken);
             _ = await helper.CleanAsync(epoch.Number, isDry: false, progress: null, cancellationToken);
         }
     }
 
     private CatalogueMerger MakeMerger() => new(store, epoch.Number, _cleaner.Damaged, time);
 
-    // The leading archiver repairs it.
-    private async Task ReportDamageAsync(CancellationToken cancellationToken)
-    {
-        string damage = string.Join(' ', _cleaner.Damaged.Messages);
-        report.Warn(damage);
-        await CatalogueRepair.RequestAsync(store, epoch.Number, [damage], cancellationToken);
-        _cleaner.Damaged.Clear();
-    }
-
     private async Task CleanAsync(CancellationToken cancellationToken)
     {
-        await epoch.ClaimAsync(cancellationToken);
-        await DeferredObjects.DeliverAsync(volume, store, cancellationToken);
         _cleaningBegan = time.GetTimestamp();
         var result = await _cleaner.CleanAsync(epoch.Number, isDry: false, progress: null, cancellationToken);
         foreach (string notice in result.Notices)
             report.Warn(notice);
-        await MaintenanceTimes.NoteCleanedAsync(store, epoch.Number, time, cancellationToken);
+        await _cleaner.FinishAsync(epoch.Number, cancellationToken);
     }
 
     // The time of the last cleaning is in the store, so neither a restart nor a new leader postpones the next.
@@ -143,6 +139,7 @@ internal sealed class CatalogueUpkeep(
         if (every == TimeSpan.Zero || (_cleaningBegan is { } began && time.GetElapsedTime(began) < pause))
             return false;
         var times = await MaintenanceTimes.ReadAsync(store, epoch.Number, cancellationToken);
-        return times.SinceCleaning(time.GetUtcNow()) >= every;
+        return times.SinceCleaning(time.GetUtcNow()) >= every
+            || await store.Set.First.Reserve.IsSpentAsync(cancellationToken);
     }
 }

@@ -75,7 +75,7 @@ internal sealed class Mover : IDisposable
         _time = time;
         Health = new HealthMonitor(volume, store, settings, time);
         _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
-        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time) { OnCopiesLost = NoteLossAsync };
+        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time);
         Copies = new StoreMaintenance(volume, _contents, settings, report, time);
     }
 
@@ -109,6 +109,7 @@ internal sealed class Mover : IDisposable
             // Recalls only read the store, so they need not wait for the join.
             await Task.WhenAll(
                 KeepAsync(_recalls.RunAsync, mount),
+                KeepAsync(Copies.RepairAsync, mount),
                 KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
                 _settings.MetricsAddress is null ? Task.CompletedTask : KeepAsync(Health.RunAsync, mount),
                 ShareWorkAsync(mount));
@@ -286,7 +287,6 @@ internal sealed class Mover : IDisposable
             KeepAsync(token => _catalogue!.RunAsync(IsLeader, token), mount),
             KeepAsync(token => _catalogue!.HelpAsync(IsLeader, token), mount),
             KeepAsync(AwaitEpochCheckAsync, mount, endsWhenDone: true),
-            KeepAsync(Copies.RepairAsync, mount, endsWhenDone: true),
             KeepAsync(token => Copies.ScrubAsync(LeadsReplication, token), mount, endsWhenDone: true),
             Task.WhenAll(_store.Set.All.Skip(1).Select(replica => KeepAsync(
                 token => Copies.ReplicateAsync(replica, LeadsReplication, () => _shares, token), mount))));
@@ -499,13 +499,6 @@ internal sealed class Mover : IDisposable
                 await CheckEpochAsync(cancellationToken);
             await Task.Delay(isLeader ? RetryMaintenance : PollInterval, _time, cancellationToken);
         }
-    }
-
-    // For "status". Recalls may run before this mover has joined.
-    private async Task NoteLossAsync(CancellationToken cancellationToken)
-    {
-        var life = _life ?? await VolumeEpoch.FindAsync(_volume, _store, cancellationToken);
-        await ScrubState.SetLostFilesAsync(_store, life.Number, hasLostFiles: true, cancellationToken);
     }
 
     private Task WriteVolumeRecordAsync(CancellationToken cancellationToken) => VolumeRecord.WriteAsync(

@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
@@ -90,26 +89,13 @@ internal sealed class StoreMaintenance(
         }
     }
 
-    /// <summary>Repairs the copies that recalls have found bad, until it is canceled.</summary>
+    /// <summary>Repairs the copies that recalls have found bad, and saves the ledger, until it is canceled.</summary>
     public async Task RepairAsync(CancellationToken cancellationToken)
     {
-        var repair = new CopyRepair(volume, _joined!.Fsid, contents);
-        while (_stores.All.Count > 1)
+        while (true)
         {
             await Task.Delay(PollInterval, time, cancellationToken);
-            if (_stores.Suspects.IsEmpty)
-                continue;
-            var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
-            foreach (var (key, (ino, copy)) in _stores.Suspects)
-            {
-                _ = _stores.Suspects.TryRemove(key, out _);
-                var findings = await check.InspectAsync(copy, isQuick: false, cancellationToken);
-                var (faults, _) = await repair.RepairAsync(check, ino, copy, findings, cancellationToken);
-                foreach (var (message, _) in faults)
-                    report.Warn($"{await volume.NameAsync(ino, cancellationToken)}: {message}");
-                if (faults.Any(fault => !fault.IsRepaired))
-                    await KnownLosses.NoteBadCopyAsync(contents.Store, _joined.Fsid, cancellationToken);
-            }
+            await CopyRepair.SettleAsync(volume, contents, report.Warn, cancellationToken);
         }
     }
 

@@ -6,7 +6,6 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Hosting;
 using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Sessions;

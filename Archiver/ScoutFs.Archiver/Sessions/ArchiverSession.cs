@@ -1,5 +1,6 @@
 using System;
 using System.CommandLine;
+using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -11,13 +12,17 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Sessions;
 
 /// <summary>The configuration, volume and stores that most commands need.</summary>
-internal sealed class ArchiverSession(ArchiverSettings settings, IArchiveVolume volume, StoreSet stores) : IDisposable
+internal sealed class ArchiverSession(
+    ArchiverSettings settings, IArchiveVolume volume, StoreSet stores) : IAsyncDisposable
 {
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>The configuration.</summary>
     public ArchiverSettings Settings { get; } = settings;
 
@@ -76,14 +81,6 @@ internal sealed class ArchiverSession(ArchiverSettings settings, IArchiveVolume 
         return epoch;
     }
 
-    /// <summary>The same for a command that records deletions.</summary>
-    public async Task<ulong> ClaimNumberAsync(CancellationToken cancellationToken)
-    {
-        var epoch = await BeginEpochAsync(cancellationToken);
-        await epoch.ClaimAsync(cancellationToken);
-        return epoch.Number;
-    }
-
     /// <summary>Prints the <see cref="PathWarnings"/> of the configuration.</summary>
     public async Task WarnOfPathsAsync(CancellationToken cancellationToken)
     {
@@ -133,9 +130,21 @@ internal sealed class ArchiverSession(ArchiverSettings settings, IArchiveVolume 
         return faults.Count == 0 && replicator.LostCount == 0;
     }
 
-    /// <inheritdoc/>
-    public void Dispose()
+    /// <summary>Repairs or records the damage that the command has met, and disconnects.</summary>
+    public async ValueTask DisposeAsync()
     {
+        using var timeout = new CancellationTokenSource(SettleTimeout, Time);
+        try
+        {
+            await CopyRepair.SettleAsync(Volume, FileOperations.ContentsOf(this), Warn, timeout.Token)
+                .WaitAsync(2 * SettleTimeout, Time, CancellationToken.None);
+        }
+        catch (Exception exception) when (exception is StoreException or VolumeCallException or NodeException
+            or IOException or OperationCanceledException or TimeoutException)
+        {
+            Warn($"Damage in the archive was not repaired: {exception.Message} Run \"scoutfs-archiver verify\".");
+        }
+
         Volume.Dispose();
         Stores.Dispose();
     }

@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Releasing;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 
@@ -21,7 +22,7 @@ internal static class FileOperations
     public static async Task<IFileOperation> MakeArchivingAsync(
         ArchiverSession session, MoverReport report, CancellationToken cancellationToken)
     {
-        var (volume, store, settings) = (session.Volume, session.Store, session.Settings);
+        var (volume, store, settings) = (session.Volume, session.Stores.First, session.Settings);
         await session.RequireAccessAsync(cancellationToken);
         var epoch = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
         if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
@@ -29,6 +30,7 @@ internal static class FileOperations
         if (epoch.Notice is { } notice)
             report.Warn(notice);
         await epoch.BeginAsync(cancellationToken);
+        _ = await ArchiveRetention.ApplyAsync(volume, store, settings.Clean, cancellationToken);
 
         // No mover may have run yet, and a rebuild finds volumes by this record.
         await VolumeRecord.WriteAsync(
@@ -41,10 +43,7 @@ internal static class FileOperations
     /// <summary>The operation of <c>recall</c>.</summary>
     public static FileRecall MakeRecall(ArchiverSession session, MoverReport report) => new(
         new ContentsRecall(session.Volume, ContentsOf(session)) { Staged = report.Recall },
-        session.Settings.Recall.ParallelCount)
-    {
-        OnCopiesLost = token => KnownLosses.TryNoteLostFileAsync(session.Volume, session.Store, token),
-    };
+        session.Settings.Recall.ParallelCount);
 
     /// <summary>The file data in a session's archive.</summary>
     public static ContentsArchive ContentsOf(ArchiverSession session) =>

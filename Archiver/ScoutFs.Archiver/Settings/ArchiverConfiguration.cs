@@ -72,6 +72,7 @@ internal static class ArchiverConfiguration
                 TimeSpan.FromDays(reader.Number("clean:keepDays", 0, 36_500)))
             {
                 ContainerSize = archive.ContainerSize,
+                OmitsKeep = !reader.IsInLastFile("clean:keepDays"),
                 RewriteBelow = NumberParser.TryParseSize(reader.Text("clean:rewriteBelow"), out ulong small) is null
                     && small <= 32 << 20
                     ? small

@@ -10,6 +10,9 @@ internal sealed record CleanSettings(TimeSpan Every, TimeSpan Keep)
     /// <summary>A catalogue with fewer bytes is rewritten whole by each cleaning.</summary>
     public ulong RewriteBelow { get; init; } = 4 << 20;
 
+    /// <summary>The configuration omits <see cref="Keep"/>, so that is only the default.</summary>
+    public bool OmitsKeep { get; init; }
+
     /// <inheritdoc cref="ArchiveSettings.ContainerSize"/>
     public long ContainerSize { get; init; } = 16 << 20;
 }

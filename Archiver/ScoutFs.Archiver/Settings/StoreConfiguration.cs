@@ -104,6 +104,7 @@ internal static class StoreConfiguration
         if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
             throw reader.Refusal($"{key}:name", "each store needs a name of letters, digits, -, _ and .");
         var store = new StoreSettings("", null, "", "") { Name = name, BytesPerSecond = bandwidth, IsCold = isCold };
+        store = store with { Reserve = (512 << 10, 32 << 20) };
         if (directory.Length > 0)
         {
             return Path.IsPathFullyQualified(directory) && !directory.Contains('\0', StringComparison.Ordinal)

@@ -22,6 +22,9 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
     /// <summary>Reading file data is slow or costly although no storage class says so, as on tape.</summary>
     public bool IsCold { get; init; }
 
+    /// <summary>The limits of the space that is kept for cleaning; 0: none.</summary>
+    public (long MinBytes, long MaxBytes) Reserve { get; init; }
+
     /// <summary>Its path or URL.</summary>
     public string Location => Bucket is null
         ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Directory))

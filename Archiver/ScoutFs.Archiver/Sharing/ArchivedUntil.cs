@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.Linq;
+using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
@@ -10,7 +11,7 @@ using ScoutFs.Archiver.StoreSets;
 namespace ScoutFs.Archiver.Sharing;
 
 /// <summary>The time before which a store has all changes of a volume, in seconds since 1970; 0: unknown.</summary>
-/// <remarks>The first store has it in the movers' records. Replication writes it to the others.</remarks>
+/// <remarks>The first store has it in the movers' records. Replication gives the others one record for all.</remarks>
 internal static class ArchivedUntil
 {
     /// <summary>Reads it.</summary>
@@ -21,7 +22,9 @@ internal static class ArchivedUntil
         long until = movers.Where(mover => !mover.HasEnded).Min(mover => (long?)mover.ArchivedUntil)
             ?? movers.Max(mover => (long?)mover.ArchivedUntil)
             ?? 0;
-        string? text = await store.ReadTextAsync(KeyOf(fsid), cancellationToken);
+
+        // Older archivers wrote this object to a further store.
+        string? text = await store.ReadTextAsync(StoreKeys.OfVolume(fsid) + "archived-until", cancellationToken);
         return long.TryParse(text, CultureInfo.InvariantCulture, out long copied) ? Math.Max(until, copied) : until;
     }
 
@@ -34,12 +37,20 @@ internal static class ArchivedUntil
         var unarchived = await UnarchivedFiles.ReadAsync(replica.Set.First, fsid, cancellationToken);
         if (!await replicate())
             return false;
-        await unarchived.CopyToAsync(replica, fsid, cancellationToken);
-        string text = until.ToString(CultureInfo.InvariantCulture);
-        if (until > 0 && await replica.ReadTextAsync(KeyOf(fsid), cancellationToken) != text)
-            await replica.WriteTextAsync(KeyOf(fsid), text, cancellationToken);
+        var record = new MoverRecord
+        {
+            Beat = 1,
+            Positions = new ChangePositions().ToDurable(),
+            HasEnded = true,
+            Time = Math.Max(1, until),
+            ArchivedUntil = until,
+            Failed = unarchived.Listed,
+            FailedCount = unarchived.Listed.Count + unarchived.UnlistedCount,
+        };
+        string key = StoreKeys.Movers(fsid) + "_replication.json";
+        string text = JsonSerializer.Serialize(record, CatalogueJson.Default.MoverRecord);
+        if (await replica.ReadTextAsync(key, cancellationToken) != text)
+            await replica.WriteTextAsync(key, text, cancellationToken);
         return true;
     }
-
-    private static string KeyOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "archived-until";
 }

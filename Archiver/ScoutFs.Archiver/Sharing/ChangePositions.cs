@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Sharing;

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
@@ -167,7 +166,8 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             string name = Path.GetFileNameWithoutExtension(found.Key[folder.Length..]);
             if (found.Key == $"{folder}{name}.json" && name is [not '.', ..]
                 && name.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_' or '.')
-                && await ReadAsync(store, found.Key, cancellationToken) is { } record)
+                && await store.TryReadJsonAsync(found.Key, CatalogueJson.Default.MoverRecord, cancellationToken)
+                    is { } record)
                 records[name] = record;
         }
 
@@ -175,25 +175,6 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     }
 
     private string KeyOf(string name) => $"{_folder}{name}.json";
-
-    private static async Task<MoverRecord?> ReadAsync(
-        ArchiveView store, string key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await using var stream = await store.OpenAsync(key, 0, null, cancellationToken);
-            return await JsonSerializer.DeserializeAsync(stream, CatalogueJson.Default.MoverRecord, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsMissing)
-        {
-            // Another mover has taken it over just now.
-            return null;
-        }
-        catch (Exception exception) when (exception is JsonException or IOException)
-        {
-            return null;
-        }
-    }
 
     private async Task WriteAsync(ChangePositions positions, bool hasEnded, CancellationToken cancellationToken)
     {
@@ -214,9 +195,6 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             Failed = [.. failed.Take(MaxListedFailures)],
             Hang = _store.Set.First.Hang,
         };
-        await using var writer = _store.Create(KeyOf(_name), 0);
-        await writer.WriteAsync(
-            JsonSerializer.SerializeToUtf8Bytes(record, CatalogueJson.Default.MoverRecord), cancellationToken);
-        await writer.CompleteAsync(cancellationToken);
+        await _store.WriteJsonAsync(KeyOf(_name), record, CatalogueJson.Default.MoverRecord, cancellationToken);
     }
 }

@@ -1,12 +1,11 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Sharing;
 
@@ -38,5 +37,17 @@ internal static class MoverLiveness
         }
 
         return [.. names.Except(silent)];
+    }
+
+    /// <summary>Fails if an archiver runs for a volume that the administrator takes for gone.</summary>
+    public static async Task RequireNoneAsync(ArchiveView store, ulong number, CancellationToken cancellationToken)
+    {
+        var (_, movers) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
+        if (await ListAliveAsync(store, number, movers, store.Set.Time, cancellationToken) is [var name, ..])
+        {
+            throw new NodeException(
+                $"The volume {number:x16} is in use: its archiver {name} is running on {movers[name].Host}. Nothing "
+                + "was changed. If that volume is to be discarded, stop its archivers first.");
+        }
     }
 }

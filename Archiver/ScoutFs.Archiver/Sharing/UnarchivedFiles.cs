@@ -1,7 +1,6 @@
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
-using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
@@ -28,16 +27,6 @@ internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int Unl
             .Where(file => !positions.IsDone(file.Ino, file.Seq))
             .DistinctBy(file => file.Ino);
         return new([.. listed], movers.Values.Sum(record => record.FailedCount - (record.Failed?.Count ?? 0)));
-    }
-
-    /// <summary>Writes them to a further store, which has no records of archivers.</summary>
-    public async Task CopyToAsync(ArchiveView replica, ulong number, CancellationToken cancellationToken)
-    {
-        string text = Listed.Count + UnlistedCount == 0
-            ? ""
-            : JsonSerializer.Serialize(this, PassJson.Default.UnarchivedFiles);
-        if ((await replica.ReadTextAsync(KeyOf(number), cancellationToken) ?? "") != text)
-            await replica.WriteTextAsync(KeyOf(number), text, cancellationToken);
     }
 
     /// <summary>A message for each file at or below a path, and for the files whose paths are unknown.</summary>
@@ -67,20 +56,13 @@ internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int Unl
         }
     }
 
-    private static string KeyOf(ulong number) => StoreKeys.OfVolume(number) + "unarchived.json";
-
-    private static async Task<UnarchivedFiles> ReadCopyAsync(ArchiveView store, ulong number, CancellationToken end)
-    {
-        if (await store.ReadTextAsync(KeyOf(number), end) is not { Length: > 0 } text)
-            return new([], 0);
-        try
-        {
-            return JsonSerializer.Deserialize(text, PassJson.Default.UnarchivedFiles) ?? new([], 1);
-        }
-        catch (JsonException)
-        {
-            // It had at least one.
-            return new([], 1);
-        }
-    }
+    // What older archivers wrote to a further store. If it is damaged, it had at least one file.
+    private static async Task<UnarchivedFiles> ReadCopyAsync(ArchiveView store, ulong number, CancellationToken end) =>
+        await store.ReadTextAsync(StoreKeys.OfVolume(number) + "unarchived.json", end) is { Length: > 0 } text
+            ? StoreCalls.TryParse(text, UnarchivedJson.Default.UnarchivedFiles) ?? new([], 1)
+            : new([], 0);
 }
+
+/// <summary>Reads <see cref="UnarchivedFiles"/>.</summary>
+[JsonSerializable(typeof(UnarchivedFiles))]
+internal sealed partial class UnarchivedJson : JsonSerializerContext;

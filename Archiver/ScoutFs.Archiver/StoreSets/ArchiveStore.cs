@@ -38,7 +38,8 @@ internal sealed class ArchiveStore : ArchiveView
         {
             IsOnlyStore = label.Stores == label.Name,
         };
-        _unthrottled = new SegmentedStore(new WatchedStore(store, _watchdog), _time);
+        Reserve = new ReserveStore(new WatchedStore(store, _watchdog), settings.Reserve, _time);
+        _unthrottled = new SegmentedStore(Reserve, _time);
         _background = limit is null ? _unthrottled : new ThrottledStore(set, _unthrottled, limit, isUrgent: false);
         ForRecall = limit is null ? this : new ThrottledStore(set, _unthrottled, limit, isUrgent: true);
     }
@@ -57,6 +58,9 @@ internal sealed class ArchiveStore : ArchiveView
 
     /// <summary>The restores that releases wait for.</summary>
     public PendingRestores Restores { get; }
+
+    /// <summary>The space that it keeps for cleaning.</summary>
+    public ReserveStore Reserve { get; }
 
     /// <inheritdoc cref="S3Versions.Notice"/>
     public string? Notice => _store.Notice;
@@ -124,8 +128,8 @@ internal sealed class ArchiveStore : ArchiveView
         SetFault(fault);
     }
 
-    /// <summary>Deletes an object. The first store notes that for the others.</summary>
-    public override async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    /// <summary>Erases an object. The first store notes that for the others.</summary>
+    public override async Task EraseAsync(string key, CancellationToken cancellationToken)
     {
         // A replaced part must never look lost. Data may be written again under its key, so its tombstone must never
         // be there while it still exists.

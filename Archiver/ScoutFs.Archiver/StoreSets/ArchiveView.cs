@@ -1,3 +1,7 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.StoreSets;
@@ -10,4 +14,17 @@ internal abstract class ArchiveView(StoreSet set) : ForwardingStore
 
     /// <summary>Its copies are cold, or a lifecycle rule may make them so.</summary>
     public bool MayBeCold { get; init; }
+
+    /// <summary>Its changes reach no store.</summary>
+    public virtual bool IsDryRun => false;
+
+    /// <summary>Deletes an object of bookkeeping.</summary>
+    public override Task DeleteAsync(string key, CancellationToken cancellationToken) =>
+        ArchiveKeys.IsArchivedData(key)
+            ? throw new InvalidOperationException($"Only the deletion executor may delete {key}.")
+            : base.DeleteAsync(key, cancellationToken);
+
+    /// <summary>Deletes any object. Only <see cref="Deleting.DeletionExecutor"/> may call this.</summary>
+    public virtual Task EraseAsync(string key, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 }

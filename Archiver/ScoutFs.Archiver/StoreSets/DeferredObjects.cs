@@ -2,10 +2,10 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -49,7 +49,13 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
 
     /// <inheritdoc/>
     public override IObjectWriter Create(string key, long expectedBytes) =>
-        MayDefer(key) ? new Writer(this, key) : source.Create(key, expectedBytes);
+        !MayDefer(key) ? source.Create(key, expectedBytes) : new BufferedWriter(async (bytes, mayReplace, end) =>
+        {
+            if (!mayReplace && await FindLengthAsync(key, end) is not null)
+                return false;
+            await WriteAsync(key, string.Concat(bytes.ReadChunks().Select(Encoding.UTF8.GetString)), end);
+            return true;
+        });
 
     /// <inheritdoc/>
     public override async Task<Stream> OpenAsync(
@@ -61,6 +67,17 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
     /// <inheritdoc/>
     public override async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken) =>
         (await FindAsync(key, cancellationToken))?.Length ?? await source.FindLengthAsync(key, cancellationToken);
+
+    /// <inheritdoc/>
+    public override async IAsyncEnumerable<StoredObject> ListAsync(
+        string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var deferred = (await ListAsync(volume, cancellationToken)).Select(
+            one => new StoredObject(one.Key, one.Text.Length))
+            .Where(one => one.Key.StartsWith(folder, StringComparison.Ordinal));
+        await foreach (var found in source.ListAsync(folder, cancellationToken).Concat(deferred.ToAsyncEnumerable()))
+            yield return found;
+    }
 
     /// <inheritdoc/>
     public override async Task DeleteAsync(string key, CancellationToken cancellationToken)
@@ -81,6 +98,7 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
     private static bool MayDefer(string key) => StoreKeys.FsidOf(key) is not null && key.Split('/') switch
     {
         [_, _, "rebuilt"] => true,
+        [_, _, "problems", DamageLedger.Catalogue or DamageLedger.LostFiles or DamageLedger.BadCopies] => true,
         [_, _, "heirs" or "restores", { Length: > 0 } name] => name.All(char.IsAsciiHexDigit),
         _ => false,
     };
@@ -127,29 +145,5 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
         var old = (await ListAsync(volume, cancellationToken)).FindAll(one => one.Key == key && one.Note != note);
         if (note is not null || old.Count > 0)
             await volume.ChangeNotesAsync(note, old.Select(one => one.Note), cancellationToken);
-    }
-
-    private sealed class Writer(DeferredObjects objects, string key) : IObjectWriter
-    {
-        private readonly List<byte> _bytes = [];
-
-        public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
-        {
-            _bytes.AddRange(bytes.Span);
-            return ValueTask.CompletedTask;
-        }
-
-        public Task CompleteAsync(CancellationToken cancellationToken) =>
-            objects.WriteAsync(key, Encoding.UTF8.GetString([.. _bytes]), cancellationToken);
-
-        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
-        {
-            if (await objects.FindLengthAsync(key, cancellationToken) is not null)
-                return false;
-            await CompleteAsync(cancellationToken);
-            return true;
-        }
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

@@ -29,8 +29,7 @@ internal static class GzipObjects
             ?? throw new StoreException($"{key} is missing in {store.Name}.", isMissing: true);
         if (PartName.TryParse(key) is { Hash: { } expected })
         {
-            await using var part = await store.OpenAsync(key, 0, null, cancellationToken);
-            byte[] hash = await SHA256.HashDataAsync(part, cancellationToken);
+            byte[] hash = await store.ReadHashedAsync(key, null, cancellationToken);
             if (PartName.HashOf(hash) == expected)
                 return hash;
         }
@@ -66,7 +65,7 @@ internal static class GzipObjects
             _ = await VerifyAsync(store, key, cancellationToken);
             return true;
         }
-        catch (Exception exception) when (StoreFallback.IsLoss(exception))
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
         {
             return false;
         }

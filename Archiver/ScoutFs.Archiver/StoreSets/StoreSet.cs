@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -33,7 +32,7 @@ internal sealed class StoreSet : IDisposable
         Func<StoreSettings, IObjectStore> open,
         TimeProvider time)
     {
-        (ArchiveId, Time) = (archiveId ?? "", time);
+        (ArchiveId, Time, Damage) = (archiveId ?? "", time, new DamageLedger(this));
         string[] names = [.. stores.Select(store => store.Name)];
         _connections.AddRange(
             stores.Select(store => new StoreConnection(store.Location, archiveId, () => open(store))));
@@ -59,8 +58,8 @@ internal sealed class StoreSet : IDisposable
     /// <summary>In the order in which to read: those that were available when last used come first.</summary>
     public IReadOnlyList<ArchiveStore> InReadOrder => [.. All.OrderBy(store => store.HasFailed)];
 
-    /// <summary>Copies that a recall found missing or damaged in a store, by key, with their file.</summary>
-    public ConcurrentDictionary<string, (ulong Ino, CopyRecord Copy)> Suspects { get; } = new(StringComparer.Ordinal);
+    /// <summary>The damage that was found in them.</summary>
+    public DamageLedger Damage { get; }
 
     /// <summary>Opens the archive of the first store that responds.</summary>
     /// <exception cref="StoreException">None does; the message is about the first.</exception>

@@ -2,7 +2,6 @@ using System;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 

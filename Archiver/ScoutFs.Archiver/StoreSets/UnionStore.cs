@@ -6,7 +6,6 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.StoreSets;
@@ -35,23 +34,34 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : ArchiveVi
 
     /// <inheritdoc/>
     public override IObjectWriter Create(string key, long expectedBytes) =>
-        new Writer([.. stores.Select(store => store.Create(key, expectedBytes))]);
+        new BufferedWriter(async (bytes, mayReplace, end) => !(await Task.WhenAll(
+            stores.Select(one => one.WriteAsync(key, bytes.Length, bytes.ReadChunks(), mayReplace, end))))
+            .Contains(false));
 
     /// <inheritdoc/>
     public override async Task<Stream> OpenAsync(
         string key, long offset, long? length, CancellationToken cancellationToken)
     {
-        // The reader of some blocks verifies them, and reads the whole part if that fails.
-        if (length is not null && Tombstones.IsPart(key))
-            return await StoreFallback.ReadAsync(stores, one => one.OpenAsync(key, offset, length, cancellationToken));
-        var holders = await stores.ToAsyncEnumerable()
-            .Where(async (store, cancellation) => await store.FindLengthAsync(key, cancellation) is not null)
-            .ToListAsync(cancellationToken);
-        while (holders.Count > 1 && Tombstones.IsPart(key)
-            && !await GzipObjects.IsIntactAsync(holders[0], key, cancellationToken))
-            holders.RemoveAt(0);
-        return await StoreFallback.ReadAsync(
-            holders.DefaultIfEmpty(stores[0]), store => store.OpenAsync(key, offset, length, cancellationToken));
+        // The readers of parts and of file data verify them, and try the other stores themselves.
+        bool isSmall = length is null && offset == 0 && !Tombstones.IsPart(key)
+            && (!StoreKeys.IsOfContents(key) || key.EndsWith(".map", StringComparison.Ordinal));
+        try
+        {
+            return await ArchiveReader.ReadAsync(stores, async store =>
+            {
+                if (!isSmall)
+                    return await store.OpenAsync(key, offset, length, cancellationToken);
+                var bytes = new MemoryStream();
+                _ = await store.ReadHashedAsync(key, chunk => bytes.Write(chunk.Span), cancellationToken);
+                bytes.Position = 0;
+                return bytes;
+            });
+        }
+        catch (DamagedCopyException exception)
+        {
+            bool exists = await FindLengthAsync(key, cancellationToken) is not null;
+            throw new StoreException(exception.Message, !exists, exception) { IsUnreadable = exists };
+        }
     }
 
     /// <inheritdoc/>
@@ -83,25 +93,4 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : ArchiveVi
 
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(stores[0]);
-
-    private sealed class Writer(IObjectWriter[] writers) : IObjectWriter
-    {
-        public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
-        {
-            foreach (var writer in writers)
-                await writer.WriteAsync(bytes, cancellationToken);
-        }
-
-        public Task CompleteAsync(CancellationToken cancellationToken) =>
-            Task.WhenAll(writers.Select(writer => writer.CompleteAsync(cancellationToken)));
-
-        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
-            !(await Task.WhenAll(writers.Select(one => one.TryCompleteNewAsync(cancellationToken)))).Contains(false);
-
-        public async ValueTask DisposeAsync()
-        {
-            foreach (var writer in writers)
-                await writer.DisposeAsync();
-        }
-    }
 }

@@ -7,7 +7,6 @@ using System.Runtime.CompilerServices;
 using System.Security.AccessControl;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Permissions;
@@ -72,14 +71,7 @@ internal sealed class DirectoryStore : IObjectStore
         RequireMark();
         try
         {
-            var file = new FileStream(PathOf(key), new FileStreamOptions
-            {
-                Share = AllowsReplacing,
-                Options = FileOptions.Asynchronous | FileOptions.SequentialScan,
-                BufferSize = 0,
-            });
-            file.Position = offset;
-            return Task.FromResult<Stream>(length is { } limit ? new LimitedStream(file, limit) : file);
+            return Task.FromResult<Stream>(new Reader(this, key, new UncachedFile(PathOf(key), offset, length)));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -200,10 +192,24 @@ internal sealed class DirectoryStore : IObjectStore
     /// <inheritdoc/>
     public void Dispose() => _flushing.Dispose();
 
-    private static StoreException Failure(string action, string key, Exception exception) => new(
-        $"Cannot {action} {key} of the archive: {DirectoryAccess.Describe(exception)}",
-        exception is FileNotFoundException or DirectoryNotFoundException,
-        exception);
+    private StoreException Failure(string action, string key, Exception exception)
+    {
+        // EIO, ENODATA, EBADMSG and EUCLEAN; ERROR_CRC, ERROR_DATA_CHECKSUM_ERROR, ERROR_DEVICE_HARDWARE_ERROR,
+        // ERROR_IO_DEVICE and ERROR_FILE_CORRUPT.
+        uint code = (uint)exception.HResult;
+        bool isUnreadable = action == "read" && key != StoreMark.Key
+            && code is 5 or 61 or 74 or 117 or 0x80070017 or 0x80070143 or 0x800701e3 or 0x8007045d or 0x80070570;
+        return new StoreException(
+            $"Cannot {action} {key} of the archive: {DirectoryAccess.Describe(exception)}",
+            exception is FileNotFoundException or DirectoryNotFoundException,
+            exception)
+        {
+            IsUnreadable = isUnreadable && UncachedFile.IsReadable(PathOf(StoreMark.Key)),
+
+            // ENOSPC and EDQUOT; ERROR_HANDLE_DISK_FULL, ERROR_DISK_FULL and ERROR_DISK_QUOTA_EXCEEDED.
+            IsFull = code is 28 or 122 or 0x80070027 or 0x80070070 or 0x8007050f,
+        };
+    }
 
     // Only what is certainly absent is left out. Exists is also false for what is not accessible.
     private IEnumerable<StoredObject> Enumerate(string folder)
@@ -324,6 +330,31 @@ internal sealed class DirectoryStore : IObjectStore
         _known[directory] = true;
     }
 
+    private sealed class Reader(DirectoryStore store, string key, UncachedFile file) : ReadOnlyStream
+    {
+        // One failure may be that of a path or a server, which has recovered since.
+        public override async ValueTask<int> ReadAsync(
+            Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            await StoreRetry.OnceAsync(async () =>
+            {
+                try
+                {
+                    return await file.ReadAsync(buffer, cancellationToken);
+                }
+                catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+                {
+                    throw store.Failure("read", key, exception);
+                }
+            });
+
+        protected override void Dispose(bool disposing)
+        {
+            if (disposing)
+                file.Dispose();
+            base.Dispose(disposing);
+        }
+    }
+
     private sealed class Writer : IObjectWriter
     {
         // A large file is flushed periodically, which shortens the final flush.
@@ -372,7 +403,7 @@ internal sealed class DirectoryStore : IObjectStore
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                throw Failure("write", _path, exception);
+                throw _store.Failure("write", _path, exception);
             }
         }
 
@@ -425,7 +456,7 @@ internal sealed class DirectoryStore : IObjectStore
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                throw Failure("write", _path, exception);
+                throw _store.Failure("write", _path, exception);
             }
         }
 

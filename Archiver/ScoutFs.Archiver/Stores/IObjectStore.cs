@@ -28,7 +28,7 @@ internal interface IObjectStore : IDisposable
     /// <param name="expectedBytes">The approximate length, which determines the part size of the upload.</param>
     IObjectWriter Create(string key, long expectedBytes);
 
-    /// <summary>Reads bytes of an object.</summary>
+    /// <summary>Reads bytes of an object from the medium, never from a cache of this host.</summary>
     /// <param name="key">Its name.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; null: to the end.</param>

@@ -10,7 +10,6 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;

@@ -7,7 +7,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using Amazon.S3;
 using Amazon.S3.Model;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;

@@ -1,7 +1,6 @@
 using System;
 using System.Globalization;
 using System.Linq;
-using ScoutFs.Archiver.Format;
 
 namespace ScoutFs.Archiver.Stores;
 

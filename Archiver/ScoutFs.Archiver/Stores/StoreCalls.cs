@@ -15,6 +15,9 @@ namespace ScoutFs.Archiver.Stores;
 /// <summary>Common sequences of calls to a store.</summary>
 internal static class StoreCalls
 {
+    /// <summary>The text of an unreadable object. Every parser takes it for a damaged one.</summary>
+    public const string Unreadable = "\ufffd";
+
     /// <summary>Reads a small object of text; null when it does not exist.</summary>
     public static async Task<string?> ReadTextAsync(
         this IObjectStore store, string key, CancellationToken cancellationToken)
@@ -24,9 +27,9 @@ internal static class StoreCalls
             using var reader = new StreamReader(await store.OpenAsync(key, 0, null, cancellationToken));
             return await reader.ReadToEndAsync(cancellationToken);
         }
-        catch (StoreException exception) when (exception.IsMissing)
+        catch (StoreException exception) when (exception.IsLoss)
         {
-            return null;
+            return exception.IsMissing ? null : Unreadable;
         }
     }
 
@@ -50,24 +53,39 @@ internal static class StoreCalls
     }
 
     /// <summary>Writes one. It is durable after the next flush.</summary>
-    public static async Task WriteTextAsync(
-        this IObjectStore store, string key, string text, CancellationToken cancellationToken)
+    public static Task WriteTextAsync(
+        this IObjectStore store, string key, string text, CancellationToken cancellationToken) =>
+        store.WriteAsync(key, text.Length, [Encoding.UTF8.GetBytes(text)], mayReplace: true, cancellationToken);
+
+    /// <summary>The same for JSON.</summary>
+    public static Task WriteJsonAsync<T>(
+        this IObjectStore store, string key, T value, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
+        store.WriteTextAsync(key, JsonSerializer.Serialize(value, type), cancellationToken);
+
+    /// <summary>Writes an object from chunks. It returns false if the key is taken and may not be replaced.</summary>
+    public static async Task<bool> WriteAsync(
+        this IObjectStore store,
+        string key,
+        long length,
+        IEnumerable<byte[]> chunks,
+        bool mayReplace,
+        CancellationToken cancellationToken)
     {
-        await using var writer = store.Create(key, text.Length);
-        await writer.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
+        await using var writer = store.Create(key, length);
+        foreach (byte[] chunk in chunks)
+            await writer.WriteAsync(chunk, cancellationToken);
+        if (!mayReplace)
+            return await writer.TryCompleteNewAsync(cancellationToken);
         await writer.CompleteAsync(cancellationToken);
+        return true;
     }
 
     /// <summary>Writes one unless its key is taken. It is durable after the next flush.</summary>
     /// <returns>Whether the key now has this text.</returns>
     public static async Task<bool> TryWriteNewTextAsync(
-        this IObjectStore store, string key, string text, CancellationToken cancellationToken)
-    {
-        await using var writer = store.Create(key, text.Length);
-        await writer.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
-        return await writer.TryCompleteNewAsync(cancellationToken)
-            || await store.ReadTextAsync(key, cancellationToken) == text;
-    }
+        this IObjectStore store, string key, string text, CancellationToken cancellationToken) =>
+        await store.WriteAsync(key, text.Length, [Encoding.UTF8.GetBytes(text)], mayReplace: false, cancellationToken)
+        || await store.ReadTextAsync(key, cancellationToken) == text;
 
     /// <summary>Passes an object to a consumer, chunk by chunk, and returns its SHA-256.</summary>
     public static async Task<byte[]> ReadHashedAsync(

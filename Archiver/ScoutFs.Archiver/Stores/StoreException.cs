@@ -30,6 +30,9 @@ internal sealed class StoreException : Exception
     /// <summary>The store works, but cannot read this object, as with a bad sector.</summary>
     public bool IsUnreadable { get; init; }
 
+    /// <summary>The store has no usable object of this key.</summary>
+    public bool IsLoss => IsMissing || IsUnreadable;
+
     /// <summary>The credentials lack the permission.</summary>
     public bool IsDenied { get; init; }
 }

@@ -5,7 +5,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
@@ -60,14 +59,18 @@ internal sealed record StoreMark
         catch (StoreException exception) when (exception.IsMissing)
         {
             throw new StoreException(
-                $"There is no archive in {store.Name}. Is its disk mounted? To create an archive, run "
+                $"There is no archive in {store.Name}. Is its disk mounted? To create an archive, or if only "
+                + $"{Key} is lost, run "
                 + "\"scoutfs-archiver init\".",
                 isMissing: true,
                 exception);
         }
         catch (Exception exception) when (exception is JsonException or IOException)
         {
-            throw new StoreException($"{Key} in {store.Name} cannot be read: {exception.Message}", inner: exception);
+            throw new StoreException(
+                $"{Key} in {store.Name} cannot be read: {exception.Message} If the file is damaged, delete it and run "
+                + "\"scoutfs-archiver init\".",
+                inner: exception);
         }
     }
 

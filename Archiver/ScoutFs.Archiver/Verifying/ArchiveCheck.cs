@@ -13,7 +13,6 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
@@ -36,8 +35,8 @@ internal sealed class ArchiveCheck
     private readonly TimeProvider _time;
     private readonly HashSet<string> _gaps = [];
 
-    // Bad copies of deleted files and earlier versions, by inode number. They are repaired last.
-    private readonly ConcurrentDictionary<ulong, (CopyRecord Copy, IReadOnlyList<CopyFinding> Findings)> _earlier = [];
+    // Bad copies of deleted files and earlier versions. They are repaired last.
+    private readonly ConcurrentDictionary<(ulong Ino, CopyRecord Copy), IReadOnlyList<CopyFinding>> _earlier = [];
 
     // Read before the catalogue is listed: a file that was tagged up to here has its record in the listed parts.
     private ulong _committedSeq;
@@ -59,7 +58,6 @@ internal sealed class ArchiveCheck
 
     // Set from any thread, and never reset.
     private bool _hasLostFiles;
-    private bool _hasBadCopies;
     private bool _isIncomplete;
 
     /// <summary>Creates a check for a volume and its number in the archive.</summary>
@@ -117,9 +115,6 @@ internal sealed class ArchiveCheck
         OmitsStore = _copies?.Unavailable.Count > 0,
     };
 
-    /// <summary>A message for each missing or damaged catalogue part that it has met.</summary>
-    public IEnumerable<string> Gaps => _gaps.Select(gap => $"{gap} Run \"scoutfs-archiver verify\" without a path.");
-
     /// <summary>Checks everything, and records the outcome for <c>status</c>.</summary>
     /// <param name="positions">How far the movers were before this call.</param>
     /// <param name="cancellationToken">Cancels the check. Completed repairs are kept.</param>
@@ -151,7 +146,7 @@ internal sealed class ArchiveCheck
             Report(message, isRepaired);
         if (checksParts)
             await ForwardRepair.RunAsync(_store, _fsid, Report, cancellationToken);
-        _hasKnownLosses = await KnownLosses.HasAnyAsync(_store, _fsid, cancellationToken);
+        _hasKnownLosses = (await DamageLedger.ListAsync(_store, _fsid, cancellationToken)).Count > 0;
     }
 
     /// <summary>Checks some inodes that exist.</summary>
@@ -205,6 +200,16 @@ internal sealed class ArchiveCheck
             for (; hasMore && catalogue.Current[0].Ino <= ino; hasMore = await catalogue.MoveNextAsync())
             {
                 var last = catalogue.Current[^1];
+
+                // The damage on record may be in any version, and only a check that has read it may clear it.
+                if (_hasKnownLosses)
+                {
+                    var replaced = await InodeRecords.ListReplacedAsync(_volume, catalogue.Current, cancellationToken);
+                    foreach (var old in catalogue.Current.Select(one => one.Copy).Except(
+                        [null, last.Copy, .. replaced]))
+                        await CheckEarlierAsync(last.Ino, old!, cancellationToken);
+                }
+
                 if (files.ContainsKey(last.Ino))
                     recorded[last.Ino] = last;
                 else if (last.Copy is { } copy)
@@ -236,12 +241,12 @@ internal sealed class ArchiveCheck
     /// damage, so it clears none.</summary>
     public async Task RecordOutcomeAsync(CheckTotals all, CancellationToken cancellationToken)
     {
-        if (all.IsIncomplete || IsQuick)
+        if (all.IsIncomplete || IsQuick || !_hasKnownLosses)
             return;
-        if (!all.HasLostFiles && (await ScrubState.ReadAsync(_store, _fsid, cancellationToken)).HasLostFiles)
-            await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: false, cancellationToken);
+        if (!all.HasLostFiles)
+            await _store.Set.Damage.ClearAsync(_fsid, DamageLedger.LostFiles, cancellationToken);
         if (!all.OmitsStore && all.Faults == all.Repaired)
-            await KnownLosses.ClearBadCopiesAsync(_store, _fsid, cancellationToken);
+            await _store.Set.Damage.ClearAsync(_fsid, DamageLedger.BadCopies, cancellationToken);
     }
 
     private async Task SelectAsync(CatalogueSnapshot snapshot, KeyRanges inodes, CancellationToken cancellationToken)
@@ -278,7 +283,7 @@ internal sealed class ArchiveCheck
     private async Task NoteLostFileAsync(CancellationToken cancellationToken)
     {
         if (!Interlocked.Exchange(ref _hasLostFiles, true))
-            await ScrubState.SetLostFilesAsync(_store, _fsid, hasLostFiles: true, cancellationToken);
+            await _store.Set.Damage.RecordAsync(_fsid, DamageLedger.LostFiles, cancellationToken);
     }
 
     private async Task CheckBatchAsync(
@@ -425,24 +430,23 @@ internal sealed class ArchiveCheck
     {
         var findings = await InspectAsync(copy, isRecorded: true, cancellationToken);
         if (findings.Any(found => found.State is CopyState.Bad or CopyState.Unavailable))
-            _earlier[ino] = (copy, findings);
+            _earlier[(ino, copy)] = findings;
     }
 
     private async Task RepairEarlierAsync(CatalogueSnapshot snapshot, CancellationToken cancellationToken)
     {
-        IEnumerable<ulong> named = _earlier.Keys.Order();
+        IEnumerable<(ulong Ino, CopyRecord Copy)> named = _earlier.Keys.OrderBy(bad => (bad.Ino, bad.Copy.Version));
         if (!_earlier.IsEmpty && await snapshot.IsOutdatedAsync(cancellationToken))
         {
             await snapshot.RefreshAsync(cancellationToken);
             named = await snapshot.ReadInodesAsync(_ => { }, cancellationToken)
-                .Where(records => _earlier.TryGetValue(records[0].Ino, out var bad)
-                    && records.Any(record => record.Copy == bad.Copy))
-                .Select(records => records[0].Ino)
+                .SelectMany(records => records.Select(record => (record.Ino, record.Copy!)).Distinct())
+                .Where(_earlier.ContainsKey)
                 .ToListAsync(cancellationToken);
         }
 
-        foreach (ulong ino in named)
-            _ = await RepairAsync(ino, _earlier[ino].Copy, _earlier[ino].Findings, cancellationToken);
+        foreach (var (ino, copy) in named)
+            _ = await RepairAsync(ino, copy, _earlier[(ino, copy)], cancellationToken);
         _earlier.Clear();
     }
 
@@ -467,10 +471,7 @@ internal sealed class ArchiveCheck
         var (faults, current) = await _repair.RepairAsync(_copies!, ino, copy, findings, cancellationToken);
         foreach (var (message, isRepaired) in faults)
             Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
-        bool isLost = faults.Any(fault => !fault.IsRepaired);
-        if (isLost && !Interlocked.Exchange(ref _hasBadCopies, true))
-            await KnownLosses.NoteBadCopyAsync(_store, _fsid, cancellationToken);
-        return (current, isLost);
+        return (current, faults.Any(fault => !fault.IsRepaired));
     }
 
     private async Task<IReadOnlyDictionary<ArchiveStore, string>> SyncAsync(CancellationToken cancellationToken) =>

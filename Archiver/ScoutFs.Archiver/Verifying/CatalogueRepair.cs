@@ -5,7 +5,9 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -31,21 +33,11 @@ internal sealed class CatalogueRepair(
     Action<string> report,
     TimeProvider time)
 {
-    /// <summary>The name of the standing problem that makes the next check read all parts.</summary>
-    public const string Problem = "catalogue";
-
     /// <summary>Called before the volume's state is recorded. It fails on a clone that has diverged.</summary>
     public required Func<CancellationToken, Task> Claim { get; init; }
 
     /// <summary>The gaps that were closed.</summary>
     public int RepairedCount { get; private set; }
-
-    /// <summary>Records the damage that a reader has found, if any, for <c>status</c> and the next check.</summary>
-    public static Task RequestAsync(
-        ArchiveView store, ulong fsid, IEnumerable<string> damage, CancellationToken cancellationToken) =>
-        damage.FirstOrDefault() is { } first
-            ? StandingProblems.ReportAsync(store, fsid, Problem, first, cancellationToken)
-            : Task.CompletedTask;
 
     /// <summary>Checks the catalogue, and repairs it if necessary.</summary>
     /// <param name="readsParts">All parts are read. Otherwise that is done only if the listing shows a gap, or an
@@ -55,9 +47,14 @@ internal sealed class CatalogueRepair(
     public async Task<bool> RunAsync(bool readsParts, CancellationToken cancellationToken)
     {
         var gaps = await CatalogueProof.FindGapsAsync(store, fsid, cancellationToken);
-        if (readsParts || gaps.Count > 0
-            || (await StandingProblems.ListAsync(store, fsid, cancellationToken)).ContainsKey(Problem))
+        bool isNoted = (await DamageLedger.ListAsync(
+            store, fsid, cancellationToken)).ContainsKey(DamageLedger.Catalogue);
+        if (readsParts || gaps.Count > 0 || isNoted)
             gaps = await ReadGapsAsync(cancellationToken);
+
+        // The damage may be in a further store.
+        if (isNoted && gaps.Count == 0 && !await RepairFromOthersAsync(cancellationToken))
+            return true;
         if (gaps.Count > 0)
         {
             foreach (var gap in gaps)
@@ -65,16 +62,24 @@ internal sealed class CatalogueRepair(
             if (await RepairAsync(gaps[0], cancellationToken) is { } obstacle)
             {
                 report($"The catalogue stays incomplete. {obstacle}");
-                await StandingProblems.ReportAsync(
-                    store, fsid, Problem, $"{gaps[0].Message} {obstacle}", cancellationToken);
+                await store.Set.Damage.RecordAsync(
+                    fsid, DamageLedger.Catalogue, cancellationToken, $"{gaps[0].Message} {obstacle}");
                 return false;
             }
         }
 
         RepairedCount += gaps.Count;
         await CatalogueProof.UpdateReceiptsAsync(store, fsid, cancellationToken);
-        await StandingProblems.ClearAsync(store, fsid, Problem, cancellationToken);
+        await store.Set.Damage.ClearAsync(fsid, DamageLedger.Catalogue, cancellationToken);
         return true;
+    }
+
+    // Returns whether the parts of all further stores are intact.
+    private async Task<bool> RepairFromOthersAsync(CancellationToken cancellationToken)
+    {
+        var check = await CopyCheck.BeginAsync(new ContentsArchive(volume, store, false), null, cancellationToken);
+        var faults = await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken);
+        return check.Unavailable.Count == 0 && faults.All(fault => fault.IsRepaired);
     }
 
     private async Task<IReadOnlyList<CatalogueGap>> ReadGapsAsync(CancellationToken cancellationToken)
@@ -103,11 +108,10 @@ internal sealed class CatalogueRepair(
     private async Task<string?> RepairAsync(CatalogueGap first, CancellationToken cancellationToken)
     {
         // A listing does not show all damage, so the next run must know of it.
-        await StandingProblems.ReportAsync(
-            store, fsid, Problem, $"{first.Message} Its repair has not finished.", cancellationToken);
+        await store.Set.Damage.RecordAsync(
+            fsid, DamageLedger.Catalogue, cancellationToken, $"{first.Message} Its repair has not finished.");
         var faults = await replicator.FillFirstAsync(cancellationToken);
-        var check = await CopyCheck.BeginAsync(new ContentsArchive(volume, store, false), null, cancellationToken);
-        _ = await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken);
+        _ = await RepairFromOthersAsync(cancellationToken);
         var gaps = await ReadGapsAsync(cancellationToken);
         if (gaps.Count == 0)
         {
@@ -225,17 +229,20 @@ internal sealed class CatalogueRepair(
             .Chunk(VolumeRefill.BatchRecords))
             await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
 
-        await using (var damaged = await store.OpenAsync(part, 0, null, cancellationToken))
-        await using (var writer = store.Create(StoreKeys.DamagedOf(part)!, 0))
+        using var bytes = new ScratchFile();
+        try
         {
-            byte[] buffer = new byte[1 << 16];
-            for (int count; (count = await damaged.ReadAsync(buffer, cancellationToken)) > 0;)
-                await writer.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
-            await writer.CompleteAsync(cancellationToken);
+            _ = await store.ReadHashedAsync(part, chunk => bytes.Append(chunk.Span), cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsUnreadable)
+        {
+            // What could be read is kept.
         }
 
+        _ = await store.WriteAsync(
+            StoreKeys.DamagedOf(part)!, bytes.Length, bytes.ReadChunks(), mayReplace: true, cancellationToken);
         await CatalogueProof.WriteReceiptAsync(store, part, [], cancellationToken);
         await store.FlushAsync(cancellationToken);
-        await store.DeleteAsync(part, cancellationToken);
+        await DeletionExecutor.DeleteReplacedAsync(store, [part], cancellationToken);
     }
 }

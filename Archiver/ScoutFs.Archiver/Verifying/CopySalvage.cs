@@ -197,7 +197,7 @@ internal sealed class CopySalvage(ArchiveView store, ulong fsid, CatalogueSnapsh
                     .Where(member => gaps.Count == 0 || gaps.Any(gap => gap.Range.Contains(member.Ino)))
                     .Select(member => (member.Name, RecordOf(member, same.Key, TimeOf(same.Key))))));
             }
-            catch (Exception exception) when (StoreFallback.IsLoss(exception))
+            catch (Exception exception) when (ArchiveReader.IsLoss(exception))
             {
                 report($"{exception.Message} Extract the files of {container} with tar if they are needed.");
             }

@@ -118,7 +118,7 @@ internal sealed class Scrubber(
         return hasMore;
     }
 
-    // The slices read only records. The standing problem starts a repair.
+    // The slices read only records. The entry in the ledger starts a repair.
     private async Task CheckIndexAsync(IEnumerable<string> parts, CancellationToken cancellationToken)
     {
         var first = _store.Set.First;
@@ -129,8 +129,7 @@ internal sealed class Scrubber(
                 || await GzipObjects.IsIntactAsync(first, part, cancellationToken)
                 || await first.FindLengthAsync(part, cancellationToken) is null)
                 continue;
-            string damage = $"{part} in {first.Name} is damaged. Run \"scoutfs-archiver verify\".";
-            await CatalogueRepair.RequestAsync(_store, fsid, [damage], cancellationToken);
+            await first.Set.Damage.RecordPartAsync(part, $"{part} in {first.Name} is damaged.", cancellationToken);
         }
     }
 
@@ -196,7 +195,6 @@ internal sealed class Scrubber(
             Unrepaired = Math.Max(0, whole.Unrepaired - stored.Cleared),
             EarlierUnrepaired = next == 0 ? 0 : stored.EarlierUnrepaired,
             Cleared = stored.Cleared,
-            HasLostFiles = stored.HasLostFiles,
             Done = (double)pass.DoneCount / Math.Max(1, pass.Slices.Count),
             SecondsLeft = (long)(pass.TimeLeft?.TotalSeconds ?? 0),
         };

@@ -5,7 +5,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -109,7 +108,7 @@ internal sealed class SharedCheck(ArchiveView store, ulong fsid, ArchiveCheck ch
     // Null: the store takes no new objects, which must not prevent its check.
     private async Task<SharedPass?> TryBeginAsync(CatalogueSnapshot snapshot, CancellationToken cancellationToken)
     {
-        string subject = await KnownLosses.HasAnyAsync(store, fsid, cancellationToken) ? HadLosses : "";
+        string subject = (await DamageLedger.ListAsync(store, fsid, cancellationToken)).Count > 0 ? HadLosses : "";
         var work = (subject, 0UL, await snapshot.SliceCopiesAsync(0, cancellationToken));
         try
         {

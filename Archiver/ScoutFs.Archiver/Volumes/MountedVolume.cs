@@ -127,8 +127,11 @@ internal sealed class MountedVolume : IArchiveVolume
     public Task SyncAsync(CancellationToken cancellationToken) => RunAsync(_volume.SyncAsync(cancellationToken));
 
     /// <inheritdoc/>
-    public Task<NodeState> GetNodeAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(new NodeState(new DiskIdentity("", ""), []));
+    public async Task<NodeState> GetNodeAsync(CancellationToken cancellationToken)
+    {
+        var node = await RunAsync(_volume.GetNodeReportAsync(cancellationToken));
+        return new NodeState(new DiskIdentity(node.MetadataDiskId, node.DataDiskId), node.Problems);
+    }
 
     /// <inheritdoc/>
     public async Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)

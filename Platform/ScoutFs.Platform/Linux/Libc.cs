@@ -20,6 +20,14 @@ public static unsafe partial class Libc
 
     private const string Library = "libc";
 
+    /// <summary>O_DIRECT, one of the few flags that differ between architectures.</summary>
+    public static int OpenDirect => RuntimeInformation.ProcessArchitecture switch
+    {
+        Architecture.Arm or Architecture.Arm64 => 0x10000,
+        Architecture.Ppc64le => 0x20000,
+        _ => 0x4000,
+    };
+
     /// <summary>Encodes a path as a zero-terminated UTF-8 string.</summary>
     public static byte[] ToCString(string path) => Encoding.UTF8.GetBytes(path + '\0');
 

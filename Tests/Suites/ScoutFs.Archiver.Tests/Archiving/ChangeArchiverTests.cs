@@ -318,7 +318,7 @@ internal sealed class ChangeArchiverTests
         Assert.That(CountContents(), Is.EqualTo(3));
 
         _ = await archive.ReleaseAsync();
-        foreach (ulong ino in archive.Volume.Inodes)
+        foreach (ulong ino in archive.Volume.Inodes.Except([SimulatedVolume.RootIno]))
             Assert.That(await archive.RecallAsync(ino), Is.EqualTo(100));
 
         int CountContents() =>

@@ -188,7 +188,7 @@ internal sealed class LargeCopyTests
             return isSegment && key.EndsWith('2') && atThirdSegment is not null ? atThirdSegment() : Task.CompletedTask;
         };
         using var store = new GatedStore(new SegmentedStore(gated, _site.Time) { Resumable = (1, SegmentBytes) });
-        return await new ContentsArchive(_site.Volume, store, readsBack: false)
+        return await new ContentsArchive(_site.Volume, store.AsPlainView(), readsBack: false)
             .CopyAsync(Fsid, (await _site.Volume.FindInodeAsync(Ino, end))!, null, end);
     }
 

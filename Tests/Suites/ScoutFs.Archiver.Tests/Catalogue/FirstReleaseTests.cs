@@ -70,6 +70,9 @@ internal sealed class FirstReleaseTests
                 record.Ino, record.Copy! with { Version = inode!.DataVersion }, isBorrowed: false, None);
         }
 
+        archive.Volume.OwnFsid = fsid;
+        foreach (string seq in await archive.Store.ListNamesAsync(ArchiveKeys.Reached(fsid), None))
+            await archive.Volume.ChangeNotesAsync($"0.{seq}", [], None);
         archive.Time.Advance(TimeSpan.FromDays(3650));
         var cleaner = new CatalogueCleaner(
             archive.Volume, archive.Store, new CleanSettings(default, default), archive.Time);

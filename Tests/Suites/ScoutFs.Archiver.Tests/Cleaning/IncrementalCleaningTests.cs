@@ -158,7 +158,8 @@ internal sealed class IncrementalCleaningTests
         var (disk, copy) = (site.Disks['a'], await site.CopyOfAsync(10));
         await EndRestoreAsync(1);
         var slowCleaner = new BorrowedCopies(site.Volume, disk, Fsid);
-        await slowCleaner.FindAsync(1, isDry: true, default);
+        await slowCleaner.FindAsync(1, default);
+        await EndRestoreAsync(1);
         site.Write(20);
         site.Volume.ReleaseByHand(20);
         site.Volume.SetTag(20, new FileTag { Copy = copy, IsBorrowed = true });
@@ -261,6 +262,7 @@ internal sealed class IncrementalCleaningTests
         var store = site.Contents.Store;
         if (await CleanState.ReadAsync(store, Fsid, default) is { } state)
             await (state with { Credit = 0 }).WriteAsync(store, Fsid, default);
+        await site.SetRetentionAsync(keep);
         var settings = new CleanSettings(default, keep) { RewriteBelow = rewriteBelow };
         return await new CatalogueCleaner(site.Volume, store, settings, site.Time) { IsFull = isFull }
             .CleanAsync(Fsid, isDry: false, null, default);

@@ -226,7 +226,7 @@ internal sealed class ContainerTests
         string[] before = [.. archive.Store.Objects.Keys];
         var dry = await CleanAsync(archive, isDry: true);
         Assert.That(archive.Store.Objects.Keys, Is.EqualTo(before));
-        Assert.That(await CleanAsync(archive), Is.EqualTo(dry));
+        Assert.That((await CleanAsync(archive)).Describe(isDry: false), Is.EqualTo(dry.Describe(isDry: false)));
         Assert.That(dry.ForgottenCount, Is.EqualTo(countForgotten));
         Assert.That(archive.KeysIn("contents").SingleOrDefault()?[^6..], Is.EqualTo(ending));
         Assert.That(archive.KeysIn("indexes"), Is.EqualTo(archive.KeysIn("contents").Select(ContainerKey.IndexOf)));

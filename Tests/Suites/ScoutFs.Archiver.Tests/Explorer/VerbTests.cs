@@ -282,8 +282,6 @@ internal sealed class VerbTests
             };
         }
 
-        public void Dispose()
-        {
-        }
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

@@ -138,7 +138,7 @@ internal sealed class PathHistoryTests
         var records = await tree.ReadAsync(CancellationToken.None).ToListAsync();
         var names = new NameConflictResolver();
         records.ForEach(names.See);
-        records.ForEach(names.Claim);
+        records.ForEach(names.Register);
         Assert.That(
             records.SelectMany(record => record.Links.Where(link => names.Holds(record, link))
                 .Select(link => $"{link.Name} {ArchivedVersion.IdOf(record)}")),
@@ -188,7 +188,7 @@ internal sealed class PathHistoryTests
         var records = await tree.ReadAsync(CancellationToken.None).ToListAsync();
         var names = new NameConflictResolver();
         records.ForEach(names.See);
-        records.ForEach(names.Claim);
+        records.ForEach(names.Register);
         Assert.That(records.Single(record => names.Holds(record, record.Links[0])).Ino, Is.EqualTo(10));
     }
 

@@ -55,9 +55,9 @@ internal sealed class HealthTests
     {
         Disk.DeniesDeleting = true;
         await Disk.WriteTextAsync($"volumes/{Fsid:x16}/problems/Thumbs.db", "stray", None);
-        await StandingProblems.ReportAsync(Disk, Fsid, "test", "It is wrong.", None);
+        await Disk.AsArchive().Set.Damage.RecordAsync(Fsid, "test", None, "It is wrong.");
         Assert.That(await ListProblemsAsync(), Is.EqualTo(["It is wrong."]));
-        await StandingProblems.ClearAsync(Disk, Fsid, "test", None);
+        await Disk.AsArchive().Set.Damage.ClearAsync(Fsid, "test", None);
         Assert.That(await ListProblemsAsync(), Is.Empty);
     }
 
@@ -100,7 +100,7 @@ internal sealed class HealthTests
         _ = await _site.ScrubAsync();
         _site.Time.Advance(TimeSpan.FromDays(2));
         Assert.That((await _site.ScrubAsync(inodes: 1)).Unrepaired, Is.Zero);
-        Assert.That(await ListProblemsAsync(), Has.One.Contain("The scrub found"));
+        Assert.That(await ListProblemsAsync(), Has.One.Contain("were not repaired"));
     }
 
     [Test]

@@ -125,7 +125,10 @@ internal sealed class CloneTests
             Assert.That((await FindEpochAsync(_site.Volume)).Number, Is.EqualTo(Fsid));
         }
 
-        Assert.That(await _site.Volume.ListNotesAsync(None), Has.Count.LessThan(5));
+        Assert.That(
+            (await _site.Volume.ListNotesAsync(None)).Count(
+                note => note.StartsWith("claim.", StringComparison.Ordinal)),
+            Is.LessThan(4));
     }
 
     [Test]

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using NUnit.Framework;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
 

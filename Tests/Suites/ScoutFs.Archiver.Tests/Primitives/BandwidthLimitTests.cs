@@ -39,7 +39,8 @@ internal sealed class BandwidthLimitTests
     {
         var time = new SteppedTime();
         using var inner = new SimulatedStore();
-        using var store = new ThrottledStore(inner, new BandwidthLimit(Rate, time), isUrgent: false);
+        using var store = new ThrottledStore(
+            inner.AsArchive().Set, inner, new BandwidthLimit(Rate, time), isUrgent: false);
         string key = isData ? ArchiveKeys.OfContents(1, 2, 3) : StoreKeys.Movers(1) + "one.json";
         await time.RunAsync(store.WriteTextAsync(key, new string('x', Rate), None));
         await using var stream = await store.OpenAsync(key, 0, null, None);

@@ -145,7 +145,7 @@ internal sealed class ContentsRecallTests
 
         // The first two requests are answered together.
         disk.BeforeRead = (_, _) => UntilAsync(() => disk.Reads.Count >= 2, end);
-        var recall = new ContentsRecall(Volume, Contents.ForStore(new SegmentedStore(disk, _archive.Time)));
+        var recall = new ContentsRecall(Volume, Contents.ForStore(disk));
         Assert.That((await recall.RecallAsync(Large, 0, 4096, end), disk.Reads.Count), Is.EqualTo((4096, 4)));
         Assert.That((await recall.RecallAsync(Large, Piece, 4096, end), disk.Reads.Count), Is.EqualTo((4096, 5)));
     }

@@ -88,7 +88,9 @@ internal sealed class ColdStoreTests(bool hasContainers)
         Assert.That((await site.VerifyAsync()).Faults, Is.Positive);
         Freeze(site.Disks['a']);
         Assert.That((await site.VerifyAsync()).Faults, Is.Positive);
-        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], SimulatedVolume.Fsid, None)).HasLostFiles);
+        Assert.That(
+            (await DamageLedger.ListAsync(
+                site.Disks['a'], SimulatedVolume.Fsid, None)).ContainsKey(DamageLedger.LostFiles));
     }
 
     [Test]

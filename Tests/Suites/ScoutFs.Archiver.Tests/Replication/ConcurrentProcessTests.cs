@@ -6,12 +6,14 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -125,7 +127,7 @@ internal sealed class ConcurrentProcessTests
             await foreach (var record in CatalogueReader.ReadLinesAsync(disk, parts, KeyRanges.All, null, None))
                 await writer.AddAsync(record, None);
             await writer.CompleteAsync(None);
-            await CatalogueProof.ReplaceAsync(disk, writer.Parts, parts, None);
+            await DeletionExecutor.ReplacePartsAsync(disk, writer.Parts, parts, None);
         }
     }
 
@@ -375,7 +377,10 @@ internal sealed class ConcurrentProcessTests
         volume.TouchRoot();
         var rebuild = new VolumeRebuild(volume, _site.Contents.Store, _site.Said.Add);
         await rebuild.RunAsync(Fsid, number: 7, time, parallelCount: 1, None);
-        Assert.That(rebuild.Result.FaultCount, Is.Zero, Said);
+
+        // Once a cleaning has begun to remove that state, the rebuild must say so.
+        string? gap = await new HistoryCoverage(_site.Disks['a'], Fsid).FindGapAsync(time, None);
+        Assert.That(rebuild.Result.FaultCount, Is.EqualTo(gap is null ? 0 : 1), Said);
         return volume;
     }
 

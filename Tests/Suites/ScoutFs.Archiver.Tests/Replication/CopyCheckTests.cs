@@ -75,7 +75,7 @@ internal sealed class CopyCheckTests(bool hasContainers)
         await BreakAsync(site, 'a', "damaged");
         await BreakAsync(site, 'b', fault);
         var failure = await Assert.CatchAsync(() => site.RecallAsync(12));
-        Assert.That(StoreFallback.IsLoss(failure), Is.EqualTo(fault == "damaged"));
+        Assert.That(ArchiveReader.IsLoss(failure), Is.EqualTo(fault == "damaged"));
         Assert.That(site.Disks['b'].Restores.Count > 0, Is.EqualTo(fault == "cold"));
     }
 
@@ -133,7 +133,7 @@ internal sealed class CopyCheckTests(bool hasContainers)
         await site.DamageAsync('a', 11);
         var contents = site.Contents;
         _ = await new ContentsRecall(site.Volume, contents).RecallAsync(11, 0, long.MaxValue, CancellationToken.None);
-        Assert.That(contents.Store.Set.Suspects.Values.Single().Ino, Is.EqualTo(11));
+        Assert.That(contents.Store.Set.Damage.Suspects.Values.Single().Ino, Is.EqualTo(11));
     }
 
     private static async Task BreakAsync(SimulatedSite site, char name, string fault)

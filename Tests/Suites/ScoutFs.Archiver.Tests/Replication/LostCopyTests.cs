@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 
 namespace ScoutFs.Archiver.Tests.Replication;
@@ -128,21 +129,21 @@ internal sealed class LostCopyTests
         _ = await site.ReleaseAsync();
         rollBack();
         _ = await site.RunOnceAsync();
-        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], Fsid, None)).HasLostFiles);
+        Assert.That((await DamageLedger.ListAsync(site.Disks['a'], Fsid, None)).ContainsKey(DamageLedger.LostFiles));
     }
 
     [Test]
     public async Task Status_AfterARollbackWithoutLosses_KeepsAnEarlierProblem()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
-        await ScrubState.SetLostFilesAsync(site.Disks['a'], Fsid, hasLostFiles: true, None);
+        await site.Disks['a'].WriteTextAsync(StoreKeys.OfVolume(Fsid) + "lost-files", "yes\n", None);
         var rollBack = site.Disks['a'].TakeBackup();
         site.Write(13);
         _ = await site.RunOnceAsync();
         rollBack();
         _ = await site.RunOnceAsync();
         Assert.That(site.Said, Has.Some.Contain("rolled back"));
-        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], Fsid, None)).HasLostFiles);
+        Assert.That((await DamageLedger.ListAsync(site.Disks['a'], Fsid, None)).ContainsKey(DamageLedger.LostFiles));
     }
 
     [Test]
@@ -155,7 +156,9 @@ internal sealed class LostCopyTests
             site.Volume.ReleaseByHand(13);
         site.Volume.OtherMark = ("other", (await site.Volume.GetSpaceAsync(None)).CommittedSeq + 1);
         await ArchiveAccess.TakeOverAsync(site.Volume, site.Contents.Store, None);
-        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], Fsid, None)).HasLostFiles, Is.EqualTo(isOffline));
+        Assert.That(
+            (await DamageLedger.ListAsync(site.Disks['a'], Fsid, None)).ContainsKey(DamageLedger.LostFiles),
+            Is.EqualTo(isOffline));
     }
 
     [Test]
@@ -167,7 +170,10 @@ internal sealed class LostCopyTests
         (site.Names, site.Abandoned) = ("b", ["a"]);
         _ = await site.InitAsync();
         _ = await site.RunOnceAsync();
-        Assert.That((await site.ScrubAsync()).Problem, Does.Contain("lacks the data of offline files"));
+        _ = await site.ScrubAsync();
+        Assert.That(
+            (await DamageLedger.ListAsync(site.Disks['b'], Fsid, None)).Values,
+            Has.One.Contain("lacks the data of offline files"));
     }
 
     [Test]

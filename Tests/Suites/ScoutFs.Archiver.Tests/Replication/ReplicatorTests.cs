@@ -199,8 +199,9 @@ internal sealed class ReplicatorTests(bool hasContainers)
             site.Disks['b'].Damage(part);
         site.Disks['a'].CallsLeft = 0;
         var union = await UnionStore.OfAvailableAsync(site.Contents.Store.Set, site.Said.Add, None);
-        var parts = await CatalogueReader.ListAsync(union, SimulatedVolume.Fsid, None);
-        var inos = await CatalogueReader.ReadAsync(union, parts, None).Select(record => record.Ino).ToListAsync();
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(union, SimulatedVolume.Fsid, None);
+        var inos = await catalogue.ReadAsync(gap => Assert.Fail(gap.Message), None)
+            .Select(record => record.Ino).ToListAsync();
         Assert.That(inos, Is.SupersetOf(Four));
         Assert.That(site.Said.Single(), Does.Contain("\"a\" is left out"));
     }

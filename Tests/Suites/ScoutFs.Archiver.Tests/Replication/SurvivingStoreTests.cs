@@ -76,7 +76,8 @@ internal sealed class SurvivingStoreTests
     public async Task Init_OfTheSurvivorUnderAnotherName_RemovesOnlyTheLostStore()
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
-        using var setup = new StoreSetup([new StoreSettings("/b", null, "", "") { Name = "a" }], _ => site.Disks['b']);
+        using var setup = new StoreSetup(
+            [new StoreSettings("/b", null, "", "") { Name = "a" }], _ => site.Disks['b'], site.Time);
         await setup.InspectAsync([], None);
         Assert.That(setup.Removed, Is.EqualTo(["a"]));
     }

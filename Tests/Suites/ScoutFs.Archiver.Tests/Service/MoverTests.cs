@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Testing.Sizes;
@@ -118,6 +119,7 @@ internal sealed class MoverTests
             if (isSetBack)
                 goBack();
             archive.Volume.Write(11, "file", [3]);
+            archive.Volume.Commit();
             archive.Store.CallsLeft = calls;
             try
             {
@@ -131,7 +133,10 @@ internal sealed class MoverTests
 
             archive.Store.CallsLeft = int.MaxValue;
             await RunOnceAsync(archive);
-            Assert.That(await ListAsync(archive, isSetBack ? Fsid + 1 : Fsid), Is.EqualTo(["old 01", "file 03"]));
+            Assert.That(
+                await ListAsync(archive, isSetBack ? Fsid + 1 : Fsid),
+                Is.EqualTo(["old 01", "file 03"]),
+                $"call {calls}");
             Assert.That(await VolumeRecord.HasHeirsAsync(archive.Store, Fsid, None), Is.EqualTo(isSetBack));
             Assert.That(archive.Said, Has.None.Contain("was rolled back."), "The store has lost nothing");
         }
@@ -417,7 +422,7 @@ internal sealed class MoverTests
         archive.Volume.Waiting.Add(new WaitingProgram(10, 0, "cat", 0));
         await RunUntilAsync(
             archive,
-            async () => (await ScrubState.ReadAsync(archive.Store, Fsid, None)).HasLostFiles
+            async () => (await DamageLedger.ListAsync(archive.Store, Fsid, None)).ContainsKey(DamageLedger.LostFiles)
                 && archive.Volume.FailedWaits.Count > 0,
             cancellationToken);
         Assert.That(archive.Volume.FailedWaits, Does.Contain(10));

@@ -26,23 +26,16 @@ internal sealed class LocationChecksTests
     public async Task Rebuild_IntoAVolumeWithFiles_OnlyResumes()
     {
         using var store = new SimulatedStore();
-        var volume = Directory.CreateTempSubdirectory("scoutfs-rebuild-");
-        try
-        {
-            await RequireAsync();
-            _ = volume.CreateSubdirectory("used");
-            await VolumeRecord.AddHeirAsync(store, 1, 3, CancellationToken.None);
-            await Assert.ThatAsync(RequireAsync, Throws.Exception.With.Message.Contain("is not empty"));
-            await VolumeRecord.AddHeirAsync(store, 1, 2, CancellationToken.None);
-            await RequireAsync();
-        }
-        finally
-        {
-            volume.Delete(recursive: true);
-        }
+        using var volume = new SimulatedVolume();
+        await RequireAsync();
+        volume.Write(10, "used", []);
+        await VolumeRecord.AddHeirAsync(store, 1, 3, CancellationToken.None);
+        await Assert.ThatAsync(RequireAsync, Throws.Exception.With.Message.Contain("is not empty"));
+        await VolumeRecord.AddHeirAsync(store, 1, 2, CancellationToken.None);
+        await RequireAsync();
 
         Task RequireAsync() =>
-            LocationChecks.RequireRebuildTargetAsync(volume.FullName, store, 1, 2, CancellationToken.None);
+            LocationChecks.RequireRebuildTargetAsync(volume, store, 1, 2, CancellationToken.None);
     }
 
     [Test]

@@ -62,12 +62,12 @@ internal sealed class SharedPassTests
         await Assert.ThatAsync(ResumeAsync, Throws.InstanceOf<OperationCanceledException>());
         site.Disks['a'].Opening = _ => { };
         if (faults == 0)
-            await KnownLosses.TryNoteLostFileAsync(site.Volume, store, default);
+            await store.Set.Damage.RecordAsync(Fsid, DamageLedger.LostFiles, default);
 
         var (all, own) = await ResumeAsync();
 
         Assert.That((all.Copies, all.Faults, own.Copies, own.Faults), Is.EqualTo((3, faults, 1, 0)));
-        Assert.That((await ScrubState.ReadAsync(store, Fsid, default)).HasLostFiles);
+        Assert.That((await DamageLedger.ListAsync(store, Fsid, default)).ContainsKey(DamageLedger.LostFiles));
         Assert.That((await ResumeAsync()).Own.Copies, Is.EqualTo(3), "a finished pass is not resumed");
 
         async Task<(CheckTotals All, CheckTotals Own)> ResumeAsync()

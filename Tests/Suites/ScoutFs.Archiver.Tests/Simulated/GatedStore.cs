@@ -4,6 +4,7 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 

@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Simulated;

@@ -9,10 +9,12 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
@@ -160,12 +162,21 @@ internal sealed class SimulatedSite
     /// <summary>Forgets, in the first store, everything that is not current.</summary>
     public async Task CleanAsync()
     {
+        ulong number = (await VolumeEpoch.FindAsync(Volume, Contents.Store, None)).Number;
         for (int round = 0; round < 2; round++)
         {
             Time.Advance(TimeSpan.FromHours(1));
             _ = await new CatalogueCleaner(Volume, Contents.Store, new(default, default), Time)
-                .CleanAsync(Fsid, isDry: false, null, None);
+                .CleanAsync(number, isDry: false, null, None);
         }
+    }
+
+    /// <summary>Does what "retention --keep-days" does.</summary>
+    public async Task SetRetentionAsync(TimeSpan keep)
+    {
+        var (store, settings) = (Contents.Store, new CleanSettings(default, keep));
+        var now = await ArchiveRetention.FindAsync(Volume, store, settings, None);
+        await now.ChangeTo(keep, settings).WriteAsync(Volume, store, "", None);
     }
 
     public async Task<(long Faults, long Repaired)> VerifyAsync()

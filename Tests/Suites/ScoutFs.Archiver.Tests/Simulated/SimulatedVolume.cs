@@ -42,6 +42,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public ulong MountId => _rid;
 
+    public ulong OwnFsid { get; set; } = Fsid;
+
     public string MountPoint => "/mnt";
 
     /// <summary>By default a clone has the same disk identity, as in a cloned virtual machine.</summary>
@@ -334,7 +336,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
                 Overwrite(busy, []);
             ulong used = (ulong)_inodes.Values.Sum(inode => inode.CountBlocks - inode.Offline.Count);
             return Task.FromResult(
-                new VolumeSpace(Fsid, _seq - 1, TotalBlocks, TotalBlocks - Math.Min(TotalBlocks, used)));
+                new VolumeSpace(OwnFsid, _seq - 1, TotalBlocks, TotalBlocks - Math.Min(TotalBlocks, used)));
         }
     }
 

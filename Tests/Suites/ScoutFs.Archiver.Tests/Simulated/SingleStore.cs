@@ -1,4 +1,6 @@
 using System;
+using System.Threading;
+using System.Threading.Tasks;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -10,4 +12,14 @@ internal static class SingleStore
 {
     public static ArchiveStore AsArchive(this IObjectStore store) =>
         new StoreSet(null, [new StoreSettings(store.Name, null, "", "")], _ => store, TimeProvider.System).First;
+
+    /// <summary>The same without segments, for a test that has its own.</summary>
+    public static ArchiveView AsPlainView(this IObjectStore store) => new Plain(store);
+
+    private sealed class Plain(IObjectStore store) : ArchiveView(store.AsArchive().Set)
+    {
+        public override string Name => store.Name;
+
+        protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(store);
+    }
 }

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 

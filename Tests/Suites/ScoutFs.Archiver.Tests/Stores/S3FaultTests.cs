@@ -44,7 +44,8 @@ internal sealed class S3FaultTests
         _ = await StoreMark.ReadAsync(store, CancellationToken.None);
         server.Respond = _ => ScriptedS3.Response(status, body);
 
-        var recall = new ContentsRecall(archive.Volume, new ContentsArchive(archive.Volume, store, readsBack: true));
+        var recall = new ContentsRecall(
+            archive.Volume, new ContentsArchive(archive.Volume, store.AsArchive(), readsBack: true));
         var failure = await Assert.ThrowsAsync<StoreException>(
             () => recall.RecallAsync(10, 0, 3, CancellationToken.None));
         Assert.That(failure.IsMissing, Is.False, "Readers wait");
@@ -98,12 +99,15 @@ internal sealed class S3FaultTests
         using var server = new ScriptedS3();
         server.Respond = request => request.Split(' ')[0] switch
         {
+            "GET" when request.Contains("/manifests/", StringComparison.Ordinal) =>
+                ScriptedS3.Response(404, "<Error><Code>NoSuchKey</Code></Error>"),
             "GET" => ScriptedS3.Response(403, "<Error><Code>InvalidObjectState</Code></Error>"),
             "POST" => ScriptedS3.Response(status, body),
             _ => ScriptedS3.Response(200, ""),
         };
         using var store = server.OpenStore(Patient);
-        var recall = new ContentsRecall(archive.Volume, new ContentsArchive(archive.Volume, store, readsBack: true));
+        var recall = new ContentsRecall(
+            archive.Volume, new ContentsArchive(archive.Volume, store.AsArchive(), readsBack: true));
         var failure = await Assert.ThrowsAsync<StoreException>(
             () => recall.RecallAsync(10, 0, 3, CancellationToken.None));
         Assert.That((failure.IsCold, failure.IsMissing), Is.EqualTo((true, false)));

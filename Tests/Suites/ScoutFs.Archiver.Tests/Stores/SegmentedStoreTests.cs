@@ -3,7 +3,9 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 
 namespace ScoutFs.Archiver.Tests.Stores;
@@ -65,7 +67,7 @@ internal sealed class SegmentedStoreTests
         var site = await BeginAsync("a");
         var (disk, copy) = (site.Disks['a'], await site.CopyOfAsync(Ino));
         var inode = (await site.Volume.FindInodeAsync(Ino, None))!;
-        var store = new SegmentedStore(disk, site.Time);
+        var store = new StoreSet(null, [new StoreSettings("/a", null, "", "")], _ => disk, site.Time).First;
         var contents = site.Contents.ForStore(store);
         _ = await contents.CopyAsync(SimulatedVolume.Fsid, inode, null, None);
         int count = KeysOf(disk).Length;
@@ -91,7 +93,7 @@ internal sealed class SegmentedStoreTests
         await disk.WriteTextAsync($"unfinished/{manifest.Id:n}", $"{copy.Key} 0\n", None);
         await disk.WriteTextAsync(key, "damaged", None);
 
-        var store = new SegmentedStore(disk, site.Time);
+        var store = new StoreSet(null, [new StoreSettings("/a", null, "", "")], _ => disk, site.Time).First;
         await store.DropUnfinishedAsync(DateTime.MaxValue, None);
 
         await disk.WriteTextAsync(key, manifest.ToText(), None);

@@ -96,11 +96,11 @@ internal sealed class CatalogueRepairTests
         await HarmAsync(parts[1], harm);
         _site.Disks['b'].CallsLeft = 0;
         Assert.That(await RepairAsync(readsParts: true), Is.False);
-        Assert.That((await StandingProblems.ListAsync(Disk, Fsid, None)).Values, Has.One.Contain("\"b\" is available"));
+        Assert.That((await DamageLedger.ListAsync(Disk, Fsid, None)).Values, Has.One.Contain("\"b\" is available"));
         _site.Disks['b'].CallsLeft = int.MaxValue;
         Assert.That(await RepairAsync(readsParts: false));
         Assert.That(await ListAsync(), Is.EquivalentTo(parts));
-        Assert.That(await StandingProblems.ListAsync(Disk, Fsid, None), Is.Empty);
+        Assert.That(await DamageLedger.ListAsync(Disk, Fsid, None), Is.Empty);
         Assert.That(await ListDoubtsAsync(), Is.Empty);
     }
 
@@ -273,7 +273,7 @@ internal sealed class CatalogueRepairTests
     {
         const ulong Heir = 7;
         await BeginAsync("a", isCleaned: false);
-        var volume = new SimulatedVolume { CommitsByItself = true };
+        var volume = new SimulatedVolume { CommitsByItself = true, OwnFsid = Heir };
         volume.TouchRoot();
         await new VolumeRebuild(volume, Disk, _ => { }).RunAsync(Fsid, Heir, long.MaxValue, parallelCount: 1, None);
         var record = new InodeRecord { Ino = 100, Time = 1, Copy = await _site.CopyOfAsync(10) };
@@ -309,6 +309,7 @@ internal sealed class CatalogueRepairTests
         Assert.That(await _site.RunOnceAsync());
         await CleanAsync(TimeSpan.FromDays(30));
         Assert.That(await ListDoubtsAsync(), Is.Not.Empty);
+        await _site.SetRetentionAsync(TimeSpan.Zero);
         await _site.CleanAsync();
         Assert.That(await ListDoubtsAsync(), Is.Empty);
     }

@@ -1,8 +1,7 @@
 using System.Collections.Generic;
 using System.Text.Json.Serialization;
-using ScoutFs.Archiver.Volumes;
 
-namespace ScoutFs.Archiver.Sharing;
+namespace ScoutFs.Archiver.Format;
 
 /// <summary>The subject of a pass of <see cref="Archiving.SharedCopies"/>.</summary>
 /// <param name="Owner">The mover that waits for it.</param>

@@ -1,11 +1,10 @@
 using System.Text.Json.Serialization;
-using ScoutFs.Archiver.Archiving;
 
-namespace ScoutFs.Archiver.Sharing;
+namespace ScoutFs.Archiver.Format;
 
-/// <summary>Serializers for the objects of a <see cref="SharedPass"/>.</summary>
+/// <summary>Serializes the state of long work. Zero values are written too.</summary>
 [JsonSerializable(typeof(CopyOffer))]
 [JsonSerializable(typeof(PassPlan))]
 [JsonSerializable(typeof(SliceRecord))]
-[JsonSerializable(typeof(UnarchivedFiles))]
+[JsonSerializable(typeof(ScrubState))]
 internal sealed partial class PassJson : JsonSerializerContext;

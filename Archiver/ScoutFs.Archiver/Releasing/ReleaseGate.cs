@@ -10,18 +10,22 @@ using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Releasing;
 
-/// <summary>Verifies the copies that a release requires, for one batch of files. Not thread-safe.</summary>
-/// <param name="check">A new round.</param>
-/// <param name="repair">For bad copies.</param>
+/// <summary>The only code that releases file data. It releases a file only after it has read the required copies of
+/// exactly that version. For one batch of files; not thread-safe.</summary>
+/// <param name="volume">The volume.</param>
+/// <param name="stores">Says which stores are available. What it has read before does not count.</param>
 /// <param name="contents">The first store.</param>
 /// <param name="backlog">What replication has yet to copy.</param>
-internal sealed class RequiredCopies(
-    CopyCheck check, CopyRepair repair, ContentsArchive contents, ReplicationBacklog backlog)
+internal sealed class ReleaseGate(
+    IArchiveVolume volume, CopyCheck stores, ContentsArchive contents, ReplicationBacklog backlog)
 {
-    private readonly CopyCheck _sparing = check.SparingCold();
+    private readonly HashSet<(ulong Ino, string Sha256)> _verified = [];
+    private readonly CopyCheck _check = stores.NewRound();
+    private readonly CopyCheck _sparing = stores.SparingCold();
 
     // The stores that replication has not caught up with, and the files in each part that they lack.
     private Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>? _behind;
@@ -41,10 +45,10 @@ internal sealed class RequiredCopies(
         CancellationToken cancellationToken)
     {
         _behind ??= await FindBehindAsync(cancellationToken);
-        var available = check.Available.ToList();
+        var available = _check.Available.ToList();
 
         // Check the stores that are most likely to fail first, to avoid needless reads.
-        var left = new Queue<ArchiveStore>(check.Stores.All.OrderBy(store =>
+        var left = new Queue<ArchiveStore>(_check.Stores.All.OrderBy(store =>
             !available.Contains(store) ? 0
             : policy.Copies < available.Count && !IsNamed(store) ? 3
             : _behind.ContainsKey(store) ? 1
@@ -58,7 +62,10 @@ internal sealed class RequiredCopies(
                 return reason;
         }
 
-        return good >= policy.Copies ? null : $"It needs {policy.Copies} copies, and there are fewer stores.";
+        if (good < Math.Max(policy.Copies, 1))
+            return $"It needs {policy.Copies} copies, and there are fewer stores.";
+        _ = _verified.Add((ino, copy.Sha256));
+        return null;
 
         bool IsNamed(ArchiveStore store) => policy.Stores.Contains(store.Label.Name);
 
@@ -80,21 +87,43 @@ internal sealed class RequiredCopies(
 
             // Other stores may have the same damage.
             var findings = new List<CopyFinding> { found };
-            foreach (var other in check.Available.Except(_behind.Keys).Where(other => other != store))
+            foreach (var other in _check.Available.Except(_behind.Keys).Where(other => other != store))
                 findings.Add(await _sparing.InspectAsync(other, copy, isQuick: false, cancellationToken));
-            var (faults, _) = await repair.RepairAsync(check, ino, copy, findings, cancellationToken);
+            var repair = new CopyRepair(volume, backlog.Number, contents);
+            var (faults, _) = await repair.RepairAsync(_check, ino, copy, findings, cancellationToken);
             foreach (var (message, _) in faults)
-                await report($"has {(check.Stores.All.Count == 1 ? "no good" : "a bad")} copy: {message}");
+                await report($"has {(_check.Stores.All.Count == 1 ? "no good" : "a bad")} copy: {message}");
             return "";
         }
     }
+
+    /// <summary>Reads the copy of a corrupt file in all stores. One good copy allows its release.</summary>
+    public async Task<IReadOnlyList<CopyFinding>> InspectForCorruptAsync(
+        ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        var findings = await _check.InspectAsync(copy, isQuick: false, cancellationToken);
+        if (findings.Any(found => found.State == CopyState.Good))
+            _ = _verified.Add((ino, copy.Sha256));
+        if (findings.Any(found => found.State == CopyState.Bad))
+            _check.Stores.Damage.Suspect(ino, copy);
+        return findings;
+    }
+
+    /// <summary>Releases files whose copies this gate has verified.</summary>
+    /// <returns>Why it failed for some, by inode number.</returns>
+    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
+        IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken) =>
+        files.All(file => file.Copy.Version == file.Inode.DataVersion
+            && _verified.Remove((file.Inode.Ino, file.Copy.Sha256)))
+            ? volume.ReleaseAsync(files, cancellationToken)
+            : throw new InvalidOperationException("A file was about to be released without a verified copy.");
 
     // The files were described before this, so the parts that name their copies are listed.
     private async Task<Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>> FindBehindAsync(
         CancellationToken cancellationToken)
     {
         var behind = new Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>();
-        foreach (var store in check.Available.Skip(1))
+        foreach (var store in _check.Available.Skip(1))
         {
             try
             {
@@ -103,7 +132,7 @@ internal sealed class RequiredCopies(
             }
             catch (Exception exception) when (exception is StoreException or IOException)
             {
-                check.Omit(store, exception.Message);
+                _check.Omit(store, exception.Message);
             }
         }
 

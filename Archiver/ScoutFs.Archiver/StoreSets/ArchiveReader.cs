@@ -9,11 +9,28 @@ using ScoutFs.Archiver.Stores;
 namespace ScoutFs.Archiver.StoreSets;
 
 /// <summary>Reads from the first of several stores that can deliver.</summary>
-internal static class StoreFallback
+internal static class ArchiveReader
 {
     /// <summary>Whether a failure proves that a store has no good copy.</summary>
     public static bool IsLoss(Exception exception) =>
-        exception is DamagedCopyException or StoreException { IsMissing: true };
+        exception is DamagedCopyException or StoreException { IsLoss: true };
+
+    /// <summary>Reads from any store of a set, and returns whether one has delivered.</summary>
+    public static async Task<bool> TryReadAsync(StoreSet set, Func<ArchiveStore, Task> read)
+    {
+        try
+        {
+            return await ReadAsync(set.InReadOrder, async store =>
+            {
+                await read(store);
+                return true;
+            });
+        }
+        catch (Exception exception) when (exception is DamagedCopyException or StoreException or IOException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Tries the stores in their order.</summary>
     /// <param name="stores">At least one. The failure of an only store is passed on unchanged.</param>

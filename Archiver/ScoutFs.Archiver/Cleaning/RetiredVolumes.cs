@@ -1,0 +1,122 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Deleting;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Cleaning;
+
+/// <summary>Frees the space of retired volumes, for one cleaning of a living volume.</summary>
+/// <remarks>Of an expired volume only the copies stay that the living one has in its catalogue or on its files. Each
+/// store is judged by its own listing, so one that was unavailable follows with a later sweep.</remarks>
+internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, ulong fsid, Expiry expiry)
+{
+    private readonly Dictionary<ulong, Retirement> _retired = [];
+
+    /// <summary>Marks the volumes whose retention period has passed as expired.</summary>
+    public async Task ExpireAsync(CancellationToken cancellationToken)
+    {
+        foreach (ulong number in (await VolumeRecord.ListNumbersAsync(store, cancellationToken)).Except([fsid]))
+        {
+            if (await Retirement.FindAsync(store, number, cancellationToken) is { } found)
+                _retired[number] = found;
+            else if ((await Retirement.ListUsersAsync(store, number, cancellationToken)).Contains(fsid))
+                Remark($"The copies of the earlier volume {number:x16} never expire.", number);
+        }
+
+        foreach (var (number, own) in _retired.Where(one => !one.Value.HasExpired).ToList())
+        {
+            // If the volume that retired it was retired in turn, the period begins with that.
+            var last = own;
+            for (int left = _retired.Count; left > 0 && last.By != fsid; left--)
+                last = _retired.GetValueOrDefault(last.By, last);
+            bool isDue = own.Time == 0
+                || (Math.Max(own.Time, last.Time) < expiry.Limit.Time && last.Seq <= expiry.Limit.Seq);
+            if (last.By != fsid || !isDue || await IsNeededAsync(number, cancellationToken))
+            {
+                expiry.Result.Remarks.Add(
+                    $"The retired volume {number:x16} stays until the retention period has passed, no restore reads "
+                    + "it, and its heirs are fully archived.");
+                continue;
+            }
+
+            await expiry.Executor.RequireAuthorityAsync(cancellationToken);
+            await (_retired[number] = own with { HasExpired = true }).WriteAsync(store, number, cancellationToken);
+        }
+
+        foreach (ulong heir in (await Retirement.ListUsersAsync(store, fsid, cancellationToken)).Except(_retired.Keys))
+            Remark($"No copies are deleted, because the clone or rebuilt volume {heir:x16} uses them.", heir);
+    }
+
+    /// <summary>Deletes what is left of the expired volumes: at first, and then with each sweep.</summary>
+    public async Task CollectAsync(CatalogueSnapshot catalogue, CancellationToken cancellationToken)
+    {
+        foreach (ulong number in _retired.Keys.Where(number => _retired[number].HasExpired))
+        {
+            if (!expiry.Result.HasSwept && await CatalogueReader.ListOnceAsync(store, number, cancellationToken) is [])
+                continue;
+            foreach (ulong heir in (await Retirement.ListUsersAsync(store, number, cancellationToken)).Except([fsid]))
+                Remark($"The copies of {number:x16} stay, because the volume {heir:x16} uses them.", heir);
+            expiry.Result.Phase = $"Freeing the copies of {number:x16}";
+            if (expiry.Result.IsPostponed || !await expiry.Executor.MayDeleteAsync(number, cancellationToken))
+                continue;
+            using var used = new UsedCopies(volume, store, fsid, number, catalogue);
+            foreach (var replica in store.Set.All.Skip(1).Where(one => one.Fault is null && !store.IsDryRun))
+                await CollectAsync(number, used, replica, cancellationToken);
+            await CollectAsync(number, used, null, cancellationToken);
+        }
+    }
+
+    private void Remark(string fact, ulong number) =>
+        expiry.Result.Remarks.Add($"{fact} If that no longer exists, run \"scoutfs-archiver retire {number:x16}\".");
+
+    // Until an heir has been archived once, only this catalogue could rebuild it.
+    private async Task<bool> IsNeededAsync(ulong number, CancellationToken cancellationToken) =>
+        (await RestoreLease.ListAsync(store, number, cancellationToken)).Any(lease => lease.Until > expiry.Now.Time)
+        || await (await Retirement.ListUsersAsync(store, number, cancellationToken)).Except(_retired.Keys)
+            .ToAsyncEnumerable().AnyAsync(
+                async (heir, end) => await RebuildMark.IsInProgressAsync(store, heir, end)
+                    || await ArchivedUntil.ReadAsync(store, heir, end) == 0,
+                cancellationToken);
+
+    private async Task CollectAsync(ulong number, UsedCopies used, ArchiveView? replica, CancellationToken end)
+    {
+        // The catalogue goes after the data, so that the next cleaning continues an interrupted one.
+        string[] folders = [StoreKeys.Contents, "manifests", "forwards", "indexes", "receipts", "catalogue", "deleted"];
+        var view = replica ?? store;
+        foreach (string folder in folders)
+        {
+            var plan = view.ListAsync($"{StoreKeys.OfVolume(number)}{folder}/", end)
+                .Select((StoredObject found, CancellationToken _) => PlanAsync(folder, found)).OfType<Deletion>();
+            await foreach (var entries in plan.Chunk(10_000))
+            {
+                if (!await expiry.Executor.RunAsync(entries, end, replica))
+                    return;
+            }
+        }
+
+        async ValueTask<Deletion?> PlanAsync(string folder, StoredObject found)
+        {
+            if (!ArchiveKeys.IsArchivedData(found.Key))
+            {
+                _ = await view.DiscardAsync(found.Key, end);
+                return null;
+            }
+
+            string key = found.Key.Replace("/manifests/", $"/{StoreKeys.Contents}/", StringComparison.Ordinal);
+            if (folder == "catalogue" ? !Tombstones.IsPart(key) : await used.MayNeedAsync(view, key, end))
+                return null;
+            bool isCopy = StoreKeys.IsOfContents(key) && !key.EndsWith(".map", StringComparison.Ordinal);
+            long bytes = key == found.Key ? found.Bytes : await view.FindLengthAsync(key, end) ?? 0;
+            return new Deletion(Deletion.Delete, key, [key], isCopy ? 1 : 0, bytes);
+        }
+    }
+}

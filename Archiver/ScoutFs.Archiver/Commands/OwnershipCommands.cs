@@ -1,0 +1,96 @@
+using System;
+using System.CommandLine;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Sharing;
+using ScoutFs.Hosting;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary><c>adopt</c> and <c>retire</c>: what only an administrator knows about copies of a volume.</summary>
+internal static class OwnershipCommands
+{
+    /// <summary>The command <c>adopt</c>.</summary>
+    public static Command CreateAdopt(ArchiverHost host)
+    {
+        var config = ArchiverSession.ConfigOption();
+        var command = new Command(
+            "adopt",
+            "Declares that the volume was moved to its present disks, so that it keeps its history and may clean. Run "
+            + "it before the archiver starts there. Never run it on a clone whose original is still needed.")
+        {
+            config,
+        };
+        command.SetAction(async (parse, cancellationToken) =>
+        {
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            await session.RequireAccessAsync(cancellationToken);
+            bool isNew = await VolumeEpoch.AdoptAsync(session.Volume, session.Store, cancellationToken);
+            ulong number = await session.FindNumberAsync(cancellationToken);
+            Console.WriteLine($"These disks {(isNew ? "now" : "already")} own the volume {number:x16} in the archive.");
+            return await session.ReplicateAsync(number, cancellationToken) ? ExitCodes.Success : ExitCodes.Failed;
+        });
+        return command;
+    }
+
+    /// <summary>The command <c>retire</c>.</summary>
+    public static Command CreateRetire(ArchiverHost host)
+    {
+        var config = ArchiverSession.ConfigOption();
+        var fsid = new Argument<string?>("FSID")
+        {
+            Description = "The volume that no longer exists. Without it, the candidates are listed.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var now = new Option<bool>("--now")
+        {
+            Description = "Do not wait for the retention period. Only for a clone or a drill of this volume.",
+        };
+        var command = new Command(
+            "retire",
+            "Declares that another volume of the archive no longer exists: a clone, a drill, or the predecessor of a "
+            + "rebuild or rollback. After the retention period, cleaning deletes its history and all of its copies "
+            + "that this volume does not use.")
+        {
+            fsid, now, config,
+        };
+        command.SetAction(async (parse, cancellationToken) =>
+        {
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            return await RetireAsync(session, parse.GetValue(fsid), parse.GetValue(now), cancellationToken);
+        });
+        return command;
+    }
+
+    private static async Task<int> RetireAsync(
+        ArchiverSession session, string? wanted, bool isNow, CancellationToken cancellationToken)
+    {
+        var store = session.Store;
+        await session.RequireAccessAsync(cancellationToken);
+        ulong own = await session.FindNumberAsync(cancellationToken);
+        var other = await VolumeChoice.ChooseRetiredAsync(store, own, wanted, cancellationToken);
+        if (isNow && !(await Retirement.ListUsersAsync(store, own, cancellationToken)).Contains(other.Number)
+            && !await Retirement.HasExpiredAsync(store, other.Number, cancellationToken))
+            throw new NodeException(
+                $"{other.Fsid} is not a clone or drill of this volume. Omit --now.", ExitCodes.Usage);
+        await MoverLiveness.RequireNoneAsync(store, other.Number, cancellationToken);
+        _ = await OwnershipProof.AcquireAsync(session.Volume, store, own, cancellationToken);
+
+        // A drill that has never run an archiver is not in the index, where cleaning finds it.
+        await VolumeRecord.WriteAsync(store, other.Number, other.MountPoint, other.Time, cancellationToken);
+        ulong seq = (await session.Volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        var retirement = isNow ? new Retirement(own, 0, 0) : new(
+            own, session.Time.GetUtcNow().ToUnixTimeSeconds(), seq);
+        if (await Retirement.FindAsync(store, other.Number, cancellationToken) is not { } old
+            || (!old.HasExpired && (isNow || old.By != own)))
+            await retirement.WriteAsync(store, other.Number, cancellationToken);
+        Console.WriteLine(
+            $"The volume {other.Fsid} is retired. Cleaning deletes its history and its copies "
+            + $"{(isNow ? "next time" : "after the retention period")}, except for those that a living volume uses. If "
+            + "it still exists, start its archiver before then.");
+        return await session.ReplicateAsync(own, cancellationToken) ? ExitCodes.Success : ExitCodes.Failed;
+    }
+}

@@ -1,0 +1,94 @@
+using System;
+using System.CommandLine;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Cleaning;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Retention;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary><c>retention</c>: shows or changes how long the archive keeps deleted data.</summary>
+internal static class RetentionCommand
+{
+    /// <summary>The command.</summary>
+    public static Command Create(ArchiverHost host)
+    {
+        var config = ArchiverSession.ConfigOption();
+        var days = new Option<int?>("--keep-days")
+        {
+            Description = "The new period. With 0, a cleaning deletes all data that is not current.",
+            HelpName = "DAYS",
+        };
+        var dryRun = new Option<bool>("--dry-run") { Description = "List what would expire, but change nothing." };
+        var command = new Command(
+            "retention",
+            "Shows or changes how long the archive keeps deleted and overwritten data, for all of its volumes. Only "
+            + "this command shortens the period. It lists and logs what the next cleaning then deletes.")
+        {
+            config, days, dryRun,
+        };
+        command.SetAction(async (parse, cancellationToken) =>
+        {
+            if (parse.GetValue(days) is < 0 or > ArchiveRetention.MaxDays)
+                throw new NodeException($"--keep-days takes 0 to {ArchiveRetention.MaxDays}.", ExitCodes.Usage);
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            var (volume, store, settings) = (session.Volume, session.Store, session.Settings.Clean);
+            var retention = await ArchiveRetention.FindAsync(volume, store, settings, cancellationToken);
+            if (parse.GetValue(days) is { } count)
+            {
+                var next = retention.ChangeTo(TimeSpan.FromDays(count), settings);
+                await session.RequireAccessAsync(cancellationToken);
+                string effect = next.Period < retention.Period ? await PlanAsync(session, next, cancellationToken) : "";
+                if (!parse.GetValue(dryRun))
+                    await (retention = next).WriteAsync(volume, store, effect, cancellationToken);
+            }
+
+            foreach (string? line in await ArchiveRetention.ReadLogAsync(store, cancellationToken))
+                Console.WriteLine(NameText.Escape($"{line}".Trim()));
+            Console.WriteLine($"The archive keeps deleted and overwritten data for {retention.Period.Days} days.");
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+
+    private static async Task<string> PlanAsync(
+        ArchiverSession session, ArchiveRetention next, CancellationToken cancellationToken)
+    {
+        var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
+        foreach (ulong other in (await VolumeRecord.ListNumbersAsync(session.Store, cancellationToken))
+            .Except([epoch.Number]))
+        {
+            var users = await Retirement.ListUsersAsync(session.Store, other, cancellationToken);
+            if ((other == epoch.Earlier || users.Contains(epoch.Number))
+                && await Retirement.FindAsync(session.Store, other, cancellationToken) is null)
+            {
+                throw new NodeException(
+                    $"This volume is a clone, rollback or rebuild of {other:x16}, whose data would expire too. Nothing "
+                    + "was changed. Run the command on that volume. If it no longer exists, retire it first.");
+            }
+
+            if (!await Retirement.HasExpiredAsync(session.Store, other, cancellationToken))
+                await Console.Error.WriteLineAsync($"The period also applies to the volume {other:x16}.");
+        }
+
+        using var scratch = new ScratchFile();
+        var view = new DryRunView(session.Store, scratch);
+        await next.WriteAsync(null, view, "", cancellationToken);
+        var cleaner = new CatalogueCleaner(session.Volume, view, session.Settings.Clean, session.Time)
+        {
+            Deleted = CleanCommand.Print,
+            TrustsClock = true,
+        };
+        var result = await CleanCommand.ShowAsync(cleaner, epoch.Number, isDry: true, cancellationToken);
+        return $"Shortened: {result.ForgottenCount} copies ({ByteText.Of(result.BytesForgotten)}) of the volume "
+            + $"{epoch.Number:x16} expire.";
+    }
+}

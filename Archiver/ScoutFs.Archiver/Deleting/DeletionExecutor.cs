@@ -1,0 +1,116 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Retention;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+
+namespace ScoutFs.Archiver.Deleting;
+
+/// <summary>The only code that deletes file data and catalogue parts. An instance runs the plans of one cleaning. The
+/// static methods delete objects whose contents survive elsewhere, or were never recorded.</summary>
+/// <param name="store">The first store.</param>
+/// <param name="owner">The volume that cleans.</param>
+/// <param name="retention">The retention that the plans were made for.</param>
+/// <param name="done">Receives each entry that was carried out.</param>
+internal sealed class DeletionExecutor(
+    ArchiveView store, OwnershipProof owner, ArchiveRetention retention, Action<Deletion> done)
+{
+    // A long plan is authorized again after this many entries.
+    private const int EntriesOfCheck = 1000;
+
+    /// <summary>The leases that the plans have allowed for. Any other one stops them.</summary>
+    public IReadOnlyList<RestoreLease> KnownLeases { get; set; } = [];
+
+    /// <summary>Deletes catalogue parts whose successors are durable and were read back.</summary>
+    public static async Task ReplacePartsAsync(
+        ArchiveView store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
+    {
+        await CatalogueProof.MoveReceiptsAsync(store, parts, sources, end);
+
+        // An expiry must outlast the line that it cancels.
+        await DeleteReplacedAsync(store, sources.OrderBy(source => PartName.Of(source).Range.Last), end);
+    }
+
+    /// <summary>Makes the successors of some objects durable, and deletes these.</summary>
+    public static async Task DeleteReplacedAsync(ArchiveView store, IEnumerable<string> keys, CancellationToken end)
+    {
+        await store.FlushAsync(end);
+        foreach (string key in keys)
+            await store.EraseAsync(key, end);
+    }
+
+    /// <summary>Deletes what a failed write of the caller has left, if the credentials allow that.</summary>
+    public static async Task DiscardUnpublishedAsync(ArchiveView store, IEnumerable<string> keys, CancellationToken end)
+    {
+        foreach (string key in keys)
+            await TryEraseAsync(store, key, end);
+    }
+
+    /// <summary>Repeats a deletion in a further store, unless the first one has the object again.</summary>
+    public static async Task MirrorAsync(ArchiveStore replica, string key, CancellationToken cancellationToken)
+    {
+        if (await replica.Set.First.FindLengthAsync(key, cancellationToken) is null)
+            await TryEraseAsync(replica, key, cancellationToken);
+    }
+
+    /// <summary>Fails unless the volume still owns its number, and the retention is the same.</summary>
+    public async Task RequireAuthorityAsync(CancellationToken cancellationToken)
+    {
+        await owner.RequireCurrentAsync(cancellationToken);
+        if (await ArchiveRetention.ReadAsync(null, store, cancellationToken) != retention)
+            throw new StaleCleaningException();
+    }
+
+    /// <summary>Whether copies of the owner, or of an expired volume, may be deleted now. A rebuild or restore that
+    /// registers later reads a catalogue that no longer names them.</summary>
+    public async Task<bool> MayDeleteAsync(ulong number, CancellationToken cancellationToken)
+    {
+        await RequireAuthorityAsync(cancellationToken);
+        bool isOwn = number == owner.Number;
+        long now = store.Set.Time.GetUtcNow().ToUnixTimeSeconds();
+        return (isOwn || await Retirement.HasExpiredAsync(store, number, cancellationToken))
+            && (await RestoreLease.ListAsync(store, number, cancellationToken))
+                .All(lease => lease.Until <= now && (!isOwn || KnownLeases.Contains(lease)))
+            && (await Retirement.ListUsersAsync(store, number, cancellationToken)).All(user => user == owner.Number);
+    }
+
+    /// <summary>Carries out a plan for the objects of one volume, in the first store or in a given further one.
+    /// </summary>
+    /// <returns>False: a restore or an heir has stopped it.</returns>
+    public async Task<bool> RunAsync(IEnumerable<Deletion> plan, CancellationToken end, ArchiveView? replica = null)
+    {
+        foreach (var entries in plan.Chunk(EntriesOfCheck))
+        {
+            var numbers = entries.SelectMany(entry => entry.Objects).Select(StoreKeys.FsidOf).Distinct().ToList();
+            if (numbers is not [{ } number] || !await MayDeleteAsync(number, end))
+                return false;
+            foreach (var entry in entries)
+            {
+                foreach (string key in entry.Objects)
+                    await (replica is null ? store.EraseAsync(key, end) : TryEraseAsync(replica, key, end));
+                if (replica is null)
+                    done(entry);
+            }
+        }
+
+        return true;
+    }
+
+    private static async Task TryEraseAsync(ArchiveView store, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await store.EraseAsync(key, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsDenied)
+        {
+            // It only takes space.
+        }
+    }
+}

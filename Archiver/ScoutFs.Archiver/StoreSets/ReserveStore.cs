@@ -1,0 +1,131 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.StoreSets;
+
+/// <summary>A store that keeps space for cleaning, which must write before it can delete. Thread-safe.</summary>
+/// <remarks>The space is an object of an eighth of the archive's size, within limits. A full store empties it for any
+/// write except that of new file data, and takes no such data until it is back.</remarks>
+internal sealed class ReserveStore(
+    IObjectStore inner, (long MinBytes, long MaxBytes) size, TimeProvider time) : ForwardingStore
+{
+    private const string Key = "reserve";
+    private const long MaxBufferedBytes = 64 << 20;
+    private const int Share = 8;
+    private const int ChunkBytes = 64 << 10;
+
+    // Bounds the listing that measures the archive.
+    private const int MaxListed = 16_000;
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+
+    // Guarded by _lock.
+    private (Task Work, long Began)? _check;
+
+    // Interlocked: how much may be written before the archive is measured again.
+    private long _allowance;
+
+    /// <inheritdoc/>
+    public override string Name => inner.Name;
+
+    /// <summary>Whether the store is full, and has given up its reserve.</summary>
+    public async Task<bool> IsSpentAsync(CancellationToken cancellationToken) =>
+        size.MaxBytes > 0 && await inner.FindLengthAsync(Key, cancellationToken) == 0;
+
+    /// <summary>Creates or enlarges the reserve. It fails if there is none, and no space for one.</summary>
+    public Task RequireAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            bool isDue = _check is not var (work, began) || (work.IsCompleted
+                && (work.IsFaulted || Volatile.Read(ref _allowance) < 0 || time.GetElapsedTime(began) > CheckInterval));
+            if (isDue && size.MaxBytes > 0)
+                _check = (Task.Run(
+                    () => KeepAsync(CancellationToken.None), CancellationToken.None), time.GetTimestamp());
+            return _check?.Work.WaitAsync(cancellationToken) ?? Task.CompletedTask;
+        }
+    }
+
+    /// <inheritdoc/>
+    public override IObjectWriter Create(string key, long expectedBytes)
+    {
+        bool isNewData = key.Split('/') is [_, _, StoreKeys.Contents, ..]
+            && ContainerKey.TryParse(key)?.Generation is null or 0 && !ContainerKey.IsMerged(key);
+        _ = Interlocked.Add(ref _allowance, -expectedBytes);
+        return size.MaxBytes == 0 || (!isNewData && expectedBytes > MaxBufferedBytes)
+            ? inner.Create(key, expectedBytes)
+            : isNewData ? base.Create(key, expectedBytes)
+            : new BufferedWriter(PublishAsync);
+
+        async Task<bool> PublishAsync(ScratchFile bytes, bool mayReplace, CancellationToken end)
+        {
+            try
+            {
+                return await inner.WriteAsync(key, bytes.Length, bytes.ReadChunks(), mayReplace, end);
+            }
+            catch (StoreException exception) when (exception.IsFull)
+            {
+                _ = await inner.DiscardAsync(Key, end);
+                await inner.WriteTextAsync(Key, "", end);
+                _ = Interlocked.Exchange(ref _allowance, -1);
+                return await inner.WriteAsync(key, bytes.Length, bytes.ReadChunks(), mayReplace, end);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
+
+    /// <inheritdoc/>
+    protected override async ValueTask WriteAsync(
+        IObjectWriter writer, string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        await RequireAsync(cancellationToken);
+        await writer.WriteAsync(bytes, cancellationToken);
+    }
+
+    // Neither compression nor deduplication may shrink it.
+    private static IEnumerable<byte[]> Fill(long length)
+    {
+        var noise = new Random(UniqueIds.New().GetHashCode());
+        for (; length > 0; length -= ChunkBytes)
+        {
+            byte[] chunk = new byte[Math.Min(length, ChunkBytes)];
+            noise.NextBytes(chunk);
+            yield return chunk;
+        }
+    }
+
+    private async Task KeepAsync(CancellationToken cancellationToken)
+    {
+        long length = await inner.FindLengthAsync(Key, cancellationToken) ?? 0, used = 0;
+        if (length > 0 && Volatile.Read(ref _allowance) > 0)
+            return;
+        if (length < size.MaxBytes)
+        {
+            await foreach (var found in inner.ListAsync(StoreKeys.Volumes, cancellationToken)
+                .TakeWhile(_ => used < size.MaxBytes * Share))
+                used += Math.Max(found.Bytes, size.MaxBytes * Share / MaxListed);
+        }
+
+        long wanted = Math.Clamp(1L << (int)long.Log2(used / Share), size.MinBytes, size.MaxBytes);
+        _ = Interlocked.Exchange(ref _allowance, Math.Max(length, wanted) * Share);
+        try
+        {
+            _ = wanted <= length
+                || await inner.WriteAsync(Key, wanted, Fill(wanted), mayReplace: true, cancellationToken);
+        }
+        catch (StoreException exception) when (length > 0 || !exception.IsFull)
+        {
+            // The caller's own write may still succeed.
+        }
+    }
+}
