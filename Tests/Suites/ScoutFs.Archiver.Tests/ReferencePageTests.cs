@@ -83,9 +83,12 @@ internal sealed partial class ReferencePageTests
             + "unlimited.", null),
         ("scrub.online", "The scrub also compares online files with the checksums of their copies.", null),
         ("clean.everyHours", "Interval at which `run` deletes expired copies. 0: never.", null),
-        ("clean.keepDays", "How long copies of deleted or overwritten data stay in the archive.", null),
-        ("clean.rewriteBelow", "A smaller catalogue is rewritten whole by each cleaning, not cleaned incrementally.",
-            "size, 0..32M"),
+        ("clean.keepDays", "The least time that copies of deleted or overwritten data stay. The "
+            + "[longest value](../how-to/run-the-archiver.md#change-the-retention) applies. 0: until the next "
+            + "cleaning.", "that of the archive; at first `30`"),
+        ("clean.rewriteBelow", "A smaller catalogue is rewritten whole by each cleaning, not cleaned incrementally. "
+            + "At most `32M`.",
+            null),
     ];
 
     [Test]
@@ -132,7 +135,7 @@ internal sealed partial class ReferencePageTests
         ($"{group}.name", "Name of the store in policies, commands and messages.", name),
         ($"{group}.directory", "Absolute path of a directory store. Give either this or `s3.bucket`.", null),
         ($"{group}.bandwidth", "Bytes per second of file data for one process, at least `64K`.", "unlimited"),
-        ($"{group}.cold", "Treats all copies as [cold](../concepts/archiver.md#cold-storage), as for tape behind a "
+        ($"{group}.cold", "Treats all copies as [cold](archiver-behavior.md#cold-storage), as for tape behind a "
             + "gateway.", "`false`"),
         ($"{group}.s3.bucket", "Bucket of an S3 store.", null),
         ($"{group}.s3.prefix", "Key prefix in the bucket.", null),
