@@ -10,33 +10,48 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace ScoutFs.Tidy;
 
-/// <summary>Order of the layers inside ScoutFs.Volume: a folder uses only what is to its left.</summary>
+/// <summary>Order of the layers inside a project: a folder uses only what is to its left.</summary>
 /// <remarks>
 /// The sources are compiled once more here, so that a dependency is found however it is written: by a using, a
 /// qualified name or an alias. Without global usings, a source must spell the name of a layer to use it, so only those
 /// names are bound. Documentation comments may point anywhere.
 /// </remarks>
-public static class Layering
+/// <param name="root">The root namespace.</param>
+/// <param name="rows">Layers from left to right. Those in one row know nothing of each other.</param>
+public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>> rows)
 {
-    /// <summary>Root namespace of the engine.</summary>
-    public const string RootNamespace = "ScoutFs.Volume";
-
-    /// <summary>
-    /// Layers from left to right. Those in one row know nothing of each other. Layers that have no folder yet stand
-    /// here so that the order is agreed on before their first line is written.
-    /// </summary>
-    public static ImmutableArray<ImmutableArray<string>> Rows { get; } =
+    /// <summary>The engine.</summary>
+    public static Layering Engine { get; } = new("ScoutFs.Volume",
     [
         ["Primitives"], ["Format"], ["Blocks"], ["Btrees"], ["Allocation"], ["Forest"], ["Srch"], ["Locking"],
         ["Items"], ["Transactions"], ["Inodes"], ["Data"], ["Quota"], ["Mounting", "Offline"], ["Scrub"],
-    ];
+    ]);
+
+    /// <summary>The archiver: stores, format, catalogue, decisions, work and commands.</summary>
+    public static Layering Archiver { get; } = new("ScoutFs.Archiver",
+    [
+        ["Primitives"], ["Stores"],
+        ["Format"], ["Settings"], ["Volumes"], ["StoreSets"],
+        ["Catalogue"], ["Sharing"], ["Contents"],
+        ["Planning"], ["Ownership"], ["Retention"],
+        ["Deleting"], ["Replication"], ["Merging"], ["Recalling"], ["Verifying"], ["Releasing"], ["Archiving"],
+        ["Cleaning"], ["Rebuilding"], ["Files"], ["Health"], ["Service"],
+        ["Sessions"], ["Explorer"], ["Hosting"], ["Commands"],
+    ]);
+
+    /// <summary>Compiles sources against the platform alone, so that their own symbols can be bound.</summary>
+    public static CSharpCompilation Compile(IEnumerable<SourceFile> files) => CSharpCompilation.Create(
+        "Sources",
+        files.Select(file => file.Tree),
+        PlatformReferences(),
+        new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true));
 
     /// <summary>Place of a layer from the left, or -1 when it is in no row.</summary>
-    public static int RankOf(string layer)
+    public int RankOf(string layer)
     {
-        for (int i = 0; i < Rows.Length; i++)
+        for (int i = 0; i < rows.Length; i++)
         {
-            if (Rows[i].Contains(layer))
+            if (rows[i].Contains(layer))
                 return i;
         }
 
@@ -44,29 +59,25 @@ public static class Layering
     }
 
     /// <summary>True when code of one layer may name a type of the other.</summary>
-    public static bool MayUse(string user, string used) => user == used || RankOf(used) < RankOf(user);
+    public bool MayUse(string user, string used) => user == used || RankOf(used) < RankOf(user);
 
-    /// <summary>The layer a namespace belongs to, or null when it is none of the engine's layers.</summary>
-    public static string? LayerOf(string? space)
+    /// <summary>The layer a namespace belongs to, or null when it is none of the layers.</summary>
+    public string? LayerOf(string? space)
     {
-        if (space is null || !space.StartsWith(RootNamespace + ".", StringComparison.Ordinal))
+        if (space is null || !space.StartsWith(root + ".", StringComparison.Ordinal))
             return null;
-        return space[(RootNamespace.Length + 1)..].Split('.')[0];
+        return space[(root.Length + 1)..].Split('.')[0];
     }
 
     /// <summary>Every place where a layer uses one that is not to its left.</summary>
-    public static IEnumerable<Violation> Check(IReadOnlyList<SourceFile> files)
+    public IEnumerable<Violation> Check(IReadOnlyList<SourceFile> files)
     {
-        CSharpCompilation compilation = CSharpCompilation.Create(
-            RootNamespace,
-            files.Select(file => file.Tree),
-            PlatformReferences(),
-            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true));
+        CSharpCompilation compilation = Compile(files);
         return files.SelectMany(file => CheckFile(file, compilation.GetSemanticModel(file.Tree)))
             .Distinct();
     }
 
-    private static IEnumerable<Violation> CheckFile(SourceFile file, SemanticModel model)
+    private IEnumerable<Violation> CheckFile(SourceFile file, SemanticModel model)
     {
         foreach (UsingDirectiveSyntax directive in file.Root.Usings.Where(one => one.GlobalKeyword != default))
             yield return file.At(directive, "a global using hides which layers a source uses");
@@ -74,7 +85,7 @@ public static class Layering
             file.Declarations.OfType<BaseNamespaceDeclarationSyntax>().FirstOrDefault()?.Name.ToString());
         if (user is null)
         {
-            yield return file.At(0, $"belongs to no layer: its namespace must be {RootNamespace}.<folder>");
+            yield return file.At(0, $"belongs to no layer: its namespace must be {root}.<folder>");
             yield break;
         }
 
@@ -84,7 +95,7 @@ public static class Layering
             yield break;
         }
 
-        string[] forbidden = [.. Rows.SelectMany(row => row).Where(layer => !MayUse(user, layer))];
+        string[] forbidden = [.. rows.SelectMany(row => row).Where(layer => !MayUse(user, layer))];
         foreach (SimpleNameSyntax name in
                  file.NodesWith<SimpleNameSyntax>(forbidden).Where(name => forbidden.Contains(name.Identifier.Text)))
         {

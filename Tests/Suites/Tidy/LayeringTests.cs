@@ -13,7 +13,7 @@ public sealed class LayeringTests
 
     [Test]
     public void Layers_Engine_PointLeft() => Report.None(
-        Layering.Check([.. SourceTree.CSharp.Where(file => file.IsBelow(TreeRules.CoreFolder))]));
+        Layering.Engine.Check([.. SourceTree.CSharp.Where(file => file.IsBelow(TreeRules.CoreFolder))]));
 
     [TestCase("using ScoutFs.Volume.Blocks; namespace ScoutFs.Volume.Format { class A { int F => Pool.Size; } }")]
     [TestCase("namespace ScoutFs.Volume.Format { class A { int F => ScoutFs.Volume.Blocks.Pool.Size; } }")]
@@ -39,10 +39,10 @@ public sealed class LayeringTests
     [TestCase("Forest", "Forest", true)]
     [TestCase("Primitives", "Format", false)]
     public void MayUse_TwoLayers_FollowsTheRows(string user, string used, bool expected)
-        => Assert.That(Layering.MayUse(user, used), Is.EqualTo(expected));
+        => Assert.That(Layering.Engine.MayUse(user, used), Is.EqualTo(expected));
 
     private static List<Violation> Check(string text) =>
     [
-        .. Layering.Check([new SourceFile("a.cs", text), new SourceFile("b.cs", BlockSource)]),
+        .. Layering.Engine.Check([new SourceFile("a.cs", text), new SourceFile("b.cs", BlockSource)]),
     ];
 }

@@ -70,7 +70,7 @@ public static class TreeRules
             }
 
             string? layer = LayerOf(path);
-            if (layer is not null && Layering.RankOf(layer) < 0)
+            if (layer is not null && Layering.Engine.RankOf(layer) < 0)
                 yield return new Violation(
                     path, 0, $"{layer} is no layer of the engine (Tests/Suites/Tidy/Layering.cs)");
             if (IsBelow(path, CommandLineFolder)

@@ -13,6 +13,16 @@ namespace ScoutFs.Archiver.Tests.Planning;
 /// <summary>Paths that match nothing, and times that are none, are explained.</summary>
 internal sealed class PathWarningsTests
 {
+    [TestCase("/*.log", 1)]
+    [TestCase("/*", 1)]
+    [TestCase("/home/*/cache/*", 1)]
+    [TestCase("/???.log", 1)]
+    [TestCase("/**.log", 0)]
+    [TestCase("/scratch/*", 0)]
+    [TestCase("*.log", 0)]
+    public void Pattern_ThatReachesIntoSubdirectoriesUnseen_IsNamed(string pattern, int count) => Assert.That(
+        PathWarnings.List("absent", [], [pattern], VolumeNames.Exact), Has.Exactly(count).Contain("subdirectories"));
+
     [TestCase("/people/", "/people/*", null)]
     [TestCase("/link/", "/link/*", "symbolic link")]
     [TestCase("/link/sub/", "/link/sub/*.tmp", "symbolic link")]

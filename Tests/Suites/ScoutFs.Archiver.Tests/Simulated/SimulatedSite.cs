@@ -16,11 +16,13 @@ using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Service;
+using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Verifying;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
@@ -58,6 +60,10 @@ internal sealed class SimulatedSite
 
     public ReleaseSettings Release { get; set; } = new(0, 0, TimeSpan.Zero, 0, false);
 
+    public CleanSettings Clean { get; set; } = new(TimeSpan.Zero, TimeSpan.Zero);
+
+    public (long MinBytes, long MaxBytes) Reserve { get; set; }
+
     public MoverReport Report => new(Time, Say);
 
     /// <summary>The first store, as a new process has it.</summary>
@@ -72,11 +78,12 @@ internal sealed class SimulatedSite
         Archive = Archive,
         Release = Release with { StartPercent = 100 },
         Recall = new RecallSettings(1, 1, [], []),
-        Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
+        Clean = Clean,
     };
 
     private StoreSettings[] Settings =>
-        [.. Names.Select(name => new StoreSettings($"/{name}", Bucket, "", "") { Name = $"{name}" })];
+        [.. Names.Select(
+            name => new StoreSettings($"/{name}", Bucket, "", "") { Name = $"{name}", Reserve = Reserve })];
 
     /// <summary>Makes a site that requires a copy in each store, with the files 10, 11 and 12 in all of them.</summary>
     public static async Task<SimulatedSite> BeginAsync(
@@ -125,6 +132,13 @@ internal sealed class SimulatedSite
         using var mover = MakeMover(time, clone);
         await time.RunAsync(mover.RunOnceAsync(None));
         return !mover.Copies.IsIncomplete;
+    }
+
+    /// <summary>Runs a command line on a volume an hour later, and returns its exit code.</summary>
+    public Task<int> CommandAsync(string line, SimulatedVolume? volume = null)
+    {
+        Time.Advance(TimeSpan.FromHours(1));
+        return Program.RunAsync(line.Split(' '), new Host(this, volume ?? Volume, new CommandTime(Time)), None);
     }
 
     /// <summary>Replicates, and returns whether all stores are up to date.</summary>
@@ -241,6 +255,30 @@ internal sealed class SimulatedSite
     }
 
     private Interleaved Open(StoreSettings settings) => new(this, Disks[settings.Name[0]]);
+
+    // Pauses end immediately, and timeouts never.
+    private sealed class CommandTime(TimeProvider calendar) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => calendar.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(
+                callback, state, dueTime.TotalSeconds is >= 0 and <= 2 ? default : Timeout.InfiniteTimeSpan, period);
+    }
+
+    private sealed class Host(SimulatedSite site, SimulatedVolume volume, TimeProvider time) : ArchiverHost
+    {
+        public override TimeProvider Time => time;
+
+        public override ArchiverSettings ReadSettings(string? file) =>
+            site.MoverSettings with { MoreStores = site.Settings[1..], Overdue = TimeSpan.FromDays(1000) };
+
+        public override IObjectStore OpenStore(StoreSettings settings) => site.Open(settings);
+
+        public override Task<IArchiveVolume> OpenVolumeAsync(
+            string mountPoint, string archiveId, CancellationToken cancellationToken) =>
+            Task.FromResult<IArchiveVolume>(volume);
+    }
 
     private sealed class Interleaved(SimulatedSite site, SimulatedStore disk) : ForwardingStore
     {

@@ -33,6 +33,11 @@ internal sealed class SimulatedStore : IObjectStore
     /// <summary>Longer objects are refused.</summary>
     public long MaxObjectBytes { get; set; } = long.MaxValue;
 
+    /// <summary>Writes beyond this total fail for lack of space.</summary>
+    public long Capacity { get; set; } = long.MaxValue;
+
+    public long UsedBytes => _objects.Values.Sum(bytes => bytes.LongLength);
+
     /// <summary>All objects report a storage class in which reads are costly.</summary>
     public bool IsTiered { get; set; }
 
@@ -171,6 +176,8 @@ internal sealed class SimulatedStore : IObjectStore
                 store.Count();
                 if (_bytes.Length > store.MaxObjectBytes)
                     throw new StoreException("EntityTooLarge.") { IsTooLarge = true };
+                if (store.Capacity < long.MaxValue && store.UsedBytes + _bytes.Length > store.Capacity)
+                    throw new StoreException("No space left.") { IsFull = true };
                 if (!mayReplace && store._objects.ContainsKey(key))
                     return false;
                 if (store.Accepts(key))

@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
@@ -65,7 +66,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     public IArchiveVolume Volume => _session.Volume;
 
     /// <summary>The archive.</summary>
-    public IObjectStore Store => _session.Store;
+    public ArchiveView Store => _session.Store;
 
     /// <summary>The archiver's warnings so far.</summary>
     public string Messages => string.Join('\n', _messages);
@@ -89,7 +90,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     /// <summary><c>run --once</c>, on this node or as on a Linux node.</summary>
     public async Task RunOnceAsync(bool isWindows = true)
     {
-        using var session = await OpenAsync(isWindows);
+        await using var session = await OpenAsync(isWindows);
         using var mover = new Mover(session.Volume, session.Store, _settings, _report, TimeProvider.System);
         await mover.RunOnceAsync(None);
         Assert.That(mover.FailedCount, Is.Zero, Messages);
@@ -102,17 +103,20 @@ internal sealed class ArchivedDrive : IAsyncDisposable
         _ = await cleaner.CleanAsync(await _session.FindNumberAsync(None), isDry: false, null, None);
     }
 
-    /// <summary><c>clean --full</c> without retention.</summary>
-    public async Task<CleanResult> PurgeAsync() =>
-        await new CatalogueCleaner(Volume, Store, _settings.Clean with { Keep = default }, TimeProvider.System)
-        {
-            IsFull = true,
-        }.CleanAsync(await _session.FindNumberAsync(None), isDry: false, null, None);
+    /// <summary><c>retention --keep-days 0</c> and <c>clean --full</c>.</summary>
+    public async Task<CleanResult> PurgeAsync()
+    {
+        var settings = _settings.Clean with { Keep = default };
+        var retention = await ArchiveRetention.FindAsync(Volume, Store, settings, None);
+        await retention.ChangeTo(TimeSpan.Zero, settings).WriteAsync(Volume, Store, "", None);
+        return await new CatalogueCleaner(Volume, Store, settings, TimeProvider.System) { IsFull = true }
+            .CleanAsync(await _session.FindNumberAsync(None), isDry: false, null, None);
+    }
 
     /// <summary><c>run</c> of a named archiver that shares the copying of even the smallest files.</summary>
-    public async Task RunSharingAsync(string name, IObjectStore store, CancellationToken stop)
+    public async Task RunSharingAsync(string name, ArchiveView store, CancellationToken stop)
     {
-        using var session = await OpenAsync(isWindows: true);
+        await using var session = await OpenAsync(isWindows: true);
         var archive = _settings.Archive with { SmallFileSize = 0, SharedSliceSize = 1, ParallelCount = 1 };
         using var mover = new Mover(
             session.Volume, store, _settings with { Name = name, Archive = archive }, _report, TimeProvider.System);
@@ -176,7 +180,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
 
     private async Task<ArchiverSession> OpenAsync(bool isWindows)
     {
-        var stores = await StoreSet.OpenAsync(_settings.Stores, TimeProvider.System, None);
+        var stores = await StoreSet.OpenAsync(_settings.Stores, store => store.Open(), TimeProvider.System, None);
         var node = await ScoutFsVolume.ConnectAsync(_drive.Service.Plan.SocketPath);
         return new ArchiverSession(
             _settings, await MountedVolume.OpenAsync(node, stores.ArchiveId, isWindows, None), stores);
@@ -202,7 +206,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
         await _stop.CancelAsync();
         await _recalls.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
-        _session.Dispose();
+        await _session.DisposeAsync();
         await _drive.DisposeAsync();
     }
 }

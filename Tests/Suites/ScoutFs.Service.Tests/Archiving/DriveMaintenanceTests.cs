@@ -4,7 +4,9 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 
@@ -33,7 +35,12 @@ internal sealed class DriveMaintenanceTests
             await Task.Delay(500, end);
 
         await RecallAllAsync(drive);
+        ulong lost = (await drive.Volume.GetSpaceAsync(end)).Fsid;
         await drive.RebuildAsync();
+        await drive.RunOnceAsync();
+        await new Retirement((await drive.Volume.GetSpaceAsync(end)).Fsid, 0, 0).WriteAsync(drive.Store, lost, end);
+        _ = await drive.PurgeAsync();
+        Assert.That(await CatalogueReader.ListAsync(drive.Store, lost, end), Is.Empty);
         await RecallAllAsync(drive);
     }
 

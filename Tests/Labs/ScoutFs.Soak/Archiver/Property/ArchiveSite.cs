@@ -35,6 +35,7 @@ internal sealed class ArchiveSite : IDisposable
     private volatile string? _verdict;
     private VolumeProbe? _probe;
     private int _countAddedStores;
+    private (int Configured, int Longest) _keepDays;
 
     public ArchiveSite(PropertySoakOptions options, string place)
     {
@@ -116,6 +117,7 @@ internal sealed class ArchiveSite : IDisposable
     /// <summary>Writes the configuration, which programs read when they start.</summary>
     public void Configure(ArchivePolicy policy)
     {
+        _keepDays = (policy.KeepDays, Math.Max(policy.KeepDays, _keepDays.Longest));
         var json = policy.ToJson();
         Log.Note($"configure {json.ToJsonString()}");
         json["volume"] = _volume!.MountPoint;
@@ -135,8 +137,17 @@ internal sealed class ArchiveSite : IDisposable
     }
 
     /// <summary>Starts a command of scoutfs-archiver.</summary>
-    public LoggedProcess Archiver(string command, params string[] arguments) =>
-        Start(_archiver, [command, "--config", ByteStrings.Of(_configuration), .. arguments]);
+    public LoggedProcess Archiver(string command, params string[] arguments)
+    {
+        // A configuration does not shorten the retention. A clone may not, either.
+        if (command == "clean" && _keepDays.Configured < _keepDays.Longest
+            && !Archiver("retention", "--keep-days", $"{_keepDays.Configured}").Conclude().HasFailed)
+            _keepDays.Longest = _keepDays.Configured;
+        return Start(_archiver, [command, "--config", ByteStrings.Of(_configuration), .. arguments]);
+    }
+
+    /// <summary>Declares that the volume was moved to its devices. That fails if it was rolled back too.</summary>
+    public void Adopt() => _ = Archiver("adopt").Conclude();
 
     /// <summary>Starts a command of scoutfs-archiver with more environment variables.</summary>
     public LoggedProcess ArchiverWith(string[] variables, string command, params string[] arguments) => Start(

@@ -95,6 +95,7 @@ internal sealed class EarlierArchiveTests
         File.Delete(Path.Combine(volume, "repacked2"));
         _ = _files.Remove("repacked2");
         _ = await RunAsync(volume, Forever, "run", "--once");
+        _ = await RunAsync(volume, 0, "retention", "--keep-days", "0");
         Assert.That(await RunAsync(volume, 0, "clean"), Does.Match(@"\b[1-9]\d* old copies deleted"));
         _ = await RunAsync(volume, Forever, "verify");
         await RecallAndCompareAsync(volume);
@@ -129,6 +130,62 @@ internal sealed class EarlierArchiveTests
             Assert.That(await StartAsync(1, Archiver, ["status", .. configuration]), Does.Contain(part.Name));
             _ = await StartAsync(1, Archiver, ["verify", .. configuration]);
             _ = await RunAsync(volume, Forever, "verify");
+        }
+    }
+
+    [Test]
+    [Category(TestCategories.Large)]
+    public async Task Rebuild_AfterAnUpgrade_KeepsItsFilesWhenTheOldVolumeExpires([Values(1, 4)] int format)
+    {
+        await ExtractAsync(format);
+        string old = Directory.GetDirectories(Path.Combine(Store, "volumes")).Single();
+        _ = await RunAsync(Store, Forever, "upgrade");
+        string volume = await RebuildAsync();
+        _ = await RunAsync(volume, 0, "run", "--once");
+        _ = await RunAsync(volume, 0, "retire", Path.GetFileName(old));
+        await Task.Delay(TimeSpan.FromSeconds(1));
+        Assert.That(await RunAsync(volume, 0, "clean"), Does.Match(@"\b[1-9]\d* old copies deleted"));
+        Assert.That(Directory.GetFiles(Path.Combine(old, "catalogue")), Is.Empty);
+        await RecallAndCompareAsync(volume);
+    }
+
+    [Test]
+    [Category(TestCategories.Large)]
+    public async Task Init_WithoutMarkAndConfiguration_KeepsTheArchiveAndLetsNothingExpire()
+    {
+        string volume = await UnpackAsync(2);
+        File.Delete(Path.Combine(Store, "scoutfs-archive.json"));
+        string[] configuration = ["--config", _images.InDirectory("new.json")];
+        _ = await StartAsync(Archiver, ["init", volume, Store, .. configuration]);
+        Assert.That(await StartAsync(Archiver, ["retention", .. configuration]), Does.Contain("for 36500 days"));
+        Assert.That(ReadFormat(), Is.EqualTo(2));
+        await RecallAndCompareAsync(volume);
+    }
+
+    [Test]
+    [Category(TestCategories.Large)]
+    public async Task Release_OfACopyThatIsIntactOnlyInThePageCache_LosesNothing()
+    {
+        string disk = _images.InDirectory("store.img");
+        CliImages.SetLength(disk, 128 << 20);
+        _ = await StartAsync("mkfs.ext4", "-q", disk);
+        _ = await StartAsync("mount", "-o", "loop", disk, Directory.CreateDirectory(Store).FullName);
+        try
+        {
+            string volume = await UnpackAsync(4), file = Path.Combine(volume, "new");
+            await File.WriteAllBytesAsync(file, _files["new"] = Lines("precious", 1_000_000));
+            _ = await RunAsync(volume, Forever, "archive", file);
+            int at = (await File.ReadAllBytesAsync(disk)).AsSpan().IndexOf("precious\nprecious"u8);
+            using (var image = File.OpenHandle(disk, access: FileAccess.Write))
+                RandomAccess.Write(image, "damage"u8, at);
+            _ = await RunAsync(volume, Forever, "release", file);
+            _ = await StartAsync("umount", Store);
+            _ = await StartAsync("mount", "-o", "loop", disk, Store);
+            await RecallAndCompareAsync(volume);
+        }
+        finally
+        {
+            _ = await StartAsync("umount", Store);
         }
     }
 

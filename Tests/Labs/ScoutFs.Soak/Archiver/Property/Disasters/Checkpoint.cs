@@ -54,6 +54,7 @@ internal sealed class Checkpoint
         RestoreModel();
         _site.Volume = _volume;
         _site.Remount();
+        _site.Adopt();
     }
 
     public void Discard() => Directory.Delete(_directory, recursive: true);

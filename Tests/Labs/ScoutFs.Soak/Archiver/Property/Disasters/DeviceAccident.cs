@@ -152,6 +152,7 @@ internal sealed partial class DeviceAccident
         var repair = _site.ScoutfsWith(variables, [.. arguments, .. options]).Conclude();
         File.Move(target, volume.Meta, overwrite: true);
         _site.Remount();
+        _site.Adopt();
 
         var differences = _drill.Oracle.ListDifferences();
         foreach (var difference in differences)

@@ -1,0 +1,26 @@
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.StoreSets;
+
+public sealed class ReserveStoreTests
+{
+    [Test]
+    public async Task FullStore_TakesNoCopiesUntilItIsCleaned(
+        [Values] bool hasContainers, [Values(0u, 9999u)] uint below)
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers);
+        (site.Reserve, site.Clean) = ((30_000, 30_000), site.Clean with { RewriteBelow = below });
+        for (ulong ino = 20; ino < 40; ino++)
+            site.Write(ino);
+        Assert.That(await site.CommandAsync("run --once"), Is.Zero);
+        site.Disks['a'].Capacity = site.Disks['a'].UsedBytes - 1;
+        for (ulong ino = 22; ino < 40; ino++)
+            site.Volume.Delete(ino);
+        site.Write(50);
+        Assert.That((await site.CommandAsync("run --once"), await site.CommandAsync("status")), Is.EqualTo((1, 1)));
+        foreach (string line in (string[])["clean", "clean", "run --once", "verify", "status"])
+            Assert.That(await site.CommandAsync(line), Is.Zero, line);
+    }
+}

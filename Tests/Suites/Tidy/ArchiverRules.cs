@@ -1,0 +1,94 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace ScoutFs.Tidy;
+
+/// <summary>Keeps the archiver from bypassing the owners of its invariants: see docs/internals/archiver.md.</summary>
+public static class ArchiverRules
+{
+    /// <summary>The archiver's sources.</summary>
+    public const string Folder = "Archiver/ScoutFs.Archiver/";
+
+    // A type or member, and the files or folders that may use it.
+    private static readonly Dictionary<string, string[]> Symbols = new()
+    {
+        ["IArchiveVolume.ReleaseAsync"] = ["Releasing/ReleaseGate.cs"],
+        ["MountedVolume"] = ["Volumes/", "Sessions/ArchiverHost.cs"],
+        ["ArchiveView.EraseAsync"] = ["Deleting/DeletionExecutor.cs"],
+        ["ArchiveStore.EraseAsync"] = ["Deleting/DeletionExecutor.cs"],
+        ["IObjectStore.DeleteAsync"] = ["Stores/", "StoreSets/"],
+        ["ForwardingStore.DeleteAsync"] = ["Stores/", "StoreSets/"],
+        ["ArchiverHost.OpenStore"] = ["Sessions/ArchiverHost.cs", "Commands/InitCommand.cs"],
+        ["StoreSettings.Open"] = ["Sessions/ArchiverHost.cs"],
+        ["DirectoryStore"] = ["Stores/", "Settings/StoreSettings.cs"],
+        ["S3Store"] = ["Stores/", "Settings/StoreSettings.cs"],
+        ["DeletionExecutor.DeleteReplacedAsync"] = ["Deleting/", "Replication/", "Verifying/CatalogueRepair.cs"],
+        ["DeletionExecutor.DiscardUnpublishedAsync"] =
+            ["Replication/", "Archiving/ContainerPacker.cs", "Cleaning/ContainerReclaimer.cs"],
+        ["DiskOwnership"] = ["Ownership/"],
+        ["VolumeClaims.RevokeAsync"] = ["Ownership/Retirement.cs"],
+        ["CleanSettings.Keep"] = ["Retention/ArchiveRetention.cs"],
+        ["ArchiveRetention.ChangeTo"] = ["Commands/RetentionCommand.cs"],
+        ["StoreSet.InReadOrder"] = ["StoreSets/", "Contents/RecallSources.cs", "Replication/"],
+        ["InodeHistory.Of"] = ["Cleaning/Expiry.cs"],
+        ["InodeHistory.At"] = ["Rebuilding/VolumeRebuild.cs", "Files/"],
+        ["TimeProvider.System"] = ["Sessions/ArchiverHost.cs"],
+        ["DateTimeOffset.UtcNow"] = [],
+        ["DateTime.UtcNow"] = [],
+        ["Guid.NewGuid"] = ["Primitives/UniqueIds.cs"],
+    };
+
+    // A folder of the store, and the file that may name it.
+    private static readonly Dictionary<string, string> Keys = new()
+    {
+        ["problems/"] = "StoreSets/DamageLedger.cs",
+        ["retention/"] = "Retention/ArchiveRetention.cs",
+        ["history/"] = "Retention/HistoryCoverage.cs",
+        ["claims/"] = "Ownership/VolumeClaims.cs",
+    };
+
+    /// <summary>Every use of a restricted symbol or key outside its owner, and every downcast of a store.</summary>
+    /// <param name="all">All sources of the archiver.</param>
+    /// <param name="examined">Those of them to check.</param>
+    public static IEnumerable<Violation> Check(IEnumerable<SourceFile> all, IEnumerable<SourceFile> examined)
+    {
+        var compilation = Layering.Compile(all);
+        return examined.SelectMany(file => CheckFile(file, compilation.GetSemanticModel(file.Tree)));
+    }
+
+    private static IEnumerable<Violation> CheckFile(SourceFile file, SemanticModel model)
+    {
+        var words = Symbols.Keys.Select(name => name.Split('.')[^1]).ToHashSet();
+        foreach (var name in file.Root.DescendantNodes().OfType<SimpleNameSyntax>())
+        {
+            bool isCast = IsCastTarget(name);
+            if (!isCast && !words.Contains(name.Identifier.Text))
+                continue;
+            var found = model.GetSymbolInfo(name, CancellationToken.None);
+            var symbol = found.Symbol ?? found.CandidateSymbols.FirstOrDefault();
+            string id = $"{symbol?.ContainingType?.Name}.{symbol?.Name}".TrimStart('.');
+            if (isCast && symbol is ITypeSymbol type && type.AllInterfaces.Any(one => one.Name == "IObjectStore"))
+                yield return file.At(name, $"downcasts a store to {name}: add a member to the base type instead");
+            if (Symbols.TryGetValue(id, out string[]? owners) && !owners.Any(owner => file.IsBelow(Folder + owner)))
+                yield return file.At(name, $"{id} may be used only in [{string.Join(", ", owners)}]");
+        }
+
+        foreach (var token in file.Root.DescendantTokens())
+        {
+            if (Keys.TryGetValue(token.ValueText.TrimStart('/'), out string? owner) && !file.IsBelow(Folder + owner))
+                yield return file.At(token, $"only {owner} may name the objects in {token.ValueText}");
+        }
+    }
+
+    private static bool IsCastTarget(SyntaxNode name) => name.Parent switch
+    {
+        CastExpressionSyntax cast => cast.Type == name,
+        BinaryExpressionSyntax test => test.Kind() is SyntaxKind.IsExpression or SyntaxKind.AsExpression,
+        QualifiedNameSyntax or NullableTypeSyntax => IsCastTarget(name.Parent),
+        var parent => parent is PatternSyntax,
+    };
+}
