@@ -23,12 +23,18 @@ internal sealed class CorruptionReport(ILogger log)
 
     private readonly Channel<ItemKey> _keys = Channel.CreateBounded<ItemKey>(1);
     private volatile CorruptBlock[] _known = [];
+    private volatile string? _unlocated;
 
     /// <summary>A message about the last block; null if none was met.</summary>
-    public string? Notice { get; private set; }
+    public string? Notice { get => field ?? _unlocated; private set; }
 
     /// <summary>Notes a key that cannot be read. Does not block.</summary>
-    public void OnCorruptItem(ItemKey key) => _ = !IsKnown(key) && _keys.Writer.TryWrite(key);
+    public void OnCorruptItem(ItemKey key)
+    {
+        // The search takes time, and does not find a block of a log tree.
+        _unlocated = $"Damaged metadata has made some files unreadable. {Advice}";
+        _ = !IsKnown(key) && _keys.Writer.TryWrite(key);
+    }
 
     /// <summary>Examines the keys until it is canceled.</summary>
     public async Task RunAsync(IBlockDevice meta, TimeProvider time, CancellationToken cancellationToken)
