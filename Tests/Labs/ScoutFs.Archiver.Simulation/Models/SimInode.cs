@@ -1,0 +1,44 @@
+using System;
+using System.Collections.Immutable;
+using System.Linq;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Simulation.Models;
+
+/// <summary>An inode of a <see cref="SimVolume"/>.</summary>
+internal sealed record SimInode(InodeState State)
+{
+    public ulong Ino => State.Ino;
+
+    public ImmutableArray<(ulong Directory, string Name)> Links { get; init; } = [];
+
+    /// <summary>What an application must read, even while it is offline; null: no data.</summary>
+    public Content? Content { get; init; }
+
+    /// <summary>A bit for each online block.</summary>
+    public uint Online { get; init; }
+
+    /// <summary>A bit for each offline block.</summary>
+    public uint Offline { get; init; }
+
+    public string? Target { get; init; }
+
+    public long Ctime { get; init; }
+
+    public ImmutableSortedDictionary<string, byte[]> Xattrs { get; init; } =
+        ImmutableSortedDictionary.Create<string, byte[]>(StringComparer.Ordinal);
+
+    public FileTag? Tag { get; init; }
+
+    public ImmutableArray<FileTag> ReleaseNotes { get; init; } = [];
+
+    /// <summary>The names of its "indx" xattrs.</summary>
+    public ImmutableArray<string> Indexed { get; init; } = [];
+
+    /// <summary>Only on the root directory.</summary>
+    public ImmutableArray<(string Archive, string Text)> Notes { get; init; } = [];
+
+    public FileTag? FindReleaseNote(ulong version) =>
+        ReleaseNotes.Where(note => note.Copy!.Version <= version).MaxBy(note => note.Copy!.Version);
+}

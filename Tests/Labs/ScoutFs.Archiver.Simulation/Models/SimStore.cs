@@ -1,0 +1,72 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+
+namespace ScoutFs.Archiver.Simulation.Models;
+
+/// <summary>The medium of a store. A change is durable only after a flush.</summary>
+internal sealed class SimStore(string name)
+{
+    // For each key with changes since the last flush: what a power failure may bring back.
+    private SortedList<string, SimObject?> _durable = new(StringComparer.Ordinal);
+
+    public string Name { get; } = name;
+
+    public SortedList<string, SimObject> Objects { get; private set; } = new(StringComparer.Ordinal);
+
+    /// <summary>Every change, with the object that it replaced.</summary>
+    public List<(string Key, SimObject? Before)> History { get; private set; } = [];
+
+    public bool IsDown { get; set; }
+
+    public long UsedBytes { get; private set; }
+
+    /// <summary>Null: unlimited.</summary>
+    public long? CapacityBytes { get; set; }
+
+    public SimObject? this[string key] => Objects.GetValueOrDefault(key);
+
+    public SimStore Copy()
+    {
+        var copy = (SimStore)MemberwiseClone();
+        copy.Objects = new(Objects, StringComparer.Ordinal);
+        copy._durable = new(_durable, StringComparer.Ordinal);
+        copy.History = [.. History];
+        return copy;
+    }
+
+    public IEnumerable<KeyValuePair<string, SimObject>> List(string prefix) =>
+        Objects.Where(entry => entry.Key.StartsWith(prefix, StringComparison.Ordinal));
+
+    public bool IsDurable(string key) => !_durable.ContainsKey(key);
+
+    /// <summary>Writes an object, or deletes it if it is null.</summary>
+    public void Write(string key, SimObject? value)
+    {
+        if (this[key] == value)
+            return;
+        _ = _durable.TryAdd(key, this[key]);
+        History.Add((key, this[key]));
+        Replace(key, value);
+    }
+
+    /// <summary>Changes the medium without a call, as a fault does.</summary>
+    public void Replace(string key, SimObject? value)
+    {
+        UsedBytes += (value?.Bytes.Length ?? 0) - (this[key]?.Bytes.Length ?? 0);
+        if (value is null)
+            _ = Objects.Remove(key);
+        else
+            Objects[key] = value;
+    }
+
+    public void Flush() => _durable.Clear();
+
+    /// <summary>Undoes the unflushed changes of some keys.</summary>
+    public void LosePower(Func<string, bool> isUndone)
+    {
+        foreach (var (key, value) in _durable.Where(entry => isUndone(entry.Key)))
+            Replace(key, value);
+        Flush();
+    }
+}

@@ -1,0 +1,128 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.Diagnostics;
+using System.Globalization;
+using System.IO;
+using System.IO.Enumeration;
+using System.Linq;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Simulation.Hosts;
+using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Archiver.Simulation.Workloads;
+
+namespace ScoutFs.Archiver.Simulation;
+
+/// <summary>The deterministic simulator of the archiver; see docs/internals/testing/simulation.md.</summary>
+internal static class Program
+{
+    private static readonly TextWriter Output = Console.Out;
+
+    private static readonly Option<string> Seeds = new("--seeds")
+    {
+        Description = "Run random lives of an archive, such as 1-200 or 7,19.",
+    };
+
+    private static readonly Option<string> Faults = new("--faults")
+    {
+        Description = "Enumerate the cases INSTALLATION/COMMAND/CALL/FAULT that match patterns, such as '*'.",
+    };
+
+    private static readonly Option<int> Every = new("--every")
+    {
+        Description = "Run only each Nth case of --faults.",
+        DefaultValueFactory = _ => 1,
+    };
+
+    private static readonly Option<int> Level = new("--trace")
+    {
+        Description = "Print 1: steps and output; 2: also changes of stores; 3: every call.",
+    };
+
+    private static readonly Option<bool> Twice = new("--twice")
+    {
+        Description = "Run each seed twice, and compare the hashes of the traces.",
+    };
+
+    private static Task<int> Main(string[] args)
+    {
+        var root = new RootCommand("Runs scoutfs-archiver on simulated volumes, stores and clocks.")
+        {
+            Seeds, Faults, Every, Level, Twice,
+        };
+        root.SetAction((parse, end) =>
+            Console.IsErrorRedirected ? Task.Run(() => RunAsync(parse), end) : RestartAsync(args));
+        return root.Parse(args).InvokeAsync(new() { ProcessTerminationTimeout = null, Error = Console.Error });
+    }
+
+    // On a terminal, the archiver would draw progress lines from another thread.
+    private static async Task<int> RestartAsync(string[] args)
+    {
+        string[] arguments = [typeof(Program).Assembly.Location, .. args];
+        using var child = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardError = true })!;
+        await Console.Error.WriteAsync(await child.StandardError.ReadToEndAsync());
+        await child.WaitForExitAsync();
+        return child.ExitCode;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parse)
+    {
+        Console.SetOut(SimProcess.Terminal);
+        Console.SetError(SimProcess.Terminal);
+        var results = new Results(Output);
+        int level = parse.GetValue(Level);
+        foreach (ulong seed in ParseSeeds(parse.GetValue(Seeds) ?? ""))
+        {
+            ulong hash = await RunSeedAsync(results, seed, level);
+            if (parse.GetValue(Twice) && hash != await RunSeedAsync(results, seed, level))
+                results.Fail("the run is not deterministic", $"{seed}", "Compare the two halves of --trace 3.");
+        }
+
+        if (parse.GetValue(Faults) is { } patterns)
+        {
+            var scenarios = await Scenario.ListAsync(new EventTrace(Output, 0));
+            foreach (string pattern in patterns.Split(','))
+                await EnumerateAsync(results, scenarios, pattern, parse.GetValue(Every), level);
+        }
+
+        return results.Print();
+    }
+
+    private static IEnumerable<ulong> ParseSeeds(string text) =>
+        from range in text.Split(',', StringSplitOptions.RemoveEmptyEntries)
+        let ends = range.Split('-').Select(end => ulong.Parse(end, CultureInfo.InvariantCulture)).ToList()
+        from seed in Enumerable.Sequence(ends[0], ends[^1], 1UL)
+        select seed;
+
+    private static async Task<ulong> RunSeedAsync(Results results, ulong seed, int level)
+    {
+        var world = new World(seed, new EventTrace(Output, level));
+        await results.RunAsync($"{seed}", "", world, new SeededRun(world).RunAsync);
+        return world.Scheduler.Trace.Hash;
+    }
+
+    private static async Task EnumerateAsync(
+        Results results, List<Scenario> scenarios, string pattern, int every, int level)
+    {
+        var silent = new EventTrace(Output, 0);
+        int count = 0;
+        foreach (var scenario in scenarios)
+        {
+            if (pattern.Split('/') is [var installation, var command, _, ..]
+                && !FileSystemName.MatchesSimpleExpression($"{installation}/{command}", scenario.Name))
+                continue;
+            foreach (var (number, call, fault) in await FaultEnumeration.ListAsync(scenario, silent))
+            {
+                string name = $"{scenario.Name}/{number}/{fault}";
+                if (!FileSystemName.MatchesSimpleExpression(pattern, name) || count++ % every != 0)
+                    continue;
+                var world = new World(scenario.World, new EventTrace(Output, level));
+                await results.RunAsync(
+                    name,
+                    $" ({fault} at {call})",
+                    world,
+                    () => FaultEnumeration.RunAsync(world, scenario.Request, number, fault));
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Simulation.Hosts;
+using ScoutFs.Archiver.Simulation.Scheduling;
+
+namespace ScoutFs.Archiver.Simulation.Workloads;
+
+/// <summary>Injects each fault into each store call of a scenario, and checks that the command then recovers.</summary>
+internal static class FaultEnumeration
+{
+    /// <summary>The target of the restore of a single file, which cannot be resumed.</summary>
+    public const string RestoredFile = "restored";
+
+    /// <summary>Runs the command without a fault, and lists the faults that its calls admit.</summary>
+    public static async Task<IEnumerable<(int Number, StoreCall Call, Fault Fault)>> ListAsync(
+        Scenario scenario, EventTrace trace)
+    {
+        var calls = new List<StoreCall>();
+        var command = await ExecuteAsync(new World(scenario.World, trace), scenario.Request, default, calls);
+        if (command.Job.ExitCode != 0)
+            throw new ViolationException($"{scenario.Name} fails without a fault", $"{command}");
+        return from call in calls.Index()
+               from fault in Enum.GetValues<Fault>()
+               where fault is not (Fault.None or Fault.Signal or Fault.Pause) && call.Item.Admits(fault)
+               select (call.Index, call.Item, fault);
+    }
+
+    public static async Task RunAsync(World world, Request request, int call, Fault fault)
+    {
+        var command = await ExecuteAsync(world, request, (call, fault));
+        if (command.Suffered != fault)
+            throw new ViolationException("the run is not deterministic", $"call {call} was not reached");
+        if (fault == Fault.NoSpace && request.Args[0] == "clean" && command.Job.ExitCode != 0)
+            throw new ViolationException("clean fails on a full store", $"{command}");
+        world.RestoreService();
+        if (command.DamageMet.Count > 0)
+            _ = await request.Node.Status().RunAsync(world);
+        if (command.Job.ExitCode != 0 || command.IsService)
+            await RecoverAsync(world, command.IsService ? request.Node.RunOnce() : request);
+    }
+
+    private static async Task<Invocation> ExecuteAsync(
+        World world, Request request, (int, Fault) plan, List<StoreCall>? calls = null)
+    {
+        if (request.Args is not ["run"])
+            return await request.RunAsync(world, plan, calls);
+        var service = world.Start(request.Node, request.Args, plan, calls);
+        service.Volume.BeginWait(request.Node.Mount, service.Volume.Files.First(file => file.Offline != 0));
+        await world.PassAsync(TimeSpan.FromSeconds(12));
+        service.Job.Signal();
+        await world.WaitAsync(service);
+        return service;
+    }
+
+    // After damage the command may keep failing, but then "status" must say so.
+    private static async Task RecoverAsync(World world, Request request)
+    {
+        var command = await RepeatAsync(world, request);
+        if (command.Job.ExitCode == 0)
+            return;
+        if (world.Damaged is [])
+            throw new ViolationException($"{request.Args[0]} does not recover", $"{command}");
+        if ((await request.Node.Status().RunAsync(world)).Job.ExitCode == 0 && !request.Args.Contains("--dry-run"))
+            throw new ViolationException($"status is healthy while {request.Args[0]} fails", $"{command}");
+        _ = await request.Node.Verify().RunAsync(world);
+        if (world.Site.Stores.Count > 1 && !world.Guarantees.HasExcusedLoss
+            && world.Damaged[0].Key.StartsWith("volumes/", StringComparison.Ordinal)
+            && await RepeatAsync(world, request) is { Job.ExitCode: not 0 } last)
+            throw new ViolationException($"{request.Args[0]} does not recover from the other store", $"{last}");
+    }
+
+    private static Task<Invocation> RepeatAsync(World world, Request request)
+    {
+        var volume = world.Site.Volumes[request.Node.Volume];
+        var files = new Applications(world, volume);
+        files.Remove(RestoredFile);
+        if (volume.Find("tree") is { Xattrs.IsEmpty: true })
+            files.Remove("tree");
+        return (request with { MayFail = true }).RunAsync(world);
+    }
+}

@@ -1,0 +1,261 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Simulation.Hosts;
+using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Archiver.Simulation.Oracles;
+using ScoutFs.Archiver.Simulation.Scheduling;
+
+namespace ScoutFs.Archiver.Simulation.Workloads;
+
+/// <summary>The life of one archive, in random steps.</summary>
+/// <remarks>Each run has only some kinds of trouble, so that those come often and the others do not hide their effects.
+/// </remarks>
+internal sealed partial class SeededRun(World world)
+{
+    private const int StepCount = 12;
+
+    private static readonly Fault[] Interruptions =
+        [Fault.Kill, Fault.Kill, Fault.PowerLoss, Fault.Signal, Fault.Error, Fault.LostReply];
+
+    private readonly List<Node> _nodes = [];
+    private readonly List<Checkpoint> _checkpoints = [];
+    private readonly List<Fault> _faults = [];
+    private int _restoreCount;
+    private int? _format;
+
+    private Choices Choices => world.Choices;
+
+    private Guarantees Guarantees => world.Guarantees;
+
+    public async Task RunAsync()
+    {
+        await InstallAsync();
+        var steps = ChooseSteps();
+        for (int step = 0; step < StepCount; step++)
+        {
+            await Choices.Pick<Func<Node, Task>>(steps)(Choices.Pick<Node>(_nodes));
+            await world.CheckAsync();
+            if (!world.AreStoresWorking && Choices.Percent(25))
+                world.RestoreService();
+        }
+
+        await FinishAsync();
+    }
+
+    private async Task InstallAsync()
+    {
+        world.Scheduler.InlinePercent = Choices.Pick(50, 90, 98);
+        var first = Configure(new Node(0, 0) { KeepDays = Choices.Pick(0, 0, 0, 1, 1, 2, 45) });
+        _nodes.AddRange(first, Configure(new Node(0, 1) { KeepDays = Choices.Pick(first.KeepDays, null, null, 0, 1) }));
+        _format = Choices.Percent(25) ? 1 + Choices.Below(5) : null;
+        Installation.Prepare(world, first, Choices.Percent(30) ? 2 : 1, _format);
+        _shortestRetention = Guarantees.Retention;
+        _ = await new Request(first, "init").RunAsync(world);
+        for (int count = 3 + Choices.Below(4); count > 0; count--)
+            ApplicationsOf(first).WriteAny();
+        await ArchiveAllAsync(first);
+    }
+
+    private Node Configure(Node node)
+    {
+        node = node with
+        {
+            UsesContainers = Choices.Percent(70),
+            CleansIncrementally = Choices.Percent(50),
+            ReadsBack = Choices.Percent(80),
+            ReleasesEagerly = Choices.Percent(45),
+            NeedsAllCopies = Choices.Percent(70),
+            KeepsFirstBlock = Choices.Percent(10),
+            Maintains = Choices.Percent(60),
+        };
+        world.Scheduler.Log($"{node}");
+        return node;
+    }
+
+    private List<Func<Node, Task>> ChooseSteps()
+    {
+        List<Func<Node, Task>> steps =
+        [
+            ChangeAsync, ChangeAsync, ChangeAndArchiveAsync, ChangeAndArchiveAsync, ArchiveAllAsync, MoveFileAsync,
+            MoveFileAsync, CleanAsync, CleanAsync, CleanAsync, AgeAsync, AgeAsync, RestoreAsync, RestoreAsync,
+            InspectAsync,
+        ];
+        if (Enable(40, CrashNodeAsync))
+            _faults.AddRange(Interruptions);
+        if (Enable(35, RaceAsync, RaceAsync, ResumeAsync))
+            _faults.AddRange(Fault.Pause, Fault.Pause, Fault.Pause);
+        _ = Enable(20, ServeAsync, ServeAsync, ReadOfflineAsync);
+        _ = Enable(30, DamageAsync, DamageAsync, InspectAsync);
+        _ = Enable(20, BreakDownAsync, BreakDownAsync);
+        _ = Enable(8, RestoreStoreAsync, RestoreStoreAsync, RestoreStoreAsync);
+        _ = Enable(20, SetClockAsync, SetClockAsync);
+        _ = Enable(30, CloneAsync, CloneAsync, MoveDisksAsync, RetireAsync);
+        _ = Enable(20, RollBackAsync, RollBackAsync, RollBackAsync, RetireEarlierAsync);
+        _ = Enable(25, RebuildAsync, RebuildAsync, RetireAsync);
+        _ = Enable(25, ReconfigureAsync, ShortenRetentionAsync);
+        _ = Enable(_format is null ? 0 : 60, UpgradeAsync);
+        return steps;
+
+        bool Enable(int percent, params Func<Node, Task>[] more)
+        {
+            bool isEnabled = Choices.Percent(percent);
+            steps.AddRange(isEnabled ? more : []);
+            return isEnabled;
+        }
+    }
+
+    // The archiver itself must recall what the oracle has found in the stores.
+    private async Task FinishAsync()
+    {
+        world.RestoreService();
+        await DrainAsync();
+        foreach (var service in world.Running.ToList())
+            await StopAsync(service);
+        foreach (var node in _nodes.DistinctBy(node => node.Volume))
+        {
+            var offline = ListRecallable(node);
+            if (offline is [])
+                continue;
+            var recall = await node.Recall().RunAsync(world);
+            if (offline.Find(file => recall.Volume.Inodes[file.Ino].Offline != 0) is { } left)
+                throw new ViolationException("an intact copy is not recalled", $"inode {left.Ino}; {recall}");
+        }
+    }
+
+    private SimVolume VolumeOf(Node node) => world.Site.Volumes[node.Volume];
+
+    private List<SimInode> ListRecallable(Node node) =>
+        [.. VolumeOf(node).Files.Where(file => file.Offline != 0 && Guarantees.CanRecall(file))];
+
+    private Applications ApplicationsOf(Node node)
+    {
+        VolumeOf(node).Enter(node.Mount);
+        return new Applications(world, VolumeOf(node));
+    }
+
+    private Task<Invocation> ExecuteAsync(Request request) => request.RunAsync(
+        world,
+        _faults.Count > 0 && Choices.Percent(40)
+            ? (Choices.Below(Choices.Pick(40, 100, 160) * world.Site.Stores.Count), Choices.Pick<Fault>(_faults))
+            : default);
+
+    private Task ChangeAsync(Node node)
+    {
+        for (int count = 1 + Choices.Below(3); count > 0; count--)
+            ApplicationsOf(node).ChangeAny();
+        return world.CheckAsync();
+    }
+
+    private async Task ChangeAndArchiveAsync(Node node)
+    {
+        await ChangeAsync(node);
+        await ArchiveAllAsync(node);
+    }
+
+    private async Task ArchiveAllAsync(Node node)
+    {
+        if (FindArchiver(node) is not null)
+        {
+            await world.PassAsync(TimeSpan.FromSeconds(15));
+            return;
+        }
+
+        var command = await ExecuteAsync(node.RunOnce());
+        if (command.Job.ExitCode == 0 && command.IsAlone && world.ClockErrors.Count == 0
+            && world.Damaged is [] && world.Numbers.ContainsKey(node.Volume))
+            _checkpoints.Add(Checkpoint.Take(world, command.Volume));
+    }
+
+    private Task<Invocation> MoveFileAsync(Node node) => ExecuteAsync(PickFileRequest(node));
+
+    private Request PickFileRequest(Node node)
+    {
+        string path = Choices.Percent(50) ? "" : ApplicationsOf(node).PickFile() ?? "";
+        return Choices.Below(12) switch
+        {
+            < 6 => node.Release(path),
+            < 8 => node.Archive(path),
+            < 10 => node.Recall(path),
+            10 => node.Recall(path, "pin"),
+            _ => new Request(node, "unpin", Node.PathOf(path)),
+        };
+    }
+
+    private Task CleanAsync(Node node)
+    {
+        string[] options = Choices.Below(6) switch
+        {
+            0 => ["--full"],
+            1 or 2 when world.ClockErrors.Count == 0 => ["--trust-clock"],
+            _ => [],
+        };
+        bool mayFail = _unproven.Contains(node.Volume);
+        if (!Choices.Percent(20))
+            return ExecuteAsync(node.Clean(options) with { MayFail = mayFail });
+
+        // Both commands must see the same seconds as expired.
+        world.Scheduler.Now += TimeSpan.FromSeconds(2);
+        return node.CleanAsPlannedAsync(world, mayFail, options);
+    }
+
+    // Services sleep through the time, as on a suspended VM.
+    private async Task AgeAsync(Node node)
+    {
+        await DrainAsync();
+        var time = TimeSpan.FromHours(Choices.Pick(2, 26, 26, 35, Guarantees.Retention.Days > 2 ? 800 : 75));
+        world.Scheduler.Log($"{time.TotalHours} hours pass");
+        world.Site.Volumes.ForEach(volume => volume.Commit());
+        world.Site.Stores.ForEach(store => store.Flush());
+        world.Scheduler.Now += time;
+        await world.PassAsync(TimeSpan.FromSeconds(2));
+    }
+
+    private Task RestoreAsync(Node node) =>
+        PickRestore(node) is { } request ? ExecuteAsync(request) : Task.CompletedTask;
+
+    private Request? PickRestore(Node node)
+    {
+        if (Choices.PickOrNull(_checkpoints.Where(one => one.Volume.Id == node.Volume)) is not { } state
+            || Choices.PickOrNull(state.Volume.Files) is not { } file)
+            return null;
+        var (path, target) = (state.Volume.PathsOf(file).First(), $"r{++_restoreCount}");
+        var version = new Guarantees.FileVersion(node.Volume, file.Ino, file.Content!);
+
+        // The record with an earlier path of a retained version may have expired.
+        bool isCertain = Guarantees.Retained.Contains(version) && IsCovered(state);
+        var request = Choices.Below(5) switch
+        {
+            < 2 when state.Volume.Find("d") is not null && CanCompare =>
+                node.RestoreTree("d", state, target) with { MayFail = !IsCovered(state) },
+            2 when isCertain && CanCompare => node.Versions(path, version),
+            _ => node.RestoreVersion(path, file, target) with { MayFail = !isCertain },
+        };
+        return _isNumberCertain ? request : request with { Args = [.. request.Args, "--from", state.Number] };
+    }
+
+    // Formats 1 and 2 do not notice a lost part, and a small clock error shifts the times of records.
+    private bool CanCompare => (_format is not < 3 || world.Damaged is []) && Guarantees.ClockSlack == TimeSpan.Zero;
+
+    private bool IsCovered(Checkpoint state) => world.ClockErrors.Count == 0
+        && world.Scheduler.Now.AddMinutes(5) - state.Time < _shortestRetention;
+
+    private async Task InspectAsync(Node node)
+    {
+        _ = await ExecuteAsync(Choices.Below(8) switch
+        {
+            < 3 => node.Verify(),
+            3 => new Request(node, "verify", "--quick") { MayFail = true },
+            4 => new Request(node, "compare", Node.MountPoint),
+            5 => new Request(node, "run", "--dry-run"),
+            _ => node.Recall(),
+        });
+        _ = await node.Status().RunAsync(world);
+    }
+
+    private Task UpgradeAsync(Node node) =>
+        world.Running.Any() && _format < 3
+            ? Task.CompletedTask
+            : ExecuteAsync(new Request(node, "upgrade") { MayFail = true });
+}
