@@ -1,3 +1,4 @@
+using System;
 using System.Collections;
 using System.Collections.Generic;
 using System.Threading;
@@ -17,10 +18,11 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// </remarks>
 internal sealed class NameConflictResolver
 {
-    // A 128 MiB bitmap. A hash collision only causes a name to be checked in the second pass.
+    // A bitmap of up to 128 MiB. A hash collision only causes a name to be checked in the second pass.
     private const int BitCount = 1 << 30;
+    private const int PageBits = 1 << 15;
 
-    private BitArray? _seen;
+    private readonly Dictionary<int, BitArray> _seen = [];
     private readonly Dictionary<ulong, (ulong Seq, ulong Ino)> _contested = [];
 
     // By the hash of a folded name that was seen more than once: the hash of its first spelling, or 0 before that.
@@ -37,14 +39,14 @@ internal sealed class NameConflictResolver
     /// <summary>First pass: registers all names of an inode.</summary>
     public void See(InodeRecord record)
     {
-        _seen ??= new BitArray(BitCount);
         foreach (var link in record.Links)
         {
             ulong hash = FoldedHashOf(link);
-            int bit = (int)(hash % BitCount);
-            if (_seen[bit])
+            var (page, bit) = Math.DivRem((int)(hash % BitCount), PageBits);
+            var bits = _seen.GetValueOrDefault(page) ?? (_seen[page] = new BitArray(PageBits));
+            if (bits[bit])
                 _spellings[hash] = 0;
-            _seen[bit] = true;
+            bits[bit] = true;
         }
     }
 
