@@ -57,6 +57,7 @@ internal sealed class Mover : IDisposable
     private ChangePositions _positions = new();
     private VolumeEpoch? _life;
     private MoverGroup? _group;
+    private bool _isOnce;
     private LargeFileQueue? _large;
     private SharedCopies? _shared;
     private CatalogueUpkeep? _catalogue;
@@ -123,6 +124,7 @@ internal sealed class Mover : IDisposable
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         var began = _time.GetUtcNow();
+        _isOnce = true;
         await JoinAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
         HasGaps = !await _catalogue!.RepairAsync(cancellationToken);
@@ -331,7 +333,7 @@ internal sealed class Mover : IDisposable
         _positions.Lose();
         await WriteVolumeRecordAsync(cancellationToken);
         await MaintenanceTimes.NoteBeganAsync(_store, life.Number, _time, cancellationToken);
-        _group.MountId = _volume.MountId;
+        (_group.MountId, _group.IsBrief) = (_volume.MountId, _isOnce);
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
         _large = new LargeFileQueue(_positions);

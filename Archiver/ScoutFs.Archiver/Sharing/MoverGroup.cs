@@ -41,6 +41,10 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     /// <summary>As in <see cref="MoverRecord"/>.</summary>
     public ulong MountId { get; set; }
 
+    /// <summary>It may exit before the timeout, so it judges records by their age. A wrong clock only repeats work.
+    /// </summary>
+    public bool IsBrief { get; set; }
+
     /// <summary>Names of all movers that are alive.</summary>
     public IReadOnlyList<string> Alive { get; private set; } = [];
 
@@ -80,7 +84,9 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             bool isNew = !_others.TryGetValue(name, out var seen) || seen.Beat != record.Beat;
             if (isNew)
                 _others[name] = (record.Beat, now);
-            if (!record.HasEnded && (isNew || _time.GetElapsedTime(seen.Since, now) < Timeout))
+            bool isOld = IsBrief
+                && Math.Abs(_time.GetUtcNow().ToUnixTimeSeconds() - record.Time) > Timeout.TotalSeconds;
+            if (!record.HasEnded && !isOld && (isNew || _time.GetElapsedTime(seen.Since, now) < Timeout))
             {
                 alive.Add(name);
                 if (record.Format >= StoreMark.MergeFormat)
