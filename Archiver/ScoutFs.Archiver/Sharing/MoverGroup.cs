@@ -159,8 +159,11 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     }
 
     /// <summary>Marks this mover as exited, so that the others take over its shards immediately.</summary>
-    public Task LeaveAsync(ChangePositions positions, CancellationToken cancellationToken) =>
-        WriteAsync(positions, hasEnded: true, cancellationToken);
+    public async Task LeaveAsync(ChangePositions positions, CancellationToken cancellationToken)
+    {
+        await WriteAsync(positions, hasEnded: true, cancellationToken);
+        await _store.FlushAsync(cancellationToken);
+    }
 
     private static async Task<SortedDictionary<string, MoverRecord>> ListAsync(
         ArchiveView store, string folder, CancellationToken cancellationToken)
