@@ -48,6 +48,12 @@ internal sealed class ContainerCursor : IAsyncDisposable
         {
             return await _members.ReadAsync(copy, cancellationToken);
         }
+        catch (StoreException exception) when (exception.IsUnreadable)
+        {
+            // The bad sector may be in another member.
+            return await new MemberReader(_containers, _container, _containers.FillAsync) { OnlyKey = _members.OnlyKey }
+                .ReadAsync(copy, cancellationToken);
+        }
         catch (StoreException exception)
         {
             _failure = ExceptionDispatchInfo.Capture(exception);
