@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
@@ -353,7 +354,7 @@ internal sealed class ArchiveCheck
         var record = await InodeRecords.MakeAsync(_volume, file, copy, _time, cancellationToken);
         bool isDue = isDone
             || (inode.IsFile ? tag?.Record == InodeRecords.DigestOf(_fsid, record) : inode.MetaSeq <= RecordedSeq);
-        bool isRecorded = last?.Copy == copy;
+        bool isRecorded = last?.Copy == copy || (copy is not null && StoreKeys.FsidOf(copy.Key) != _fsid);
         bool isLost = false;
         if (copy is not null)
         {
