@@ -111,7 +111,12 @@ internal static class Program
             if (pattern.Split('/') is [var installation, var command, _, ..]
                 && !FileSystemName.MatchesSimpleExpression($"{installation}/{command}", scenario.Name))
                 continue;
-            foreach (var (number, call, fault) in await FaultEnumeration.ListAsync(scenario, silent))
+            var plain = new World(scenario.World, silent);
+            IEnumerable<(int, StoreCall, Fault)> cases = [];
+            await results.RunAsync(
+                scenario.Name, "", plain,
+                async () => cases = await FaultEnumeration.ListAsync(plain, scenario.Request));
+            foreach (var (number, call, fault) in cases)
             {
                 string name = $"{scenario.Name}/{number}/{fault}";
                 if (!FileSystemName.MatchesSimpleExpression(pattern, name) || count++ % every != 0)

@@ -15,12 +15,12 @@ internal static class FaultEnumeration
 
     /// <summary>Runs the command without a fault, and lists the faults that its calls admit.</summary>
     public static async Task<IEnumerable<(int Number, StoreCall Call, Fault Fault)>> ListAsync(
-        Scenario scenario, EventTrace trace)
+        World world, Request request)
     {
         var calls = new List<StoreCall>();
-        var command = await ExecuteAsync(new World(scenario.World, trace), scenario.Request, default, calls);
+        var command = await ExecuteAsync(world, request, default, calls);
         if (command.Job.ExitCode != 0)
-            throw new ViolationException($"{scenario.Name} fails without a fault", $"{command}");
+            throw new ViolationException($"{request.Args[0]} fails without a fault", $"{command}");
         return from call in calls.Index()
                from fault in Enum.GetValues<Fault>()
                where fault is not (Fault.None or Fault.Signal or Fault.Pause) && call.Item.Admits(fault)
@@ -58,11 +58,15 @@ internal static class FaultEnumeration
     private static async Task RecoverAsync(World world, Request request)
     {
         var command = await RepeatAsync(world, request);
+
+        // A repair makes "verify" fail too.
+        if (command.Job.ExitCode != 0 && request.Args[0] == "verify")
+            command = await RepeatAsync(world, request);
         if (command.Job.ExitCode == 0)
             return;
         if (world.Damaged is [])
             throw new ViolationException($"{request.Args[0]} does not recover", $"{command}");
-        if ((await request.Node.Status().RunAsync(world)).Job.ExitCode == 0 && !request.Args.Contains("--dry-run"))
+        if ((await request.Node.Status().RunAsync(world)).Job.ExitCode == 0)
             throw new ViolationException($"status is healthy while {request.Args[0]} fails", $"{command}");
         _ = await request.Node.Verify().RunAsync(world);
         if (world.Site.Stores.Count > 1 && !world.Guarantees.HasExcusedLoss

@@ -26,7 +26,7 @@ internal sealed record Request(Node Node, params string[] Args)
         var (changeCount, inodes) = (CountChanges(), command.Volume.Inodes);
         await world.WaitAsync(command);
         if (Args.Contains("--dry-run") && command.IsAlone && command.Suffered != Fault.PowerLoss
-            && (changeCount != CountChanges() || inodes != command.Volume.Inodes))
+            && world.Damaged is [] && (changeCount != CountChanges() || inodes != command.Volume.Inodes))
             throw new ViolationException($"{Args[0]} --dry-run changes something", $"{command}");
         if (command.Job.ExitCode == 0)
             Accept(command);

@@ -15,7 +15,7 @@ internal static class Requests
     public static Request RunOnce(this Node node) => new(node, "run", "--once")
     {
         Announces = true,
-        Refute = command => ListUnarchived(command, ""),
+        Refute = command => HasAllShares(command) ? ListUnarchived(command, "") : [],
     };
 
     public static Request Archive(this Node node, string path = "") =>
@@ -108,6 +108,12 @@ internal static class Requests
         }
     }
 
+    /// <summary>Whether no other archiver can have had a share of the files: none ran, or had just failed.</summary>
+    public static bool HasAllShares(Invocation command) => command.IsAlone && command.World.Started.All(other =>
+        other.Args[0] != "run" || other.Node.Mount == command.Node.Mount
+        || (other.Job.ExitCode == 0 && other.Suffered == Fault.None && !other.IsService)
+        || (command.World.ClockErrors.Count == 0 && other.Job.ExitTime < command.Job.StartTime.AddMinutes(-1)));
+
     private static bool Prints(Invocation command, params string[] words) =>
         command.Job.Output.Any(line => words.All(word => line.Contains(word, StringComparison.Ordinal)));
 
@@ -138,7 +144,7 @@ internal static class Requests
             from command in status.World.Started
             where command.Node.Volume == status.Node.Volume && command.Job.ExitCode is 0 or 1
                 && command.Suffered is Fault.None or Fault.Corrupt or Fault.Unreadable
-                && !command.Args.Contains("--dry-run") && status.IsAlone
+                && status.IsAlone
             from met in command.DamageMet
             where met.Store[met.Key] == met.Object && IsInUse(status, met.Key)
             select $"{command.Job.Name} has read the damaged {met.Key} of {met.Store.Name}");

@@ -129,6 +129,7 @@ internal sealed record Scenario(string Name, World World, Request Request)
             _ = await heir.RunOnce().RunAsync(world);
             world.Guarantees.Retire(0, isImmediate: false);
             await AddAndRunAsync("retire", new Request(heir, "retire", last.Number));
+            _ = await heir.Clean().RunAsync(world);
             await AgeAsync();
             Add("clean-retired", heir.CleanAway(replaced));
         }

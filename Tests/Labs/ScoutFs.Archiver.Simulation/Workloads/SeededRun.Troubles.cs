@@ -273,6 +273,9 @@ internal sealed partial class SeededRun
     {
         foreach (var command in world.Running.Where(command => command.Volume == volume))
             command.Job.Kill();
+
+        // Their heartbeats must be old before the volume can be adopted or retired.
+        world.Scheduler.Now += TimeSpan.FromSeconds(45);
     }
 
     // As after the reinstallation of a host.
@@ -295,7 +298,7 @@ internal sealed partial class SeededRun
         string[] args = ["retention", "--keep-days", $"{days}"];
         _ = await ExecuteAsync(new Request(node, isDry ? [.. args, "--dry-run"] : args)
         {
-            MayFail = _unproven.Contains(node.Volume),
+            MayFail = !_isNumberCertain,
         });
         await DrainAsync();
     }
