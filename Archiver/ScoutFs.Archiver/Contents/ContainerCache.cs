@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Contents;
 
@@ -21,7 +22,7 @@ internal sealed class ContainerCache(ContainerStore containers, ContainerWindows
     private readonly List<Entry> _entries = [];
 
     /// <summary>The verified data of a member.</summary>
-    /// <exception cref="Stores.DamagedCopyException">It is not what was copied. The next call reads the store again.
+    /// <exception cref="DamagedCopyException">It is not what was copied. The next call reads the store again.
     /// </exception>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(CopyRecord copy, CancellationToken cancellationToken)
     {
@@ -34,6 +35,10 @@ internal sealed class ContainerCache(ContainerStore containers, ContainerWindows
         {
             lock (_lock)
                 _ = _entries.Remove(entry);
+
+            // The bad sector may be in another member.
+            if (exception is StoreException { IsUnreadable: true })
+                return await containers.ReadMemberAsync(copy, cancellationToken);
             throw;
         }
     }
