@@ -44,7 +44,7 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
             {
                 expiry.Result.Remarks.Add(
                     $"The retired volume {number:x16} stays until the retention period has passed, no restore reads "
-                    + "it, and its heirs are fully archived.");
+                    + "it, and its heirs are fully archived in every store.");
                 continue;
             }
 
@@ -78,14 +78,22 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
     private void Remark(string fact, ulong number) =>
         expiry.Result.Remarks.Add($"{fact} If that no longer exists, run \"scoutfs-archiver retire {number:x16}\".");
 
-    // Until an heir has been archived once, only this catalogue could rebuild it.
-    private async Task<bool> IsNeededAsync(ulong number, CancellationToken cancellationToken) =>
-        (await RestoreLease.ListAsync(store, number, cancellationToken)).Any(lease => lease.Until > expiry.Now.Time)
-        || await (await Retirement.ListUsersAsync(store, number, cancellationToken)).Except(_retired.Keys)
-            .ToAsyncEnumerable().AnyAsync(
-                async (heir, end) => await RebuildMark.IsInProgressAsync(store, heir, end)
-                    || await ArchivedUntil.ReadAsync(store, heir, end) == 0,
-                cancellationToken);
+    // Until every store has all files of an heir, only this catalogue could rebuild them there.
+    private async Task<bool> IsNeededAsync(ulong number, CancellationToken end)
+    {
+        foreach (ulong heir in (await Retirement.ListUsersAsync(store, number, end)).Except(_retired.Keys))
+        {
+            foreach (var one in store.Set.All)
+            {
+                if (one.Fault is not null || await RebuildMark.IsInProgressAsync(one, heir, end)
+                    || await ArchivedUntil.ReadAsync(one, heir, end) == 0
+                    || await UnarchivedFiles.ReadAsync(one, heir, end) is not ([], 0))
+                    return true;
+            }
+        }
+
+        return (await RestoreLease.ListAsync(store, number, end)).Any(lease => lease.Until > expiry.Now.Time);
+    }
 
     private async Task CollectAsync(ulong number, UsedCopies used, ArchiveView? replica, CancellationToken end)
     {

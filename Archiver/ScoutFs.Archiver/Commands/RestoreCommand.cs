@@ -193,7 +193,14 @@ internal sealed class RestoreCommand(
             var place = new TreeRestore.Place(parent.Ino, name, target);
             await RestoreAsync(record, history.EndOf(record.Ino), place, existing is not null, cancellationToken);
             await ReportUnarchivedAsync(path, record, cancellationToken);
-            return null;
+
+            // The versions of a file expire from the oldest on. So one that is left is right, if no other file has had
+            // the path.
+            bool isCertain = history.Versions.All(one => one.Record.Ino == record.Ino && !one.Inode.IsDirectory);
+            string? gap = await search.Catalogue.Coverage.FindGapAsync(At ?? long.MaxValue, cancellationToken);
+            if (isCertain && gap is not null)
+                output.Report.Warn(gap);
+            return isCertain ? null : gap;
         }
         catch (OperationCanceledException) when (new ArchivedVersion(record, 0).Inode.IsDirectory)
         {
@@ -232,8 +239,6 @@ internal sealed class RestoreCommand(
                 search.Catalogue, record.Ino, Math.Min(At ?? end, end), ignoredDeletions: end, cancellationToken);
             ulong top = await restore.RestoreTreeAsync(
                 record, tree, place, new RestoreMarker(record.Ino, Request), ArchiveAsync, cancellationToken);
-            if (await search.Catalogue.Coverage.FindGapAsync(At ?? long.MaxValue, cancellationToken) is { } gap)
-                Fail(place.Path, gap);
             var found = await session.Volume.DescribeAsync([top], cancellationToken);
             if (found.Any(directory => RestoreMarker.Of(directory.Xattrs) is not null))
                 output.Report.Warn($"{place.Path} is unfinished. Correct the cause, and repeat the command to resume.");

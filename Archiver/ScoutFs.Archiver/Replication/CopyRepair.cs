@@ -40,6 +40,8 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
                 foreach (var (message, _) in (await repair.RepairAsync(
                     check, ino, copy, findings, cancellationToken)).Faults)
                     report($"{await volume.NameAsync(ino, cancellationToken)}: {message}");
+                if (check.Unavailable.Count > 0)
+                    break;
                 _ = ledger.Suspects.TryRemove(copy.Key, out _);
             }
         }

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -28,6 +29,9 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
     /// <summary>That of an existing archive that does not say what its archivers kept.</summary>
     public static ArchiveRetention Unknown { get; } = new(0, TimeSpan.FromDays(MaxDays));
 
+    /// <summary>What a configuration without a period means in a new archive.</summary>
+    public static ArchiveRetention Default { get; } = new(0, TimeSpan.FromDays(30));
+
     private string Name => $"{Generation}.{(long)Period.TotalSeconds}";
 
     /// <summary>The recorded one; null if there is none. Unavailable further stores are left out.</summary>
@@ -45,9 +49,15 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
         IArchiveVolume? volume, ArchiveView store, CleanSettings settings, CancellationToken cancellationToken)
     {
         var stored = await ReadAsync(volume, store, cancellationToken);
-        return settings.OmitsKeep
-            ? stored ?? new(0, settings.Keep)
-            : GreatestOf([stored, new(Math.Max(1, stored?.Generation ?? 0), settings.Keep)])!;
+        if (settings.OmitsKeep)
+            return stored ?? new(0, settings.Keep);
+
+        // The first stated period replaces an assumed one, unless another volume relies on that.
+        stored ??= Default;
+        return stored.Generation == 0 && settings.Keep < stored.Period
+            && await IsSharedAsync(volume, store, cancellationToken)
+                ? stored
+                : GreatestOf([stored, new(Math.Max(1, stored.Generation), settings.Keep)])!;
     }
 
     /// <summary>The same, and records it wherever it is missing.</summary>
@@ -110,6 +120,13 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
         && ushort.TryParse(first, out ushort generation) && uint.TryParse(second, out uint seconds)
             ? new(generation, TimeSpan.FromSeconds(seconds))
             : null;
+
+    private static async Task<bool> IsSharedAsync(IArchiveVolume? volume, ArchiveView store, CancellationToken end)
+    {
+        var epoch = volume is null ? null : await VolumeEpoch.FindAsync(volume, store, end);
+        return (await VolumeRecord.ListNumbersAsync(store, end)).Any(number => number != epoch?.Number)
+            || (epoch is not null && await epoch.JudgeDisksAsync(end) == DiskVerdict.Unknown);
+    }
 
     private static async Task<List<string>> ListNotesAsync(IArchiveVolume? volume, CancellationToken end) =>
         volume is null

@@ -16,8 +16,6 @@ namespace ScoutFs.Archiver.Retention;
 /// them. So the answer holds beside a cleaning too.</remarks>
 internal sealed class HistoryCoverage(ArchiveView store, ulong number)
 {
-    private const int DefaultDays = 30;
-
     private readonly string _folder = StoreKeys.OfVolume(number) + "history/";
 
     /// <summary>Fails if the whole history has expired. Call it after writing an heir mark or a lease.</summary>
@@ -66,7 +64,7 @@ internal sealed class HistoryCoverage(ArchiveView store, ulong number)
                 .LastOrDefault(one => one.IsCleaning).Time)
             .Max();
         var retention = await ArchiveRetention.ReadAsync(null, store, cancellationToken);
-        var period = retention is { Generation: > 0 } ? retention.Period : TimeSpan.FromDays(DefaultDays);
+        var period = retention is { Generation: > 0 } ? retention.Period : ArchiveRetention.Default.Period;
         return Math.Max(0, cleaned - (long)period.TotalSeconds);
     }
 

@@ -95,9 +95,8 @@ internal sealed class DamageLedger(StoreSet set)
     /// <summary>Makes all entries durable: in the first store, or else on the volume.</summary>
     public async Task SaveAsync(IArchiveVolume volume, ulong number, CancellationToken cancellationToken)
     {
-        if (!Suspects.IsEmpty)
+        foreach (var _ in Suspects.Where(Suspects.TryRemove))
             Note(BadCopies);
-        Suspects.Clear();
         var store = new DeferredObjects(volume, set.First, set.First.Fault is null ? [set.First] : []);
         foreach (var entry in _unsaved.Keys.Order())
         {

@@ -127,5 +127,10 @@ internal sealed class ReserveStore(
         {
             // The caller's own write may still succeed.
         }
+        catch (StoreException)
+        {
+            await inner.WriteTextAsync(Key, "", cancellationToken);
+            throw;
+        }
     }
 }

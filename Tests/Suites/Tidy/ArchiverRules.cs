@@ -36,7 +36,7 @@ public static class ArchiverRules
         ["StoreSet.InReadOrder"] = ["StoreSets/", "Contents/RecallSources.cs", "Replication/"],
         ["InodeHistory.Of"] = ["Cleaning/Expiry.cs"],
         ["InodeHistory.At"] = ["Rebuilding/VolumeRebuild.cs", "Files/"],
-        ["TimeProvider.System"] = ["Sessions/ArchiverHost.cs"],
+        ["TimeProvider.System"] = ["Sessions/ArchiverHost.cs", "Commands/FileOutput.cs"],
         ["DateTimeOffset.UtcNow"] = [],
         ["DateTime.UtcNow"] = [],
         ["Guid.NewGuid"] = ["Primitives/UniqueIds.cs"],

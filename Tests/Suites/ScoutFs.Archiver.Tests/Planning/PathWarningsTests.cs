@@ -15,7 +15,7 @@ internal sealed class PathWarningsTests
 {
     [TestCase("/*.log", 1)]
     [TestCase("/*", 1)]
-    [TestCase("/home/*/cache/*", 1)]
+    [TestCase("/people/*/cache/*", 1)]
     [TestCase("/???.log", 1)]
     [TestCase("/**.log", 0)]
     [TestCase("/scratch/*", 0)]

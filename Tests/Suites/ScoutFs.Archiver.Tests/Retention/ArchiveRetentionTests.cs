@@ -44,7 +44,7 @@ public sealed class ArchiveRetentionTests
     }
 
     [Test]
-    public async Task Shortening_IsLoggedAndEndsTheHistory()
+    public async Task Shortening_ByTheCommand_IsLoggedAndEndsTheHistory()
     {
         var objects = Disk.Objects.ToDictionary();
         Assert.That(await _site.CommandAsync("retention --keep-days 7 --dry-run"), Is.Zero);
@@ -64,6 +64,21 @@ public sealed class ArchiveRetentionTests
             _site.Volume.Node = new NodeState(new DiskIdentity("a-3", "a-4"), []);
         Assert.That(await _site.CommandAsync("retention --keep-days 7"), Is.EqualTo(1));
         Assert.That((await ArchiveRetention.ReadAsync(null, Disk, default))!.Period.Days, Is.EqualTo(3650));
+    }
+
+    [TestCase("a-1", 0)]
+    [TestCase("a-3", 30)]
+    [TestCase("b-1", 30)]
+    public async Task AssumedPeriod_AndAShorterStatedOne_YieldsOnlyToTheOriginal(string disk, int days)
+    {
+        var site = new SimulatedSite { Names = "a", Disks = { ['a'] = new() }, Clean = _site.Clean };
+        site.Volume.Node = new NodeState(new DiskIdentity("a-1", "a-1"), []);
+        _ = await site.InitAsync();
+        site.Write(10);
+        _ = await site.RunOnceAsync();
+        (site.Volume.Node, site.Clean) = (new NodeState(new DiskIdentity(disk, disk), []), new(default, default));
+        _ = await site.RunOnceAsync();
+        Assert.That((await ArchiveRetention.ReadAsync(null, site.Disks['a'], default))!.Period.Days, Is.EqualTo(days));
     }
 
     private Task<int> RebuildEarlierAsync()

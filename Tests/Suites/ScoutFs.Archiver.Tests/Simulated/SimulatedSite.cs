@@ -138,7 +138,7 @@ internal sealed class SimulatedSite
     public Task<int> CommandAsync(string line, SimulatedVolume? volume = null)
     {
         Time.Advance(TimeSpan.FromHours(1));
-        return Program.RunAsync(line.Split(' '), new Host(this, volume ?? Volume, new CommandTime(Time)), None);
+        return Program.RunAsync(line.Split(' '), new Host(this, volume ?? Volume, new PauselessTime(Time)), None);
     }
 
     /// <summary>Replicates, and returns whether all stores are up to date.</summary>
@@ -255,16 +255,6 @@ internal sealed class SimulatedSite
     }
 
     private Interleaved Open(StoreSettings settings) => new(this, Disks[settings.Name[0]]);
-
-    // Pauses end immediately, and timeouts never.
-    private sealed class CommandTime(TimeProvider calendar) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => calendar.GetUtcNow();
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(
-                callback, state, dueTime.TotalSeconds is >= 0 and <= 2 ? default : Timeout.InfiniteTimeSpan, period);
-    }
 
     private sealed class Host(SimulatedSite site, SimulatedVolume volume, TimeProvider time) : ArchiverHost
     {

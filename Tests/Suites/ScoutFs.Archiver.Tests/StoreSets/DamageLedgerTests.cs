@@ -11,7 +11,7 @@ namespace ScoutFs.Archiver.Tests.StoreSets;
 public sealed class DamageLedgerTests
 {
     [Test]
-    public async Task UnreadablePart_IsTakenFromTheOtherStoreAndReportedUntilRepaired([Values] bool isReadOnly)
+    public async Task Part_ThatIsUnreadable_IsReadElsewhereAndReportedUntilRepaired([Values] bool isReadOnly)
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers: true);
         var disk = site.Disks['a'];
@@ -31,7 +31,7 @@ public sealed class DamageLedgerTests
     }
 
     [Test]
-    public async Task DamageOfAnEarlierVersion_IsNotClearedByVerify()
+    public async Task Damage_OfAnEarlierVersion_IsNotClearedByVerify()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
         await site.DamageAsync('a', 10);

@@ -7,7 +7,7 @@ namespace ScoutFs.Archiver.Tests.StoreSets;
 public sealed class ReserveStoreTests
 {
     [Test]
-    public async Task FullStore_TakesNoCopiesUntilItIsCleaned(
+    public async Task Store_ThatIsFull_TakesNoCopiesUntilItIsCleaned(
         [Values] bool hasContainers, [Values(0u, 9999u)] uint below)
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers);

@@ -77,7 +77,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     public static async Task<ArchivedDrive> CreateAsync(string[]? kept = null, string[]? exclude = null)
     {
         var archived = new ArchivedDrive(kept ?? [], exclude ?? []);
-        using (var setup = new StoreSetup(archived._settings.Stores, store => store.Open()))
+        using (var setup = new StoreSetup(archived._settings.Stores, store => store.Open(), TimeProvider.System))
         {
             await setup.InspectAsync([], None);
             _ = await setup.ApplyAsync(None);

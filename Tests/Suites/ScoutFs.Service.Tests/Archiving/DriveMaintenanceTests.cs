@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Service.Tests.Archiving;
 
@@ -84,7 +85,8 @@ internal sealed class DriveMaintenanceTests
     }
 
     // No copy is written before each archiver has begun one.
-    private sealed class RendezvousStore(IObjectStore inner, TaskCompletionSource own, Task both) : ForwardingStore
+    private sealed class RendezvousStore(ArchiveView inner, TaskCompletionSource own, Task both)
+        : ArchiveView(inner.Set)
     {
         public override string Name => inner.Name;
 

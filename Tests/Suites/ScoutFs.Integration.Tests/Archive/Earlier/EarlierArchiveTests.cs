@@ -143,6 +143,7 @@ internal sealed class EarlierArchiveTests
         string volume = await RebuildAsync();
         _ = await RunAsync(volume, 0, "run", "--once");
         _ = await RunAsync(volume, 0, "retire", Path.GetFileName(old));
+        _ = await RunAsync(volume, 0, "retention", "--keep-days", "0");
         await Task.Delay(TimeSpan.FromSeconds(1));
         Assert.That(await RunAsync(volume, 0, "clean"), Does.Match(@"\b[1-9]\d* old copies deleted"));
         Assert.That(Directory.GetFiles(Path.Combine(old, "catalogue")), Is.Empty);
