@@ -203,6 +203,7 @@ internal sealed class VolumeEpoch
         var mark = new EpochMarker(_life, committedSeq);
         await _store.WriteTextAsync(
             ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
+        await _store.FlushAsync(cancellationToken);
         await _volume.SetMarkAsync(mark, cancellationToken);
         await ConfirmAsync(mark.Seq, cancellationToken);
         foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))
