@@ -131,6 +131,10 @@ internal sealed class ArchiveStore : ArchiveView
     /// <summary>Erases an object. The first store notes that for the others.</summary>
     public override async Task EraseAsync(string key, CancellationToken cancellationToken)
     {
+        // A container that comes back after a power failure must have its index.
+        if (key.Split('/') is [_, _, "indexes", _])
+            await FlushAsync(cancellationToken);
+
         // A replaced part must never look lost. Data may be written again under its key, so its tombstone must never
         // be there while it still exists.
         bool isNoted = IsFirst && Set.All.Count > 1;

@@ -135,6 +135,7 @@ internal sealed class DirectoryStore : IObjectStore
         try
         {
             File.Delete(PathOf(key));
+            _written[Path.GetDirectoryName(PathOf(key))!] = true;
             return Task.CompletedTask;
         }
         catch (DirectoryNotFoundException)

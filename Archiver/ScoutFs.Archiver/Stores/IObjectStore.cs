@@ -59,6 +59,6 @@ internal interface IObjectStore : IDisposable
     /// <summary>Removes the remains of incomplete writes that started before a given time.</summary>
     Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken);
 
-    /// <summary>Makes all previously completed objects durable.</summary>
+    /// <summary>Makes all previously completed writes and deletions durable.</summary>
     Task FlushAsync(CancellationToken cancellationToken);
 }
