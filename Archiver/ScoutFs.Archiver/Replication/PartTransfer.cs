@@ -98,6 +98,8 @@ internal sealed class PartTransfer(
         {
             if (await holders[0].FindLengthAsync(part, cancellationToken) is null)
                 return false;
+            if (ArchiveReader.IsLoss(exception))
+                await target.Set.Damage.RecordPartAsync(part, exception.Message, cancellationToken);
             throw;
         }
 

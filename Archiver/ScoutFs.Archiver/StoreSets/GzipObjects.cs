@@ -102,7 +102,10 @@ internal static class GzipObjects
 
         await target.FlushAsync(cancellationToken);
         if (!await IsIntactAsync(target, key, cancellationToken))
-            throw new StoreException($"{target.Name} acknowledged the write of {key}, but does not return it intact.");
+        {
+            throw new DamagedCopyException(
+                $"{target.Name} acknowledged the write of {key}, but does not return it intact.");
+        }
     }
 
     private static async Task<(byte[] Hash, long Bytes)> DecompressAsync(
