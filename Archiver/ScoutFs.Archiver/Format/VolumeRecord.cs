@@ -13,6 +13,7 @@ internal sealed record VolumeRecord
 {
     private const string Folder = "index/";
     private const string Ending = ".json";
+    private const string Duplicate = "2";
     private const int NumberDigits = 16;
 
     // FSIDs are random, so those of unrelated volumes are much further apart.
@@ -65,8 +66,9 @@ internal sealed record VolumeRecord
     public static async Task AddHeirAsync(
         IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken)
     {
-        await store.WriteTextAsync(
-            KeyOfHeir(fsid, heir), "Its files are in copies of this volume.\n", cancellationToken);
+        // Twice, so that the loss of one object does not let a cleaning delete the heir's only copies.
+        foreach (string key in new[] { KeyOfHeir(fsid, heir) + Duplicate, KeyOfHeir(fsid, heir) })
+            await store.WriteTextAsync(key, "Its files are in copies of this volume.\n", cancellationToken);
         await store.FlushAsync(cancellationToken);
     }
 
@@ -111,8 +113,10 @@ internal sealed record VolumeRecord
     private static async Task<IReadOnlyList<ulong>> ListNumbersAsync(
         IObjectStore store, string folder, string ending, CancellationToken cancellationToken) =>
         await store.ListAsync(folder, cancellationToken)
-            .Select(found => ArchiveKeys.HexNameOf(found.Key, folder, NumberDigits, ending))
+            .Select(found => ArchiveKeys.HexNameOf(found.Key, folder, NumberDigits, ending)
+                ?? ArchiveKeys.HexNameOf(found.Key, folder, NumberDigits, ending + Duplicate))
             .OfType<string>()
             .Select(ParseNumber)
+            .Distinct()
             .ToListAsync(cancellationToken);
 }
