@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.IO.Compression;
@@ -13,9 +14,14 @@ using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Contents;
 
-/// <summary>Finds and reads the containers of one store. Nothing is cached. Thread-safe.</summary>
+/// <summary>Finds and reads the containers of one store. No data is cached. Thread-safe.</summary>
 internal sealed class ContainerStore(ArchiveView store)
 {
+    private const int MaxListed = 100_000;
+
+    // The members in the indexes that were read last.
+    private readonly ConcurrentDictionary<(string Key, string Sha256), bool> _listed = [];
+
     /// <summary>The name of the store, for messages.</summary>
     public string Name => store.Name;
 
@@ -116,6 +122,26 @@ internal sealed class ContainerStore(ArchiveView store)
         }
 
         return null;
+    }
+
+    /// <summary>False if the index of a tar file shows that repacking has dropped a member.</summary>
+    public async Task<bool> MayListAsync(string key, string sha256, CancellationToken cancellationToken)
+    {
+        if (_listed.ContainsKey((key, sha256)))
+            return true;
+        if (_listed.Count > MaxListed)
+            _listed.Clear();
+        try
+        {
+            var index = await ReadIndexAsync(key, cancellationToken);
+            foreach (var member in index)
+                _listed[(key, member.Sha256)] = true;
+            return index.Any(member => member.Sha256 == sha256);
+        }
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
+        {
+            return true;
+        }
     }
 
     /// <summary>Reads the index of one generation of a container.</summary>

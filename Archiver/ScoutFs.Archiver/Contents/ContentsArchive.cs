@@ -349,7 +349,9 @@ internal sealed class ContentsArchive
         if (copy.IsMember)
         {
             return await _containers.FindCurrentAsync(copy.Key, cancellationToken) is { } found
-                && (found.Key != copy.Key || found.Bytes >= (long)(copy.Offset + copy.Bytes));
+                && (found.Key == copy.Key
+                    ? found.Bytes >= (long)(copy.Offset + copy.Bytes)
+                    : await _containers.MayListAsync(found.Key, copy.Sha256, cancellationToken));
         }
 
         return await _store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes
