@@ -44,7 +44,7 @@ internal sealed class BulkRecall(ContentsRecall recall)
             foreach (ulong ino in left.Concat(isWhole[false].Select(file => file.Inode.Ino)))
             {
                 var outcome = failure is null ? await TryRecallAsync(ino, end) : new RecallOutcome(ino, 0, failure);
-                failure = outcome.Failure as StoreException;
+                failure = outcome.Failure is StoreException { IsLoss: false } outage ? outage : null;
                 done(outcome);
             }
         });
@@ -97,7 +97,7 @@ internal sealed class BulkRecall(ContentsRecall recall)
             }
             catch (Exception exception) when (exception is StoreException or DamagedCopyException)
             {
-                hasFailed = exception is StoreException;
+                hasFailed = exception is StoreException { IsUnreadable: false };
                 return false;
             }
         }

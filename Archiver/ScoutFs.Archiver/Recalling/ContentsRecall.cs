@@ -54,7 +54,8 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     {
         ulong recalled = 0;
         var budget = RetryBudget.Begin();
-        while (true)
+        CopyRecord? twin = null;
+        for (bool usesTwin = false; ;)
         {
             try
             {
@@ -63,6 +64,8 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
                     return recalled;
                 if (OfflineCopy.Of(found) is not { } copy)
                     return null;
+                twin = found.Released is { } noted && noted != copy && noted.Version == copy.Version ? noted : null;
+                copy = usesTwin ? twin ?? copy : copy;
                 var missing = await ListMissingAsync(inode, offset, length, cancellationToken);
                 var windows = missing.SelectMany(CutAtWindows).GroupBy(part => WindowOf(part.Offset))
                     .Select(parts => parts.ToList());
@@ -76,6 +79,11 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
             catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed && budget.TrySpend())
             {
                 // A process wrote to another part of the file. Retry, because this range is still offline.
+            }
+            catch (Exception exception) when (ArchiveReader.IsLoss(exception) && twin is not null && !usesTwin)
+            {
+                // A stalled mover has put back the tag of a bad copy, which the release had replaced.
+                usesTwin = true;
             }
         }
     }
