@@ -60,8 +60,11 @@ internal static class ManualRecovery
 
         string? FindMember(string container)
         {
-            foreach (var (key, _) in store.List(container[..^"0.tar".Length]))
+            foreach (var (key, tar) in store.List(container[..^"0.tar".Length]))
             {
+                // Only a damaged tar file needs its index.
+                if (tar.DamagedAt is null && tar.Bytes.AsSpan().IndexOf(content.Bytes) >= 0)
+                    return key;
                 string index = key[..^"tar".Length].Replace("contents/tar/", "indexes/", StringComparison.Ordinal);
                 if (store[index + "jsonl.gz"] is { } members
                     && Read(members).Any(member => member.Copy.Sha256 == copy.Sha256 && Has(key, member.Copy.Offset)))

@@ -66,7 +66,9 @@ internal static class FaultEnumeration
             return;
         if (world.Damaged is [])
             throw new ViolationException($"{request.Args[0]} does not recover", $"{command}");
-        if ((await request.Node.Status().RunAsync(world)).Job.ExitCode == 0)
+
+        // The status of a rebuilt volume does not cover the catalogue of the lost one.
+        if (request.Args[0] != "rebuild" && (await request.Node.Status().RunAsync(world)).Job.ExitCode == 0)
             throw new ViolationException($"status is healthy while {request.Args[0]} fails", $"{command}");
         _ = await request.Node.Verify().RunAsync(world);
         if (world.Site.Stores.Count > 1 && !world.Guarantees.HasExcusedLoss

@@ -25,7 +25,8 @@ internal sealed record Request(Node Node, params string[] Args)
         var command = world.Start(Node, Args, plan, calls);
         var (changeCount, inodes) = (CountChanges(), command.Volume.Inodes);
         await world.WaitAsync(command);
-        if (Args.Contains("--dry-run") && command.IsAlone && command.Suffered != Fault.PowerLoss
+        if (Args.Contains("--dry-run") && command.IsAlone
+            && command.Suffered is not (Fault.PowerLoss or Fault.Stale)
             && world.Damaged is [] && (changeCount != CountChanges() || inodes != command.Volume.Inodes))
             throw new ViolationException($"{Args[0]} --dry-run changes something", $"{command}");
         if (command.Job.ExitCode == 0)

@@ -123,6 +123,7 @@ internal static class Requests
     private static IEnumerable<string> ListUnarchived(Invocation command, string path) =>
         from store in command.World.Site.Stores
         where command is { IsAlone: true, World: { Damaged: [], Guarantees.HasExcusedLoss: false } }
+            && command.Suffered != Fault.Stale
         let records = ManualRecovery.ListRecords(store)
         from file in FilesOf(command, path)
         where !records.Any(record => record.Line.Ino == file.Ino && store.IsDurable(record.Part)

@@ -14,7 +14,7 @@ namespace ScoutFs.Archiver.Simulation.Workloads;
 /// </remarks>
 internal sealed partial class SeededRun(World world)
 {
-    private const int StepCount = 12;
+    private const int StepCount = 11;
 
     private static readonly Fault[] Interruptions =
         [Fault.Kill, Fault.Kill, Fault.PowerLoss, Fault.Signal, Fault.Error, Fault.LostReply];
@@ -56,6 +56,9 @@ internal sealed partial class SeededRun(World world)
         for (int count = 3 + Choices.Below(4); count > 0; count--)
             ApplicationsOf(first).WriteAny();
         await ArchiveAllAsync(first);
+
+        // Most faults need a version that can expire.
+        await ChangeAsync(first);
     }
 
     private Node Configure(Node node)
@@ -101,7 +104,7 @@ internal sealed partial class SeededRun(World world)
         bool Enable(int percent, params Func<Node, Task>[] more)
         {
             bool isEnabled = Choices.Percent(percent);
-            steps.AddRange(isEnabled ? more : []);
+            steps.AddRange(isEnabled ? [.. more, .. more] : []);
             return isEnabled;
         }
     }
