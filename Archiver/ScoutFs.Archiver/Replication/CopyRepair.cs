@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
@@ -113,6 +114,11 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
             return (null, $" The file cannot be copied again: {exception.Message}");
+        }
+        catch (StoreException)
+        {
+            await contents.Store.Set.Damage.RecordAsync(fsid, DamageLedger.BadCopies, cancellationToken);
+            throw;
         }
     }
 }
