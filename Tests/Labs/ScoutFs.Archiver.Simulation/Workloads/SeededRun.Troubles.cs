@@ -105,9 +105,9 @@ internal sealed partial class SeededRun
         var keys = store.Objects.Keys.Where(key => key.Contains(folder, StringComparison.Ordinal));
         if (Choices.PickOrNull(keys) is { } key)
             world.Damage(store, key, Choices.Pick(Fault.Missing, Fault.Corrupt, Fault.Unreadable));
-        if (!Choices.Percent(50))
+        if (Choices.Percent(30))
             return;
-        await (Choices.Percent(50) ? MoveFileAsync(node) : RestoreAsync(node));
+        await (folder == "/contents/" ? MoveFileAsync(node) : RestoreAsync(node));
         _ = await node.Status().RunAsync(world);
     }
 
@@ -191,7 +191,8 @@ internal sealed partial class SeededRun
 
         // The adoption of a clone would state falsely that its original is gone.
         bool mayAdopt = world.Site.Volumes.Count(other => other.Fsid == volume.Fsid) == 1;
-        if (mayAdopt && Choices.Percent(60) && (await new Request(node, "adopt").RunAsync(world)).Job.ExitCode == 0)
+        var adoption = new Request(node, "adopt") { MayFail = Guarantees.Unannounced.Contains(volume.Id) };
+        if (mayAdopt && Choices.Percent(60) && (await adoption.RunAsync(world)).Job.ExitCode == 0)
             _ = _unproven.Remove(volume.Id);
         else if (!isComparable)
             _ = _unproven.Add(volume.Id);

@@ -14,7 +14,7 @@ namespace ScoutFs.Archiver.Simulation.Workloads;
 /// </remarks>
 internal sealed partial class SeededRun(World world)
 {
-    private const int StepCount = 11;
+    private const int StepCount = 9;
 
     private static readonly Fault[] Interruptions =
         [Fault.Kill, Fault.Kill, Fault.PowerLoss, Fault.Signal, Fault.Error, Fault.LostReply];
@@ -81,8 +81,8 @@ internal sealed partial class SeededRun(World world)
     {
         List<Func<Node, Task>> steps =
         [
-            ChangeAsync, ChangeAsync, ChangeAndArchiveAsync, ChangeAndArchiveAsync, ArchiveAllAsync, MoveFileAsync,
-            MoveFileAsync, CleanAsync, CleanAsync, CleanAsync, AgeAsync, AgeAsync, RestoreAsync, RestoreAsync,
+            ChangeAsync, ChangeAsync, ChangeAndArchiveAsync, ArchiveAllAsync, MoveFileAsync,
+            MoveFileAsync, CleanAsync, ExpireAsync, ExpireAsync, ExpireAsync, AgeAsync, RestoreAsync, RestoreAsync,
             InspectAsync,
         ];
         if (Enable(40, CrashNodeAsync))
@@ -191,16 +191,27 @@ internal sealed partial class SeededRun(World world)
         string[] options = Choices.Below(6) switch
         {
             0 => ["--full"],
-            1 or 2 when world.ClockErrors.Count == 0 => ["--trust-clock"],
+            < 4 when world.ClockErrors.Count == 0 => ["--trust-clock"],
             _ => [],
         };
-        bool mayFail = _unproven.Contains(node.Volume);
-        if (!Choices.Percent(20))
-            return ExecuteAsync(node.Clean(options) with { MayFail = mayFail });
 
-        // Both commands must see the same seconds as expired.
+        // Nothing expires in the second in which it was recorded, and a dry run must see the same as its cleaning.
         world.Scheduler.Now += TimeSpan.FromSeconds(2);
-        return node.CleanAsPlannedAsync(world, mayFail, options);
+        bool mayFail = _unproven.Contains(node.Volume);
+        return Choices.Percent(15)
+            ? node.CleanAsPlannedAsync(world, mayFail, options)
+            : ExecuteAsync(node.Clean(options) with { MayFail = mayFail });
+    }
+
+    // Single steps would seldom come in the order that deletes something.
+    private async Task ExpireAsync(Node node)
+    {
+        await ChangeAndArchiveAsync(node);
+        if (Guarantees.Retention > TimeSpan.Zero && Choices.Percent(70))
+            await AgeAsync(node);
+        await CleanAsync(node);
+        if (Choices.Percent(30))
+            await RestoreAsync(node);
     }
 
     // Services sleep through the time, as on a suspended VM.
