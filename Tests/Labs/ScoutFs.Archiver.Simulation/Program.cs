@@ -44,11 +44,16 @@ internal static class Program
         Description = "Run each seed twice, and compare the hashes of the traces.",
     };
 
+    private static readonly Option<bool> FirstFailure = new("--first-failure")
+    {
+        Description = "Run no further seeds after one has failed.",
+    };
+
     private static Task<int> Main(string[] args)
     {
         var root = new RootCommand("Runs scoutfs-archiver on simulated volumes, stores and clocks.")
         {
-            Seeds, Faults, Every, Level, Twice,
+            Seeds, Faults, Every, Level, Twice, FirstFailure,
         };
         root.SetAction((parse, end) =>
             Console.IsErrorRedirected ? Task.Run(() => RunAsync(parse), end) : RestartAsync(args));
@@ -76,6 +81,8 @@ internal static class Program
             ulong hash = await RunSeedAsync(results, seed, level);
             if (parse.GetValue(Twice) && hash != await RunSeedAsync(results, seed, level))
                 results.Fail("the run is not deterministic", $"{seed}", "Compare the two halves of --trace 3.");
+            if (parse.GetValue(FirstFailure) && results.HasFailed)
+                break;
         }
 
         if (parse.GetValue(Faults) is { } patterns)

@@ -17,6 +17,8 @@ internal sealed class Results(TextWriter output)
     private long _commandCount;
     private ulong _hash;
 
+    public bool HasFailed => _failures.Count > 0;
+
     public async Task RunAsync(string name, string context, World world, Func<Task> run)
     {
         try

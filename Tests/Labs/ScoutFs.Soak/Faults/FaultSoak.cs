@@ -21,6 +21,7 @@ internal static class FaultSoak
 
     private const string Variable = "SCOUTFS_PLANTED";
     private const string Tests = "ScoutFs.Cluster.Tests";
+    private const string Simulation = PlantedFaults.ArchiverSimulation;
 
     private const string Planted = $$"""
         namespace ScoutFs.Volume.Primitives;
@@ -56,30 +57,35 @@ internal static class FaultSoak
         foreach (var (file, source) in planted)
             WriteChanged(Path.Combine(copy, file), source);
 
+        if (!faults.GroupBy(static fault => fault.Tests == Simulation).All(some => TryPrepare(copy, some)))
+            return 1;
+        int found = faults.Count(fault => IsFound(copy, fault));
+        Console.WriteLine(
+            string.Create(CultureInfo.InvariantCulture, $"{found} of {faults.Length} faults were found."));
+        return found == faults.Length ? 0 : 1;
+    }
+
+    // Builds the program that detects some faults, and runs it without a fault.
+    private static bool TryPrepare(string copy, IEnumerable<PlantedFault> faults)
+    {
+        string classes = string.Join('|', faults.SelectMany(static fault => fault.Tests.Split('|')).Distinct());
+        string project = classes == Simulation ? $"Tests/Labs/{Simulation}" : $"Tests/Suites/{Tests}";
         string[] build =
         [
-            "build", Path.Combine("Tests/Suites", Tests), "-c", "Release", "-p:RunAnalyzers=false",
+            "build", project, "-c", "Release", "-p:RunAnalyzers=false",
             "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false",
         ];
         var (code, output) = Execute("dotnet", build, copy, "", TimeSpan.FromMinutes(30));
         if (code != 0)
         {
             Console.Error.WriteLine($"The sources with the faults cannot be built:\n{output}");
-            return 1;
+            return false;
         }
 
-        string classes = string.Join('|', faults.SelectMany(static fault => fault.Tests.Split('|')).Distinct());
         (code, output) = Test(copy, classes, "");
         if (code != 0)
-        {
             Console.Error.WriteLine($"The tests fail without a fault:\n{output}");
-            return 1;
-        }
-
-        int found = faults.Count(fault => IsFound(copy, fault));
-        Console.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"{found} of {faults.Length} faults were found."));
-        return found == faults.Length ? 0 : 1;
+        return code == 0;
     }
 
     private static bool IsFound(string copy, PlantedFault fault)
@@ -90,6 +96,7 @@ internal static class FaultSoak
         {
             0 => "NOT FOUND",
             null => "found: the tests hang",
+            _ when fault.Tests == Simulation => "found: " + output.Split('\n')[0],
             _ => "found by " + FirstFailure(output),
         };
         double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
@@ -109,9 +116,10 @@ internal static class FaultSoak
     private static (int? Code, string Output) Test(string copy, string classes, string id)
     {
         string filter = string.Join('|', classes.Split('|').Select(static name => $"FullyQualifiedName~.{name}."));
-        string program = Path.Combine(copy, "artifacts", "bin", Tests, "release", Tests + ".dll");
-        return Execute(
-            "dotnet", [program, "--filter", filter], copy, id, id.Length == 0 ? 4 * WaitTimeout : WaitTimeout);
+        string name = classes == Simulation ? Simulation : Tests;
+        string[] options = classes == Simulation ? ["--seeds", "1-200", "--first-failure"] : ["--filter", filter];
+        string program = Path.Combine(copy, "artifacts", "bin", name, "release", name + ".dll");
+        return Execute("dotnet", [program, .. options], copy, id, id.Length == 0 ? 4 * WaitTimeout : WaitTimeout);
     }
 
     private static bool TryPlant(out Dictionary<string, string> planted)
@@ -119,7 +127,10 @@ internal static class FaultSoak
         planted = new() { ["Volume/ScoutFs.Volume/Primitives/Planted.cs"] = Planted };
         foreach (var fault in PlantedFaults.All)
         {
-            string condition = $"global::ScoutFs.Volume.Primitives.Planted.Is(\"{fault.Id}\")";
+            // The archiver does not reference the engine.
+            string condition = fault.Tests == Simulation
+                ? $"(System.Environment.GetEnvironmentVariable(\"{Variable}\") == \"{fault.Id}\")"
+                : $"global::ScoutFs.Volume.Primitives.Planted.Is(\"{fault.Id}\")";
             foreach (var change in fault.Changes)
             {
                 string source = planted.TryGetValue(change.File, out string? known)

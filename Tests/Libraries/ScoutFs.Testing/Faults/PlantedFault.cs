@@ -5,7 +5,8 @@ namespace ScoutFs.Testing.Faults;
 /// <summary>A known bug of clustered filesystems, expressed as a change to these sources.</summary>
 /// <param name="Id">The name that selects it on the command line.</param>
 /// <param name="What">What goes wrong.</param>
-/// <param name="Tests">Classes of <c>ScoutFs.Cluster.Tests</c> that detect it, separated by "|".</param>
+/// <param name="Tests">Classes of <c>ScoutFs.Cluster.Tests</c> that detect it, separated by "|"; or
+/// <see cref="PlantedFaults.ArchiverSimulation"/>.</param>
 /// <param name="Changes">The source changes that plant it.</param>
 internal sealed record PlantedFault(string Id, string What, string Tests, params SourceChange[] Changes);
 

@@ -5,6 +5,10 @@ namespace ScoutFs.Testing.Faults;
 /// fault.</remarks>
 internal static class PlantedFaults
 {
+    /// <summary>In place of test classes: 200 seeds of this program detect the fault.</summary>
+    public const string ArchiverSimulation = "ScoutFs.Archiver.Simulation";
+
+    private const string Archiver = "Archiver/ScoutFs.Archiver/";
     private const string Voter = "Cluster/ScoutFs.Cluster/Nodes/Voter.cs";
     private const string Member = "Cluster/ScoutFs.Cluster/Quorum/QuorumMember.cs";
     private const string Records = "Cluster/ScoutFs.Cluster/Quorum/QuorumRecords.cs";
@@ -634,5 +638,53 @@ internal static class PlantedFaults
                 "var (error, former) = await FindFormerLeadersAsync();",
                 "var (error, former) = PLANTED && Electors.Version > 1 ? (FsError.None, []) "
                 + ": await FindFormerLeadersAsync();")),
+        new(
+            "AR-1",
+            "A release checks only the length of a copy.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Replication/CopyCheck.cs",
+                "var found = await InspectAsync(store, copy, isQuick: false,",
+                "var found = await InspectAsync(store, copy, isQuick: PLANTED,")),
+        new(
+            "AR-2",
+            "The executor deletes copies that an heir uses.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Deleting/DeletionExecutor.cs",
+                "user == owner.Number",
+                "PLANTED || user == owner.Number")),
+        new(
+            "AR-3",
+            "A copy of the disks passes for their owner.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Ownership/DiskOwnership.cs",
+                "owners.Contains(disks)",
+                "PLANTED || owners.Contains(disks)")),
+        new(
+            "AR-4",
+            "A configuration shortens the retention of the archive.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Retention/ArchiveRetention.cs",
+                "Math.Max(1, stored?.Generation ?? 0)",
+                "Math.Max(1, stored?.Generation ?? 0) + (PLANTED && stored?.Period > settings.Keep ? 1 : 0)")),
+        new(
+            "AR-5",
+            "A reader does not record a damaged catalogue part.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Catalogue/FetchedPart.cs",
+                "store.Set.Damage.RecordPartAsync(",
+                "PLANTED ? Task.CompletedTask : store.Set.Damage.RecordPartAsync(")),
+        new(
+            "AR-6",
+            "A time before the retained history is accepted.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Retention/HistoryCoverage.cs",
+                "&& time < start",
+                "&& time < start && !PLANTED")),
     ];
 }
