@@ -2,6 +2,7 @@ using System;
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 
 namespace ScoutFs.Platform.Text;
 
@@ -20,6 +21,8 @@ public static class NameText
     /// <summary>Converts bytes to text losslessly.</summary>
     public static string Decode(ReadOnlySpan<byte> name)
     {
+        if (Utf8.IsValid(name))
+            return Encoding.UTF8.GetString(name);
         var text = new StringBuilder(name.Length);
         while (name.Length > 0)
         {
@@ -40,6 +43,12 @@ public static class NameText
     /// <returns>False for other lone surrogates, and for escapes of bytes that are valid UTF-8 together.</returns>
     public static bool TryEncode(string text, out byte[] name)
     {
+        if (Ascii.IsValid(text))
+        {
+            name = Encoding.ASCII.GetBytes(text);
+            return true;
+        }
+
         var bytes = new ArrayBufferWriter<byte>(text.Length + 16);
         for (int i = 0; i < text.Length;)
         {
@@ -102,8 +111,9 @@ public static class NameText
     }
 
     /// <summary>Escapes text that contains names as <see cref="Printable"/> does, producing a single line.</summary>
-    public static string Escape(string text) =>
-        Printable(TryEncode(text, out byte[] bytes) ? bytes : Encoding.UTF8.GetBytes(text));
+    public static string Escape(string text) => text.AsSpan().ContainsAnyExceptInRange(' ', '~')
+        ? Printable(TryEncode(text, out byte[] bytes) ? bytes : Encoding.UTF8.GetBytes(text))
+        : text;
 
     /// <summary>A message of several lines, escaped as by <see cref="Escape"/> except for line ends and tabs.</summary>
     public static string EscapeLines(string text)
@@ -113,9 +123,7 @@ public static class NameText
         {
             if (i < text.Length && text.AsSpan(i) is not (['\n' or '\t', ..] or ['\r', '\n', ..]))
                 continue;
-            var part = text.AsSpan(start, i - start);
-            _ = escaped.Append(part.ContainsAnyExceptInRange(' ', '~') ? Escape(part.ToString()) : part)
-                .Append(text, i, Math.Min(1, text.Length - i));
+            _ = escaped.Append(Escape(text[start..i])).Append(text, i, Math.Min(1, text.Length - i));
             start = i + 1;
         }
 
