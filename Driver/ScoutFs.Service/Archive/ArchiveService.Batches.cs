@@ -13,8 +13,6 @@ namespace ScoutFs.Service.Archive;
 /// <content>Batched calls. For most files the overhead of a call exceeds the work itself.</content>
 internal sealed partial class ArchiveService
 {
-    private const int DescriptionsBytes = 1 << 18;
-
     /// <inheritdoc/>
     public override Task DescribeFiles(
         DescribeFilesRequest request,
@@ -38,7 +36,7 @@ internal sealed partial class ArchiveService
                     // The file was deleted.
                 }
 
-                if (bytes < DescriptionsBytes)
+                if (bytes < MessageBytes)
                     continue;
                 await responseStream.WriteAsync(piece, volume.Cancelled);
                 (piece, bytes) = (new DescriptionsPiece(), 0);
@@ -52,11 +50,12 @@ internal sealed partial class ArchiveService
         ReadFilesRequest request, IServerStreamWriter<FilesPiece> responseStream, ServerCallContext context) =>
         ListAsync(context, async volume =>
         {
-            var buffer = BufferFor(ContentsPieceBytes);
+            var buffer = IdleBuffers.TryDequeue(out var idle) ? idle : BufferFor(ContentsPieceBytes);
             bool isWrittenBack = await volume.FrontEnd.Caches.TryWriteBackAsync(
                 [.. request.Files.Select(static file => file.Ino)]);
             var piece = new FilesPiece();
             int bytes = 0;
+            bool hasFailed = false;
             foreach (var file in request.Files)
             {
                 try
@@ -69,14 +68,17 @@ internal sealed partial class ArchiveService
                 catch (RpcException exception) when (exception.StatusCode != StatusCode.Cancelled)
                 {
                     // Omit the file. The caller gets the error from ReadContents.
+                    hasFailed = true;
                 }
 
-                if (bytes < DescriptionsBytes)
+                if (bytes < MessageBytes)
                     continue;
                 await responseStream.WriteAsync(piece, volume.Cancelled);
                 (piece, bytes) = (new FilesPiece(), 0);
             }
 
+            if (!hasFailed)
+                Recycle(buffer);
             await responseStream.WriteAsync(piece, volume.Cancelled);
         });
 

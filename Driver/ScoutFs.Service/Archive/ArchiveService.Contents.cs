@@ -61,9 +61,7 @@ internal sealed partial class ArchiveService
                 at += (ulong)read;
             }
 
-            // Not after a failure, when a canceled device read may still be in flight.
-            if (buffer.Length == ContentsPieceBytes && IdleBuffers.Count < MaxIdleBuffers)
-                IdleBuffers.Enqueue(buffer);
+            Recycle(buffer);
 
             // Data read during a write may belong to neither version. Checking for mmap changes takes time proportional
             // to the file size, so only the read that reaches EOF does it.
@@ -117,6 +115,13 @@ internal sealed partial class ArchiveService
             await responseStream.WriteAsync(
                 new ContentsPiece { Contents = UnsafeByteOperations.UnsafeWrap(bytes) }, volume.Cancelled);
         }
+    }
+
+    // Not after a failure, when a canceled device read may still be in flight.
+    private static void Recycle(Memory<byte> buffer)
+    {
+        if (buffer.Length == ContentsPieceBytes && IdleBuffers.Count < MaxIdleBuffers)
+            IdleBuffers.Enqueue(buffer);
     }
 
     private static Memory<byte> BufferFor(ulong bytes)
