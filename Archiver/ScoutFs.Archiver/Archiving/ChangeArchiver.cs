@@ -504,8 +504,14 @@ internal sealed class ChangeArchiver(
         var mutex = new Lock();
         var records = new List<InodeRecord>(files.Length);
         var tags = new List<TagChange>(files.Length);
+
+        // A file that needs no I/O takes less time than handing it to another thread.
+        var isReady = files.ToLookup(
+            file => packed.ContainsKey(file.Inode.Ino) || (file.Inode.IsFile && !MovesData(file)));
+        foreach (var file in isReady[true])
+            await ArchiveOneAsync(file, static () => { }, cancellation);
         await UploadPipeline.RunAsync(
-            files.ToAsyncEnumerable(), settings.ParallelCount, ArchiveOneAsync, allUploaded, cancellation);
+            isReady[false].ToAsyncEnumerable(), settings.ParallelCount, ArchiveOneAsync, allUploaded, cancellation);
         if (busy is not null && records.Count > 0)
             await busy.Mark(cancellation);
         await AddDirectoriesAsync(records, cancellation);

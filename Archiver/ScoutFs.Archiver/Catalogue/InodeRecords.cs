@@ -72,11 +72,14 @@ internal static class InodeRecords
     }
 
     /// <summary>Digest of everything that a rebuilt volume gets, and of the volume that the record is of.</summary>
-    public static string DigestOf(ulong fsid, InodeRecord record)
-    {
-        // Ignore atime, so that a read does not cause a new record.
-        var lasting = record with { Seq = fsid, Time = 0, Atime = null };
-        byte[] hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(lasting, CatalogueJson.Default.InodeRecord));
-        return Convert.ToHexStringLower(hash.AsSpan(0, 16));
-    }
+    public static string DigestOf(ulong fsid, InodeRecord record) =>
+        Convert.ToHexStringLower(SHA256.HashData(StateOf(fsid, record)).AsSpan(0, 16));
+
+    /// <summary>Whether two records of a volume have the same digest.</summary>
+    public static bool AreSame(InodeRecord? last, InodeRecord record) =>
+        last is not null && StateOf(0, last).AsSpan().SequenceEqual(StateOf(0, record));
+
+    // Ignore atime, so that a read does not cause a new record.
+    private static byte[] StateOf(ulong fsid, InodeRecord record) => JsonSerializer.SerializeToUtf8Bytes(
+        record with { Seq = fsid, Time = 0, Atime = null }, CatalogueJson.Default.InodeRecord);
 }

@@ -21,8 +21,29 @@ internal sealed class DataComparer(IArchiveVolume volume, ContentsArchive conten
         "Its data is corrupt: it differs from the archived copy of the same version. \"scoutfs-archiver compare "
         + "--restore\" restores it.";
 
+    private volatile HashSet<(ulong Ino, ulong Version, string Sha256)> _prefetched = [];
+
     /// <summary>Is awaited with the length of each read from the volume, to count or limit them.</summary>
     public Func<int, CancellationToken, Task>? Reading { get; init; }
+
+    /// <summary>Hashes the small files of a batch together, because a call for each costs far more than its data.
+    /// Until the next batch, only those that differ or were unreadable are read again.</summary>
+    public async Task PrefetchAsync(IEnumerable<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        const ulong MaxBytes = 128 << 10;
+        var small = files.Where(file => !file.IsDamaged && CurrentCopyOf(file)?.Bytes == file.Inode.Size)
+            .Select(file => file.Inode).Where(inode => inode is { OfflineBlocks: 0, Size: <= MaxBytes });
+        HashSet<(ulong, ulong, string)> hashes = [];
+        foreach (var some in small.Chunk(VolumeQueries.BatchInodes))
+        {
+            await (Reading?.Invoke(some.Sum(inode => (int)inode.Size), cancellationToken) ?? Task.CompletedTask);
+            var read = await volume.ReadFilesAsync(some, cancellationToken);
+            foreach (var inode in some.Where(inode => read.ContainsKey(inode.Ino)))
+                _ = hashes.Add((inode.Ino, inode.DataVersion, ContentsPiece.HashOf(read[inode.Ino].Span)));
+        }
+
+        _prefetched = hashes;
+    }
 
     /// <summary>Compares a file with a copy.</summary>
     /// <returns>Whether all online data is that of the copy; null: no store can tell at the moment.</returns>
@@ -31,6 +52,8 @@ internal sealed class DataComparer(IArchiveVolume volume, ContentsArchive conten
     {
         if (inode.Size != copy.Size)
             return false;
+        if (_prefetched.Contains((inode.Ino, inode.DataVersion, copy.Sha256)))
+            return true;
         if (inode.OfflineBlocks == 0 && copy.Bytes == copy.Size)
             return await HashAsync(inode, [new FileExtent(0, inode.Size, false)], cancellationToken) == copy.Sha256;
         if (inode.OfflineBlocks > 0 && inode.OnlineBlocks == 0)

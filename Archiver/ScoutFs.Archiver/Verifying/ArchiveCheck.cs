@@ -293,6 +293,8 @@ internal sealed class ArchiveCheck
         ChangePositions positions,
         CancellationToken cancellationToken)
     {
+        var comparer = new DataComparer(_volume, _contents);
+        await comparer.PrefetchAsync(IsQuick ? [] : files, cancellationToken);
         var missing = new ConcurrentQueue<InodeRecord>();
         await Parallel.ForEachAsync(
             files, Concurrency.Of(_countParallel, cancellationToken), async (file, cancellation) =>
@@ -301,7 +303,8 @@ internal sealed class ArchiveCheck
             try
             {
                 bool isDone = positions.IsDone(inode.Ino, inode.MetaSeq);
-                if (await CheckAsync(file, recorded.GetValueOrDefault(inode.Ino), isDone, cancellation) is { } record)
+                var last = recorded.GetValueOrDefault(inode.Ino);
+                if (await CheckAsync(file, last, isDone, comparer, cancellation) is { } record)
                     missing.Enqueue(record);
             }
             catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
@@ -319,7 +322,7 @@ internal sealed class ArchiveCheck
 
     // Returns the record that the catalogue lacks.
     private async Task<InodeRecord?> CheckAsync(
-        InodeDescription file, InodeRecord? last, bool isDone, CancellationToken cancellationToken)
+        InodeDescription file, InodeRecord? last, bool isDone, DataComparer data, CancellationToken cancellationToken)
     {
         var inode = file.Inode;
         var tag = InodeRecords.TagOf(file);
@@ -341,7 +344,7 @@ internal sealed class ArchiveCheck
             await ReportAsync(inode.Ino, "It is offline, and this archive does not have its data.", cancellationToken);
 
         // A new record would replace the one that names its last good copy.
-        if (file.IsDamaged || await IsCorruptAsync(file, cancellationToken))
+        if (file.IsDamaged || await IsCorruptAsync(file, data, cancellationToken))
         {
             await ReportAsync(inode.Ino, file.IsDamaged ? plan.Reason : DataComparer.CorruptReason, cancellationToken);
             bool isGone = copy is null
@@ -372,14 +375,13 @@ internal sealed class ArchiveCheck
             await ReportAsync(inode.Ino, "It has no copy. The archiver makes one next.", cancellationToken);
         }
 
-        if (!isDue || plan.Step is FileStep.Copy or FileStep.RecallAndCopy
-            || (last is not null && InodeRecords.DigestOf(_fsid, last) == InodeRecords.DigestOf(_fsid, record)))
+        if (!isDue || plan.Step is FileStep.Copy or FileStep.RecallAndCopy || InodeRecords.AreSame(last, record))
             return null;
 
         // Not faults: two archivers have copied the same data, and the last record names the other copy; or a mover
         // has recorded a later change since the catalogue was listed.
         bool isTwin = last?.Copy is { } twin && (twin.Version, twin.Sha256) == (copy?.Version, copy?.Sha256)
-            && InodeRecords.DigestOf(_fsid, last) == InodeRecords.DigestOf(_fsid, record with { Copy = twin });
+            && InodeRecords.AreSame(last, record with { Copy = twin });
         if (isTwin && isLost && hasOther)
         {
             var intact = tag! with { Copy = last!.Copy, Record = "" };
@@ -404,13 +406,14 @@ internal sealed class ArchiveCheck
         };
     }
 
-    private async Task<bool> IsCorruptAsync(InodeDescription file, CancellationToken cancellationToken)
+    private async Task<bool> IsCorruptAsync(
+        InodeDescription file, DataComparer data, CancellationToken cancellationToken)
     {
         if (IsQuick || file.Inode.OnlineBlocks == 0 || DataComparer.CurrentCopyOf(file) is not { } copy)
             return false;
         try
         {
-            bool? matches = await new DataComparer(_volume, _contents).CheckAsync(file.Inode, copy, cancellationToken);
+            bool? matches = await data.CheckAsync(file.Inode, copy, cancellationToken);
             _ = Interlocked.Add(ref _onlineCount, matches is null ? 0 : 1);
             return matches is false;
         }

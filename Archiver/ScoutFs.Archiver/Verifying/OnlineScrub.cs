@@ -36,7 +36,9 @@ internal sealed class OnlineScrub(
         var (compared, corrupt, unreadable) = (0, 0, 0);
         if (_pending.Count == 0)
             return default;
-        foreach (var file in await volume.PeekEachAsync(_pending, FailAsync, cancellationToken))
+        var files = await volume.PeekEachAsync(_pending, FailAsync, cancellationToken);
+        await _comparer.PrefetchAsync(files, cancellationToken);
+        foreach (var file in files)
         {
             if (file.IsDamaged || !file.HasReleasableData || DataComparer.CurrentCopyOf(file) is not { } copy)
                 continue;

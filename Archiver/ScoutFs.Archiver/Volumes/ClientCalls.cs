@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
@@ -42,10 +41,6 @@ internal static class ClientCalls
         {
             throw Failure(exception);
         }
-        catch (EndOfStreamException exception)
-        {
-            throw new VolumeCallException(VolumeFault.Changed, "The file has become shorter.", exception);
-        }
     }
 
     /// <summary>Awaits a call without a result.</summary>
@@ -64,13 +59,12 @@ internal static class ClientCalls
     /// <summary>Splits a batch into concurrent calls. The node handles the files of one call sequentially, and waits
     /// for the kernel or the device for each.</summary>
     public static async Task<IEnumerable<TResult>> InParallelAsync<T, TResult>(
-        IEnumerable<T> files, Func<T[], IAsyncEnumerable<TResult>> call)
+        IEnumerable<T> files, Func<T[], IAsyncEnumerable<TResult>> call, int minFiles = 32)
     {
         const int CallCount = 4;
-        const int MinFiles = 32;
         var all = files.ToList();
-        var calls = all.Chunk(Math.Max(MinFiles, (all.Count / CallCount) + 1))
-            .Select(some => RunAsync(call(some).ToListAsync().AsTask()));
+        var calls = all.Chunk(Math.Max(minFiles, (all.Count / CallCount) + 1))
+            .Select(some => CollectAsync(call(some)));
         return (await Task.WhenAll(calls)).SelectMany(results => results);
     }
 
@@ -87,6 +81,10 @@ internal static class ClientCalls
             yield return edits[start..end];
         }
     }
+
+    /// <summary>Reads a whole list.</summary>
+    public static Task<List<T>> CollectAsync<T>(IAsyncEnumerable<T> entries) =>
+        RunAsync(entries.ToListAsync().AsTask());
 
     /// <summary>Enumerates a list.</summary>
     public static async IAsyncEnumerable<T> ListAsync<T>(

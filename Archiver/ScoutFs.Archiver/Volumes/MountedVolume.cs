@@ -39,7 +39,7 @@ internal sealed class MountedVolume : IArchiveVolume
     // The archive's ID. Tags of other archives are ignored.
     private readonly string _archive;
 
-    // Volumes of format version 1 have no xattr index, but can still be archived.
+    // Volumes of format version 1 have no xattr index and no quotas, but can still be archived.
     private bool _hasIndex;
 
     private ScoutFsVolume _volume;
@@ -211,7 +211,8 @@ internal sealed class MountedVolume : IArchiveVolume
     public async Task<IReadOnlyList<InodeDescription>> PeekAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
     {
-        var files = await InParallelAsync(inos, some => _volume.GlanceAtFilesAsync(some, cancellationToken));
+        // These calls rarely wait, so small ones would only add overhead.
+        var files = await InParallelAsync(inos, some => _volume.GlanceAtFilesAsync(some, cancellationToken), 500);
         return [.. files.Select(ToDescription)];
     }
 
@@ -222,11 +223,7 @@ internal sealed class MountedVolume : IArchiveVolume
         {
             return await RunAsync(_volume.FindFileAsync(path, cancellationToken));
         }
-        catch (ArgumentException)
-        {
-            return 0;
-        }
-        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Gone)
+        catch (Exception failure) when (failure is ArgumentException or VolumeCallException { Fault: VolumeFault.Gone })
         {
             return 0;
         }
@@ -289,26 +286,16 @@ internal sealed class MountedVolume : IArchiveVolume
         RunAsync(_volume.RemoveXattrAsync(ino, attribute, cancellationToken));
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<IndexedFile> ListIndexAsync(
-        int sizeClass, ulong lastUsed, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var first = new XattrIndexPlace((byte)sizeClass, 0, 0);
-        var last = new XattrIndexPlace((byte)sizeClass, lastUsed, ulong.MaxValue);
-        await foreach (var place in ListAsync(
-            _volume.ListXattrIndexAsync(first, last, cancellationToken), cancellationToken))
-            yield return new IndexedFile(place.Major, place.Minor, place.Ino);
-    }
+    public IAsyncEnumerable<IndexedFile> ListIndexAsync(
+        int sizeClass, ulong lastUsed, CancellationToken cancellationToken) =>
+        ListIndexAsync((byte)sizeClass, 0, lastUsed, cancellationToken);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken)
-    {
-        if (!_hasIndex)
-            return AsyncEnumerable.Empty<ulong>();
-        var first = new XattrIndexPlace(ReleaseIndex.FirstClass, ReleaseIndex.Never, 0);
-        var last = new XattrIndexPlace(ReleaseIndex.FirstClass, ReleaseIndex.Never, ulong.MaxValue);
-        return ListAsync(_volume.ListXattrIndexAsync(first, last, cancellationToken), cancellationToken)
-            .Select(place => place.Ino);
-    }
+    public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken) =>
+        _hasIndex
+            ? ListIndexAsync(ReleaseIndex.FirstClass, ReleaseIndex.Never, ReleaseIndex.Never, cancellationToken)
+                .Select(file => file.Ino)
+            : AsyncEnumerable.Empty<ulong>();
 
     /// <inheritdoc/>
     public async Task<IReadOnlyDictionary<string, byte[]>> ListXattrsAsync(
@@ -350,22 +337,13 @@ internal sealed class MountedVolume : IArchiveVolume
             .Select(entry => (entry.Ino, entry.Name, entry.IsDirectory));
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<LinkRecord>> ListLinksAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        var links = new List<LinkRecord>();
-        await foreach (var link in ListAsync(_volume.ListLinksAsync(ino, cancellationToken), cancellationToken))
-            links.Add(new LinkRecord { Directory = link.DirectoryIno, Name = RecordText.Encode(link.Name) });
-        return links;
-    }
+    public async Task<IReadOnlyList<LinkRecord>> ListLinksAsync(ulong ino, CancellationToken cancellationToken) =>
+        (await CollectAsync(_volume.ListLinksAsync(ino, cancellationToken)))
+        .ConvertAll(link => LinkOf(link.DirectoryIno, link.Name));
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<string>> ListPathsAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        var paths = new List<string>();
-        await foreach (var link in ListAsync(_volume.ListLinksAsync(ino, cancellationToken), cancellationToken))
-            paths.Add(link.VolumePath);
-        return paths;
-    }
+    public async Task<IReadOnlyList<string>> ListPathsAsync(ulong ino, CancellationToken cancellationToken) =>
+        (await CollectAsync(_volume.ListLinksAsync(ino, cancellationToken))).ConvertAll(link => link.VolumePath);
 
     /// <inheritdoc/>
     public async Task<(string? Target, ulong Device)> ReadNodeAsync(
@@ -399,15 +377,9 @@ internal sealed class MountedVolume : IArchiveVolume
     public async Task<IReadOnlyList<Volumes.FileExtent>> ListExtentsAsync(
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
     {
-        var extents = new List<Volumes.FileExtent>();
-        await foreach (var extent in ListAsync(
-            _volume.ListExtentsOfPartAsync(ino, (long)offset, (long)length, cancellationToken), cancellationToken))
-        {
-            if (extent.IsOffline || !extent.IsUnwritten)
-                extents.Add(new Volumes.FileExtent((ulong)extent.Offset, (ulong)extent.Length, extent.IsOffline));
-        }
-
-        return extents;
+        var extents = await CollectAsync(_volume.ListExtentsAsync(ino, (long)offset, (long)length, cancellationToken));
+        return extents.FindAll(extent => extent.IsOffline || !extent.IsUnwritten)
+            .ConvertAll(extent => new FileExtent((ulong)extent.Offset, (ulong)extent.Length, extent.IsOffline));
     }
 
     /// <inheritdoc/>
@@ -426,7 +398,8 @@ internal sealed class MountedVolume : IArchiveVolume
             await using var contents = version is { } wanted
                 ? _volume.OpenContents(new FileVersion(ino, wanted), start, part.Length)
                 : _volume.OpenChangingContents(ino, start, part.Length);
-            await contents.ReadExactlyAsync(part, cancellationToken);
+            if (await contents.ReadAtLeastAsync(part, part.Length, false, cancellationToken) < part.Length)
+                throw new VolumeCallException(VolumeFault.Changed, "The file has become shorter.");
 
             // The data is validated only when the end of the stream is read.
             return await contents.ReadAsync(new byte[1], cancellationToken) == 0;
@@ -582,14 +555,8 @@ internal sealed class MountedVolume : IArchiveVolume
             new FileVersion(ino, version), (long)offset, (long)length, cancellationToken));
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<string>> ListQuotaRulesAsync(CancellationToken cancellationToken)
-    {
-        // Quotas came with the same format version as the index.
-        if (!_hasIndex)
-            return [];
-        var rules = ListAsync(_volume.ListQuotaRulesAsync(cancellationToken), cancellationToken);
-        return await rules.Select(rule => QuotaText.Of(rule)).ToListAsync(cancellationToken);
-    }
+    public async Task<IReadOnlyList<string>> ListQuotaRulesAsync(CancellationToken cancellationToken) =>
+        _hasIndex ? (await CollectAsync(_volume.ListQuotaRulesAsync(cancellationToken))).ConvertAll(QuotaText.Of) : [];
 
     /// <inheritdoc/>
     public Task AddQuotaRuleAsync(string rule, CancellationToken cancellationToken) =>
@@ -700,6 +667,9 @@ internal sealed class MountedVolume : IArchiveVolume
             IsResize = waiting.Operation == WaitingOperation.ChangeSize,
         };
 
+    private static LinkRecord LinkOf(ulong directory, string name) =>
+        new() { Directory = directory, Name = RecordText.Encode(name) };
+
     private static bool IsOwn(string name) =>
         name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null
         || EpochMarker.IsAttribute(name) || WaitNotice.RidOf(name) is not null;
@@ -742,24 +712,20 @@ internal sealed class MountedVolume : IArchiveVolume
     private InodeDescription ToDescription(FileDescription file)
     {
         var others = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
-        foreach (var (name, value) in file.Xattrs.Where(xattr => !IsOwn(xattr.Key)))
+        ulong? released = null;
+        foreach (var (name, value) in file.Xattrs)
         {
             // A node of an earlier release lists the volume's settings.
-            if (file.State.Ino != InodeState.RootIno || !SettingNames.Includes(name))
+            if (!IsOwn(name) && (file.State.Ino != InodeState.RootIno || !SettingNames.Includes(name)))
                 others[RecordText.Encode(name)] = value;
+            else if (ReleasedCopy.VersionOf(name) is { } version && version <= file.State.Version.DataVersion)
+                released = Math.Max(version, released ?? 0);
         }
 
-        ulong? released = file.Xattrs.Keys.Select(ReleasedCopy.VersionOf)
-            .Where(version => version <= file.State.Version.DataVersion)
-            .Max();
         var note = released is null ? null : Parse(file.Xattrs[ReleasedCopy.AttributeOf(released.Value)]);
         return new InodeDescription(
             ToState(file.State),
-            [.. file.Names.Select(name => new LinkRecord
-            {
-                Directory = name.DirectoryIno,
-                Name = RecordText.Encode(name.Name),
-            })],
+            [.. file.Names.Select(name => LinkOf(name.DirectoryIno, name.Name))],
             others,
             Parse(file.Xattrs.GetValueOrDefault(FileTag.Name)),
             note?.Copy,
@@ -769,16 +735,15 @@ internal sealed class MountedVolume : IArchiveVolume
         };
     }
 
+    private IAsyncEnumerable<IndexedFile> ListIndexAsync(byte major, ulong first, ulong last, CancellationToken end) =>
+        ListAsync(_volume.ListXattrIndexAsync(new(major, first, 0), new(major, last, ulong.MaxValue), end), end)
+            .Select(place => new IndexedFile(place.Major, place.Minor, place.Ino));
+
     private FileTag? Parse(byte[]? value) =>
         value is not null && FileTag.TryParse(value) is { } tag && tag.Archive == _archive ? tag : null;
 
-    private async Task<IReadOnlyList<string>> ListNamesAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        var names = new List<string>();
-        await foreach (string name in ListAsync(_volume.ListXattrsAsync(ino, cancellationToken), cancellationToken))
-            names.Add(name);
-        return names;
-    }
+    private Task<List<string>> ListNamesAsync(ulong ino, CancellationToken cancellationToken) =>
+        CollectAsync(_volume.ListXattrsAsync(ino, cancellationToken));
 
     private static InodeState ToState(FileState file) => new()
     {

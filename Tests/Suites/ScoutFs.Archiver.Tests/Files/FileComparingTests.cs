@@ -34,6 +34,26 @@ internal sealed class FileComparingTests
     }
 
     [Test]
+    public async Task Prefetch_OfSmallFiles_ReadsOnlyTheCorruptOneAgain()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: true);
+        site.Volume.Corrupt(11, 0);
+        int reads = 0;
+        var comparer = new DataComparer(site.Volume, contents: null!)
+        {
+            Reading = (_, _) => Task.FromResult(reads++),
+        };
+        var files = await site.Volume.PeekAsync([10, 11, 12], None);
+
+        await comparer.PrefetchAsync(files, None);
+        foreach (var file in files)
+            _ = await comparer.CheckAsync(file.Inode, file.Tag!.Copy!, None);
+
+        Assert.That(site.Volume.Damaged, Is.EqualTo([11UL]));
+        Assert.That(reads, Is.EqualTo(2));
+    }
+
+    [Test]
     public async Task Restore_WithoutAnIntactCopy_KeepsTheOnlineData()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
