@@ -27,19 +27,19 @@ internal static class RebuildMark
             .Select(change => change.Seq)
             .Append(committed)
             .MaxAsync(cancellationToken: cancellationToken);
-        await WriteAsync(store, number, seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
+        await store.WriteDurablyAsync(KeyOf(number), seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
     }
 
     /// <summary>Notes that a rebuild is in progress.</summary>
     public static Task ClearAsync(ArchiveView store, ulong number, CancellationToken cancellationToken) =>
-        WriteAsync(store, number, InProgress, cancellationToken);
+        store.WriteDurablyAsync(KeyOf(number), InProgress, cancellationToken);
 
     /// <summary>Makes the volume's changes durable, and notes that a rebuild has ended but may be repeated.</summary>
     public static async Task SetIncompleteAsync(
         IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken)
     {
         await volume.SyncAsync(cancellationToken);
-        await WriteAsync(store, number, "incomplete", cancellationToken);
+        await store.WriteDurablyAsync(KeyOf(number), "incomplete", cancellationToken);
     }
 
     /// <summary>Whether a rebuild is running or was interrupted.</summary>
@@ -62,11 +62,4 @@ internal static class RebuildMark
     }
 
     private static string KeyOf(ulong number) => StoreKeys.OfVolume(number) + "rebuilt";
-
-    private static async Task WriteAsync(
-        ArchiveView store, ulong number, string text, CancellationToken cancellationToken)
-    {
-        await store.WriteTextAsync(KeyOf(number), text, cancellationToken);
-        await store.FlushAsync(cancellationToken);
-    }
 }

@@ -75,7 +75,7 @@ internal sealed class ContainerInventory(ArchiveView store, Action<string> damag
                 return new ContainerCandidate(found, key, members);
             throw new DamagedCopyException($"The length of {key} in {store.Name} does not match its index.");
         }
-        catch (Exception exception) when (exception is DamagedCopyException or StoreException { IsLoss: true })
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
         {
             // Another cleaner may have deleted both since they were listed.
             if (await store.FindLengthAsync(key, cancellationToken) is not null)

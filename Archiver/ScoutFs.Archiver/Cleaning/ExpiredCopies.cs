@@ -83,10 +83,9 @@ internal sealed class ExpiredCopies(ArchiveView store, ulong fsid)
             _lists.Add($"{ArchiveKeys.Expired(fsid)}{UniqueIds.New():n}{Ending}");
             var lines = _copies.Values.Select(file => JsonSerializer.Serialize(
                 new InodeRecord { Ino = file.Ino, Time = 1, Copy = file.Copy }, CatalogueJson.Default.InodeRecord));
-            await using var writer = store.Create(_lists[0], 0);
-            foreach (string[] some in lines.Chunk(LinesOfWrite))
-                await writer.WriteAsync(Encoding.UTF8.GetBytes(string.Join('\n', some) + "\n"), cancellationToken);
-            await writer.CompleteAsync(cancellationToken);
+            var chunks = lines.Chunk(LinesOfWrite).Select(
+                some => Encoding.UTF8.GetBytes(string.Join('\n', some) + "\n"));
+            _ = await store.WriteAsync(_lists[0], 0, chunks, mayReplace: true, cancellationToken);
             await store.FlushAsync(cancellationToken);
         }
 
@@ -103,18 +102,8 @@ internal sealed class ExpiredCopies(ArchiveView store, ulong fsid)
         return SaveAsync(cancellationToken);
     }
 
-    private static InodeRecord? TryParse(string line)
-    {
-        try
-        {
-            return line.Length == 0 ? null : JsonSerializer.Deserialize(line, CatalogueJson.Default.InodeRecord);
-        }
-        catch (JsonException)
-        {
-            // The copy stays in the store.
-            return null;
-        }
-    }
+    // The copy of a damaged line stays in the store.
+    private static InodeRecord? TryParse(string line) => StoreCalls.TryParse(line, CatalogueJson.Default.InodeRecord);
 
     private bool IsOwn(CopyRecord copy) => StoreKeys.IsOfContents(copy.Key) && StoreKeys.FsidOf(copy.Key) == fsid;
 }

@@ -18,27 +18,20 @@ internal static class CleanCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var config = ArchiverSession.ConfigOption();
-        var dryRun = new Option<bool>("--dry-run") { Description = "List what would be deleted, but change nothing." };
-        var list = new Option<bool>("--list") { Description = "List what is deleted." };
-        var trust = new Option<bool>("--trust-clock")
-        {
-            Description = "Also count the time in which no archiver ran, or a clock jumped, toward clean.keepDays.",
-        };
-        var full = new Option<bool>("--full")
-        {
-            Description = "Examine all inodes, not only those that have changed, and look for copies without a record.",
-        };
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "clean",
             "Deletes the copies of data that was deleted or overwritten before the retention period. \"run\" does "
-            + "this automatically every clean.everyHours.")
+            + "this automatically every clean.everyHours.");
+        _ = command.AddConfig();
+        var dryRun = command.AddFlag("--dry-run", "List what would be deleted, but change nothing.");
+        var list = command.AddFlag("--list", "List what is deleted.");
+        var trust = command.AddFlag(
+            "--trust-clock", "Also count the time in which no archiver ran, or a clock jumped, toward clean.keepDays.");
+        var full = command.AddFlag(
+            "--full", "Examine all inodes, not only those that have changed, and look for copies without a record.");
+        return command.WithSession(async (session, parse, cancellationToken) =>
         {
-            config, dryRun, list, trust, full,
-        };
-        command.SetAction(async (parse, cancellationToken) =>
-        {
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             var cleaner = new CatalogueCleaner(session.Volume, session.Store, session.Settings.Clean, session.Time)
             {
                 TrustsClock = parse.GetValue(trust),
@@ -47,7 +40,6 @@ internal static class CleanCommand
             };
             return await RunAsync(session, cleaner, parse.GetValue(dryRun), cancellationToken);
         });
-        return command;
     }
 
     /// <summary>Prints an entry of a plan.</summary>

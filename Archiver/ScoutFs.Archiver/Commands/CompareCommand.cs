@@ -16,42 +16,28 @@ internal static class CompareCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var paths = new Argument<string[]>("PATH")
-        {
-            Description = "Files of the volume. A directory stands for all files below it.",
-            Arity = ArgumentArity.ZeroOrMore,
-        };
-        PathOperands.Validate(paths);
-        var marked = new Option<bool>("--marked")
-        {
-            Description = "Compare all files that are marked as damaged, in place of PATH.",
-        };
-        var restore = new Option<bool>("--restore")
-        {
-            Description = "Replace corrupt data with the archived data of the same version.",
-        };
-        var config = ArchiverSession.ConfigOption();
-        var json = FileOutput.JsonOption();
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "compare",
             "Compares the online data of files with the archive's SHA-256. Marks corrupt files as damaged, and removes "
-            + "the mark from files that match. Exits with status 1 if a file is corrupt or stays marked.")
-        {
-            paths, marked, restore, config, json,
-        };
+            + "the mark from files that match. Exits with status 1 if a file is corrupt or stays marked.");
+        var paths = command.AddPaths(
+            ArgumentArity.ZeroOrMore, "Files of the volume. A directory stands for all files below it.");
+        var marked = command.AddFlag("--marked", "Compare all files that are marked as damaged, in place of PATH.");
+        var restore = command.AddFlag("--restore", "Replace corrupt data with the archived data of the same version.");
+        _ = command.AddConfig();
+        var json = command.AddFlag("--json", FileOutput.JsonHelp);
         command.Validators.Add(result =>
         {
             if (result.GetValue(marked) == result.GetResult(paths)?.Tokens.Count > 0)
                 result.AddError("Give either PATH or --marked.");
         });
-        command.SetAction(async (parse, cancellationToken) =>
+        return command.WithSession(async (session, parse, cancellationToken) =>
         {
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             var output = new FileOutput("matched", parse.GetValue(json));
             return await RunAsync(
                 session, parse.GetValue(paths) ?? [], parse.GetValue(restore), output, cancellationToken);
         });
-        return command;
     }
 
     /// <summary>Compares trees, or without paths the marked files.</summary>

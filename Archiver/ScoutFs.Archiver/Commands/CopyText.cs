@@ -1,6 +1,4 @@
-using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -41,7 +39,7 @@ internal static class CopyText
                     : store.IsFirst ? "IS MISSING: run verify"
                     : "not replicated yet, or missing";
             }
-            catch (Exception exception) when (exception is StoreException or IOException)
+            catch (StoreException exception)
             {
                 return $"unavailable: {exception.Message}";
             }

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
-using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Archiving;
@@ -22,26 +21,19 @@ internal static class ExplainCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var paths = new Argument<string[]>("PATH")
-        {
-            Description = "Files of the volume.",
-            Arity = ArgumentArity.OneOrMore,
-        };
-        var config = ArchiverSession.ConfigOption();
-        var command = new Command(
-            "explain", "Shows for each file where its copies are, what the archiver will do with it next, and why.")
-        {
-            paths, config,
-        };
-        command.SetAction((parse, cancellationToken) =>
-            RunAsync(host, parse.GetValue(config), parse.GetRequiredValue(paths), cancellationToken));
-        return command;
+        var command = new ArchiverCommand(
+            host,
+            "explain",
+            "Shows for each file where its copies are, what the archiver will do with it next, and why.");
+        var paths = command.AddOperand<string[]>("PATH", ArgumentArity.OneOrMore, "Files of the volume.");
+        _ = command.AddConfig();
+        return command.WithSession((session, parse, cancellationToken) =>
+            RunAsync(session, parse.GetRequiredValue(paths), cancellationToken));
     }
 
     private static async Task<int> RunAsync(
-        ArchiverHost host, string? config, string[] paths, CancellationToken cancellationToken)
+        ArchiverSession session, string[] paths, CancellationToken cancellationToken)
     {
-        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.WarnOfPathsAsync(cancellationToken);
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
         var report = new MoverReport(session.Time, Console.Error.WriteLine);
@@ -104,15 +96,10 @@ internal static class ExplainCommand
 
         foreach (var store in contents.Store.Set.All)
         {
-            try
-            {
-                if (await contents.ForStore(store).IsThereAsync(copy, cancellationToken))
-                    return null;
-            }
-            catch (Exception exception) when (exception is StoreException or IOException)
-            {
-                // The line of that store says why.
-            }
+            // The line of a store that fails says why.
+            if (await Attempt.OrDefaultAsync(
+                () => contents.ForStore(store).IsThereAsync(copy, cancellationToken), cause => cause is StoreException))
+                return null;
         }
 
         return isOffline

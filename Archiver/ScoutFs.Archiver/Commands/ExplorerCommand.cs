@@ -28,7 +28,7 @@ internal static class ExplorerCommand
     {
         var verb = new Argument<Verb>("VERB") { Description = "The menu entry." };
         var path = new Argument<string>("PATH") { Description = "A file or folder." };
-        PathOperands.Validate(path);
+        ArchiverCommand.ValidatePaths(path);
         var command = new Command(Name, "Runs an entry of Explorer's context menu.") { verb, path };
         command.Hidden = true;
         command.SetAction((parse, cancellationToken) => OperatingSystem.IsWindows()

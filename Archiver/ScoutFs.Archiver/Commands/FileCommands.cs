@@ -75,18 +75,13 @@ internal static class FileCommands
         Func<ArchiverSession, MoverReport, CancellationToken, Task<IFileOperation>> makeOperation,
         bool isReplicated = false)
     {
-        var paths = new Argument<string[]>("PATH")
+        var command = new ArchiverCommand(host, name, description);
+        var paths = command.AddPaths(
+            ArgumentArity.OneOrMore, "Files of the volume. A directory stands for all files below it.");
+        _ = command.AddConfig();
+        var json = command.AddFlag("--json", FileOutput.JsonHelp);
+        return command.WithSession(async (session, parse, cancellationToken) =>
         {
-            Description = "Files of the volume. A directory stands for all files below it.",
-            Arity = ArgumentArity.OneOrMore,
-        };
-        PathOperands.Validate(paths);
-        var config = ArchiverSession.ConfigOption();
-        var json = FileOutput.JsonOption();
-        var command = new Command(name, description) { paths, config, json };
-        command.SetAction(async (parse, cancellationToken) =>
-        {
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             await session.WarnOfPathsAsync(cancellationToken);
             var output = new FileOutput(done, parse.GetValue(json));
             var operation = await makeOperation(session, output.Report, cancellationToken);
@@ -102,6 +97,5 @@ internal static class FileCommands
                     await ReplicateAsync(session, output, cancellationToken);
             });
         });
-        return command;
     }
 }

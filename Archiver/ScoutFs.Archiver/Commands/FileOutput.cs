@@ -1,5 +1,5 @@
 using System;
-using System.CommandLine;
+using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
@@ -12,6 +12,9 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary>Progress, results and exit code of a command for files. Thread-safe.</summary>
 internal sealed class FileOutput
 {
+    /// <summary>The help of <c>--json</c>.</summary>
+    public const string JsonHelp = "Print a JSON object for each file, one per line.";
+
     private readonly string _done;
     private readonly bool _isJson;
 
@@ -39,10 +42,6 @@ internal sealed class FileOutput
 
     /// <summary>Files that have failed so far.</summary>
     public long FailedCount => CountOf(FileOutcome.Failed);
-
-    /// <summary>The option for JSON.</summary>
-    public static Option<bool> JsonOption() =>
-        new("--json") { Description = "Print a JSON object for each file, one per line." };
 
     /// <summary>Shows progress during the work, and a summary afterwards, also if it is interrupted.</summary>
     /// <returns>The exit code.</returns>
@@ -82,14 +81,14 @@ internal sealed class FileOutput
             _ = Interlocked.Add(ref _bytes, (long)size);
         if (_isJson)
         {
-            JsonLines.Print(json =>
+            Console.WriteLine(new JsonObject
             {
-                json.WriteString("path", NameText.Readable(file.Path));
-                json.WriteNumber("ino", file.Ino);
-                json.WriteNumber("size", size);
-                json.WriteString("result", WordOf(result.Outcome));
-                json.WriteString("message", result.Message is null ? null : NameText.Readable(result.Message));
-            });
+                ["path"] = NameText.Readable(file.Path),
+                ["ino"] = file.Ino,
+                ["size"] = size,
+                ["result"] = WordOf(result.Outcome),
+                ["message"] = result.Message is null ? null : NameText.Readable(result.Message),
+            }.ToJsonString());
         }
         else if (result.Outcome is FileOutcome.Failed or FileOutcome.Restored)
         {

@@ -2,8 +2,10 @@ using System;
 using System.CommandLine;
 using System.IO;
 using System.Linq;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
@@ -26,101 +28,71 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary><c>init</c>: writes a minimal configuration and initializes the stores.</summary>
 internal static class InitCommand
 {
-    private static readonly JsonWriterOptions Readable =
-        new() { Indented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Readable =
+        new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var volume = new Argument<string?>("VOLUME")
-        {
-            Description = "Directory where the volume is mounted.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var store = new Argument<string?>("ARCHIVE")
-        {
-            Description = "Directory for the copies, on a different disk from the volume; or s3://BUCKET/PREFIX.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var endpoint = new Option<string?>("--endpoint")
-        {
-            Description = "URL of an S3 service, such as https://s3.example.org. [default: Amazon S3]",
-            HelpName = "URL",
-        };
-        var region = new Option<string?>("--region")
-        {
-            Description = "Region of an S3 service. [default: us-east-1]",
-            HelpName = "REGION",
-        };
-        var replace = new Option<string[]>("--replace")
-        {
-            Description = "Reinitialize a store that is empty because it was replaced. It is filled from the others.",
-            HelpName = "STORE",
-        };
-        var abandon = new Option<string[]>("--abandon")
-        {
-            Description = "Remove a lost store, although offline files have no copy in the remaining stores.",
-            HelpName = "STORE",
-        };
-        var takeOver = new Option<bool>("--take-over")
-        {
-            Description = "Archive a volume that belongs to another archive. Its offline files still need that one.",
-        };
-        var config = ArchiverSession.ConfigOption();
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "init",
             "Writes a configuration and initializes an archive. Without VOLUME and ARCHIVE it sets up the stores of "
-            + "the existing configuration: run it whenever you have added, removed or reordered them.")
+            + "the existing configuration: run it whenever you have added, removed or reordered them.");
+        var volume = command.AddOperand<string?>(
+            "VOLUME", ArgumentArity.ZeroOrOne, "Directory where the volume is mounted.");
+        var store = command.AddOperand<string?>(
+            "ARCHIVE",
+            ArgumentArity.ZeroOrOne,
+            "Directory for the copies, on a different disk from the volume; or s3://BUCKET/PREFIX.");
+        var endpoint = command.AddValue<string?>(
+            "--endpoint", "URL", "URL of an S3 service, such as https://s3.example.org. [default: Amazon S3]");
+        var region = command.AddValue<string?>("--region", "REGION", "Region of an S3 service. [default: us-east-1]");
+        var replace = command.AddValue<string[]>(
+            "--replace",
+            "STORE",
+            "Reinitialize a store that is empty because it was replaced. It is filled from the others.");
+        var abandon = command.AddValue<string[]>(
+            "--abandon", "STORE", "Remove a lost store, although offline files have no copy in the remaining stores.");
+        var takeOver = command.AddFlag(
+            "--take-over", "Archive a volume that belongs to another archive. Its offline files still need that one.");
+        var config = command.AddConfig();
+        return command.WithAction(async (parse, cancellationToken) =>
         {
-            volume, store, endpoint, region, replace, abandon, takeOver, config,
-        };
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            host,
-            Path.GetFullPath(parse.GetValue(config) ?? ArchiverConfiguration.DefaultFile),
-            parse.GetValue(volume),
-            parse.GetValue(store),
-            parse.GetValue(endpoint),
-            parse.GetValue(region),
-            parse.GetValue(replace) ?? [],
-            parse.GetValue(abandon) ?? [],
-            parse.GetValue(takeOver),
-            cancellationToken));
-        return command;
+            string file = Path.GetFullPath(parse.GetValue(config) ?? ArchiverConfiguration.DefaultFile);
+            string? mount = parse.GetValue(volume);
+            if (mount is not null)
+                WriteFile(file, mount, parse.GetValue(store), parse.GetValue(endpoint), parse.GetValue(region));
+            try
+            {
+                string[] replaced = parse.GetValue(replace) ?? [];
+                string[] abandoned = parse.GetValue(abandon) ?? [];
+                return await SetUpAsync(
+                    host, file, replaced, abandoned, parse.GetValue(takeOver), mount is not null, cancellationToken);
+            }
+            catch when (mount is not null)
+            {
+                File.Delete(file);
+                throw;
+            }
+        });
     }
 
-    private static async Task<int> RunAsync(
-        ArchiverHost host,
-        string file,
-        string? volume,
-        string? store,
-        string? endpoint,
-        string? region,
-        string[] replaced,
-        string[] abandoned,
-        bool takesOver,
-        CancellationToken cancellationToken)
+    private static void WriteFile(string file, string volume, string? store, string? endpoint, string? region)
     {
-        bool isNew = volume is not null;
-        if (isNew && File.Exists(file))
+        if (File.Exists(file))
         {
             throw new NodeException(
                 $"The configuration {file} already exists. Edit it, then run \"scoutfs-archiver init\" without VOLUME "
                 + "and ARCHIVE to initialize the archive that it names.");
         }
 
-        if (isNew && store is null)
+        if (store is null)
             throw new NodeException("ARCHIVE is missing. Specify a directory or s3://BUCKET/PREFIX.", ExitCodes.Usage);
-        if (isNew)
-            TrustedPaths.WriteNewFile(file, "configuration file", Describe(volume!, store!, endpoint, region));
-        try
-        {
-            return await SetUpAsync(host, file, replaced, abandoned, takesOver, isNew, cancellationToken);
-        }
-        catch when (isNew)
-        {
-            File.Delete(file);
-            throw;
-        }
+        var json = new JsonObject { ["volume"] = Path.GetFullPath(volume) };
+        json["store"] = DescribeStore(store, endpoint, region);
+        byte[] text = Encoding.UTF8.GetBytes(json.ToJsonString(Readable) + "\n");
+        TrustedPaths.WriteNewFile(file, "configuration file", text);
     }
 
     private static async Task<int> SetUpAsync(
@@ -216,11 +188,7 @@ internal static class InitCommand
             && (await VolumeRecord.ListNumbersAsync(store, end)).Count > 0;
         var retention = isUnknown ? ArchiveRetention.Unknown : await ArchiveRetention.FindAsync(
             volume, store, settings, end);
-        try
-        {
-            await retention.WriteAsync(null, store, "", end);
-        }
-        catch (StoreException exception)
+        if (await Attempt.OnStoreAsync(() => retention.WriteAsync(null, store, "", end)) is { } exception)
         {
             // A read-only store must remain usable for a rebuild.
             await Console.Error.WriteLineAsync(
@@ -255,38 +223,19 @@ internal static class InitCommand
             ExitCodes.Usage);
     }
 
-    private static byte[] Describe(string volume, string store, string? endpoint, string? region)
+    private static JsonObject DescribeStore(string store, string? endpoint, string? region)
     {
         const string Scheme = "s3://";
-        using var text = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(text, Readable))
-        {
-            writer.WriteStartObject();
-            writer.WriteString("volume", Path.GetFullPath(volume));
-            writer.WriteStartObject("store");
-            if (store.StartsWith(Scheme, StringComparison.Ordinal))
-            {
-                string[] place = store[Scheme.Length..].Split('/', 2);
-                writer.WriteStartObject("s3");
-                writer.WriteString("bucket", place[0]);
-                if (place.Length > 1 && place[1].Length > 0)
-                    writer.WriteString("prefix", place[1]);
-                if (endpoint is not null)
-                    writer.WriteString("endpoint", endpoint);
-                if (region is not null)
-                    writer.WriteString("region", region);
-                writer.WriteEndObject();
-            }
-            else
-            {
-                writer.WriteString("directory", ResolveDirectory(store));
-            }
-
-            writer.WriteEndObject();
-            writer.WriteEndObject();
-        }
-
-        text.WriteByte((byte)'\n');
-        return text.ToArray();
+        if (!store.StartsWith(Scheme, StringComparison.Ordinal))
+            return new JsonObject { ["directory"] = ResolveDirectory(store) };
+        string[] place = store[Scheme.Length..].Split('/', 2);
+        var s3 = new JsonObject { ["bucket"] = place[0] };
+        if (place.Length > 1 && place[1].Length > 0)
+            s3["prefix"] = place[1];
+        if (endpoint is not null)
+            s3["endpoint"] = endpoint;
+        if (region is not null)
+            s3["region"] = region;
+        return new JsonObject { ["s3"] = s3 };
     }
 }

@@ -16,53 +16,40 @@ internal static class OwnershipCommands
     /// <summary>The command <c>adopt</c>.</summary>
     public static Command CreateAdopt(ArchiverHost host)
     {
-        var config = ArchiverSession.ConfigOption();
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "adopt",
             "Declares that the volume was moved to its present disks, so that it keeps its history and may clean. Run "
-            + "it before the archiver starts there. Never run it on a clone whose original is still needed.")
+            + "it before the archiver starts there. Never run it on a clone whose original is still needed.");
+        _ = command.AddConfig();
+        return command.WithSession(async (session, parse, cancellationToken) =>
         {
-            config,
-        };
-        command.SetAction(async (parse, cancellationToken) =>
-        {
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             await session.RequireAccessAsync(cancellationToken);
             bool isNew = await VolumeEpoch.AdoptAsync(session.Volume, session.Store, cancellationToken);
             ulong number = await session.FindNumberAsync(cancellationToken);
             Console.WriteLine($"These disks {(isNew ? "now" : "already")} own the volume {number:x16} in the archive.");
             return await session.ReplicateAsync(number, cancellationToken) ? ExitCodes.Success : ExitCodes.Failed;
         });
-        return command;
     }
 
     /// <summary>The command <c>retire</c>.</summary>
     public static Command CreateRetire(ArchiverHost host)
     {
-        var config = ArchiverSession.ConfigOption();
-        var fsid = new Argument<string?>("FSID")
-        {
-            Description = "The volume that no longer exists. Without it, the candidates are listed.",
-            Arity = ArgumentArity.ZeroOrOne,
-        };
-        var now = new Option<bool>("--now")
-        {
-            Description = "Do not wait for the retention period. Only for a clone or a drill of this volume.",
-        };
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "retire",
             "Declares that another volume of the archive no longer exists: a clone, a drill, or the predecessor of a "
             + "rebuild or rollback. After the retention period, cleaning deletes its history and all of its copies "
-            + "that this volume does not use.")
-        {
-            fsid, now, config,
-        };
-        command.SetAction(async (parse, cancellationToken) =>
-        {
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
-            return await RetireAsync(session, parse.GetValue(fsid), parse.GetValue(now), cancellationToken);
-        });
-        return command;
+            + "that this volume does not use.");
+        var fsid = command.AddOperand<string?>(
+            "FSID",
+            ArgumentArity.ZeroOrOne,
+            "The volume that no longer exists. Without it, the candidates are listed.");
+        var now = command.AddFlag(
+            "--now", "Do not wait for the retention period. Only for a clone or a drill of this volume.");
+        _ = command.AddConfig();
+        return command.WithSession((session, parse, cancellationToken) =>
+            RetireAsync(session, parse.GetValue(fsid), parse.GetValue(now), cancellationToken));
     }
 
     private static async Task<int> RetireAsync(

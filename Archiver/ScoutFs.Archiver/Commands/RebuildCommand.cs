@@ -22,47 +22,32 @@ internal static class RebuildCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var into = new Argument<string>("VOLUME") { Description = "Directory where the new, empty volume is mounted." };
-        var config = ArchiverSession.ConfigOption();
-        var lost = new Option<string?>("--from")
-        {
-            Description = "FSID of the lost volume. [default: the only one that the archive has]",
-            HelpName = "FSID",
-        };
-        var at = TimeOption.Create(
-            "Rebuild the state at a time in the retention period, such as 2026-05-01T12:00Z. [default: the latest]");
-        var join = new Option<bool>("--join")
-        {
-            Description = "Take a share of a rebuild that is running on another node of the volume.",
-        };
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "rebuild",
             "Restores all files of a lost volume into a new one, with their names and attributes. File data stays "
-            + "offline until it is read. Repeat the command to resume an interrupted rebuild.")
+            + "offline until it is read. Repeat the command to resume an interrupted rebuild.");
+        var into = command.AddOperand<string>(
+            "VOLUME", ArgumentArity.ExactlyOne, "Directory where the new, empty volume is mounted.");
+        var config = command.AddConfig();
+        var lost = command.AddValue<string?>(
+            "--from", "FSID", "FSID of the lost volume. [default: the only one that the archive has]");
+        var at = command.AddOption(TimeOption.Create(
+            "Rebuild the state at a time in the retention period, such as 2026-05-01T12:00Z. [default: the latest]"));
+        var join = command.AddFlag(
+            "--join", "Take a share of a rebuild that is running on another node of the volume.");
+        return command.WithAction(async (parse, end) =>
         {
-            into, config, lost, at, join,
-        };
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            host,
-            parse.GetValue(config),
-            parse.GetRequiredValue(into),
-            parse.GetValue(lost),
-            TimeOption.Read(parse, at),
-            parse.GetValue(join),
-            cancellationToken));
-        return command;
+            long? time = TimeOption.Read(parse, at);
+            await using var session = await ArchiverSession.OpenAsync(
+                host, parse.GetValue(config), end, volume: parse.GetRequiredValue(into));
+            return await RunAsync(session, parse.GetValue(lost), time, parse.GetValue(join), end);
+        });
     }
 
     private static async Task<int> RunAsync(
-        ArchiverHost host,
-        string? config,
-        string into,
-        string? lost,
-        long? at,
-        bool isJoining,
-        CancellationToken cancellationToken)
+        ArchiverSession session, string? lost, long? at, bool isJoining, CancellationToken cancellationToken)
     {
-        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken, volume: into);
         await session.CombineStoresAsync(cancellationToken);
         var store = new DeferredObjects(
             session.Volume, session.Store, [.. session.Stores.All.Where(one => one.IsReadable)]);
@@ -78,7 +63,7 @@ internal static class RebuildCommand
         }
 
         VolumeRebuild? rebuild = null;
-        var progress = new RebuildProgress(host.Time);
+        var progress = new RebuildProgress(session.Time);
         await ProgressLine.RunAsync(
             () => $"{Describe(rebuild?.Result ?? new())}; {progress.Describe()}",
             async report =>

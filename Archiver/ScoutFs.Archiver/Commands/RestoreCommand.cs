@@ -21,48 +21,35 @@ namespace ScoutFs.Archiver.Commands;
 
 /// <summary><c>restore</c>: makes a new file or tree from a deleted or earlier one.</summary>
 internal sealed class RestoreCommand(
-    ArchiverSession session, HistorySearch search, RestoreGuard guard, DeferredObjects leases, FileOutput output)
+    ArchiverSession session,
+    RestoreCommand.Wanted wanted,
+    HistorySearch search,
+    RestoreGuard guard,
+    DeferredObjects leases,
+    FileOutput output)
 {
     private bool _hasArchived;
 
-    private long? At { get; init; }
-
-    private string? Version { get; init; }
-
     private string Request =>
-        $"{search.Catalogue.Number:x16} {At} {Version}";
+        $"{search.Catalogue.Number:x16} {wanted.At} {wanted.Version}";
 
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var paths = new Argument<string[]>("PATH")
-        {
-            Description = "Paths that files or directories have or had.",
-            Arity = ArgumentArity.OneOrMore,
-        };
-        PathOperands.Validate(paths);
-        var to = new Option<string?>("--to")
-        {
-            Description = "The new path, on the volume. It must not exist. [default: PATH]",
-            HelpName = "PATH",
-        };
-        var at = TimeOption.Create(
-            "The newest state archived up to a time, such as 2026-05-01T12:00Z. [default: the newest]");
-        var version = new Option<string?>("--version")
-        {
-            Description = "A version as \"versions\" lists it.",
-            HelpName = "VERSION",
-        };
-        var from = HistorySearch.FromOption();
-        var config = ArchiverSession.ConfigOption();
-        var json = FileOutput.JsonOption();
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "restore",
             "Restores deleted files and directories, or earlier versions. It never overwrites anything. "
-            + "Repeat the command to resume an interrupted restore of a directory.")
-        {
-            paths, to, at, version, from, config, json,
-        };
+            + "Repeat the command to resume an interrupted restore of a directory.");
+        var paths = command.AddPaths(ArgumentArity.OneOrMore, "Paths that files or directories have or had.");
+        var to = command.AddValue<string?>(
+            "--to", "PATH", "The new path, on the volume. It must not exist. [default: PATH]");
+        var at = command.AddOption(TimeOption.Create(
+            "The newest state archived up to a time, such as 2026-05-01T12:00Z. [default: the newest]"));
+        var version = command.AddValue<string?>("--version", "VERSION", "A version as \"versions\" lists it.");
+        var from = command.AddOption(HistorySearch.FromOption());
+        _ = command.AddConfig();
+        var json = command.AddFlag("--json", FileOutput.JsonHelp);
         command.Validators.Add(result =>
         {
             if (result.GetResult(at) is not null && result.GetResult(version) is not null)
@@ -72,9 +59,8 @@ internal sealed class RestoreCommand(
             if (result.GetResult(to)?.Tokens is [{ Value: "" }])
                 result.AddError("The path of --to is empty.");
         });
-        command.SetAction(async (parse, cancellationToken) =>
+        return command.WithSession(async (session, parse, cancellationToken) =>
         {
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             var wanted = new Wanted(parse.GetRequiredValue(paths), parse.GetValue(to))
             {
                 At = TimeOption.Read(parse, at),
@@ -83,7 +69,6 @@ internal sealed class RestoreCommand(
             };
             return await RunAsync(session, wanted, new FileOutput("restored", parse.GetValue(json)), cancellationToken);
         });
-        return command;
     }
 
     /// <summary>Runs the command, and returns its exit code.</summary>
@@ -102,11 +87,7 @@ internal sealed class RestoreCommand(
         var leases = new DeferredObjects(session.Volume, session.Store, fault is null ? [session.Stores.First] : []);
         var guard = new RestoreGuard(
             session.Volume, leases, search.OwnNumber, search.Catalogue.Number, session.Time);
-        var restore = new RestoreCommand(session, search, guard, leases, output)
-        {
-            At = wanted.At,
-            Version = wanted.Version,
-        };
+        var restore = new RestoreCommand(session, wanted, search, guard, leases, output);
         return await output.RunAsync(async () =>
         {
             if (await ArchiveAccess.FindOwnerAsync(session.Volume, cancellationToken) is { } owner)
@@ -145,7 +126,7 @@ internal sealed class RestoreCommand(
         string full = VolumePaths.FullPathOf(target);
         string exists = $"{target} exists, and nothing is overwritten. Choose a new path with --to.";
         var existing = await volume.FindAsync(full, cancellationToken);
-        if (existing is { IsDirectory: true } && path == target && At is null && Version is null)
+        if (existing is { IsDirectory: true } && path == target && wanted.At is null && wanted.Version is null)
             exists += " If the directory was deleted and created again, also select the earlier one with --at.";
         var interrupted = existing is { IsDirectory: true }
             ? RestoreMarker.Of(await volume.ListXattrsAsync(existing, cancellationToken))
@@ -162,18 +143,20 @@ internal sealed class RestoreCommand(
         var (history, failure) = await search.FindAsync(path, cancellationToken);
         if (history is null)
             return failure;
-        var record = Version is null
-            ? history.At(At ?? long.MaxValue, interrupted?.Ino)
-            : history.Versions.FirstOrDefault(version => version.Id == Version)?.Record;
+        long time = wanted.At ?? long.MaxValue;
+        var record = wanted.Version is null
+            ? history.At(time, interrupted?.Ino)
+            : history.Versions.FirstOrDefault(version => version.Id == wanted.Version)?.Record;
         if (record is null || record.Ino != (interrupted?.Ino ?? record.Ino))
         {
             return "The archive has no such version. \"scoutfs-archiver versions\" lists those that it has."
-                + $" {await search.Catalogue.Coverage.FindGapAsync(At ?? long.MaxValue, cancellationToken)}".TrimEnd();
+                + $" {await search.Catalogue.Coverage.FindGapAsync(time, cancellationToken)}".TrimEnd();
         }
 
         if (search.IsOwn && record.Ino == existing?.Ino)
             return exists;
-        if (existing is null && Version is null && history.FindPartial(At ?? long.MaxValue) is { } partial)
+        if (existing is null && wanted.Version is null
+            && history.FindPartial(time) is { } partial)
         {
             output.Report.Warn(partial == ArchivedVersion.IdOf(record)
                 ? $"{path}: The only version, {partial}, may be from an unfinished restore."
@@ -197,7 +180,7 @@ internal sealed class RestoreCommand(
             // The versions of a file expire from the oldest on. So one that is left is right, if no other file has had
             // the path.
             bool isCertain = history.Versions.All(one => one.Record.Ino == record.Ino && !one.Inode.IsDirectory);
-            string? gap = await search.Catalogue.Coverage.FindGapAsync(At ?? long.MaxValue, cancellationToken);
+            string? gap = await search.Catalogue.Coverage.FindGapAsync(time, cancellationToken);
             if (isCertain && gap is not null)
                 output.Report.Warn(gap);
             return isCertain ? null : gap;
@@ -236,7 +219,11 @@ internal sealed class RestoreCommand(
         {
             // The files that were deleted with the directory come back with it.
             var tree = await CatalogueTree.FindAsync(
-                search.Catalogue, record.Ino, Math.Min(At ?? end, end), ignoredDeletions: end, cancellationToken);
+                search.Catalogue,
+                record.Ino,
+                Math.Min(wanted.At ?? end, end),
+                ignoredDeletions: end,
+                cancellationToken);
             ulong top = await restore.RestoreTreeAsync(
                 record, tree, place, new RestoreMarker(record.Ino, Request), ArchiveAsync, cancellationToken);
             var found = await session.Volume.DescribeAsync([top], cancellationToken);
@@ -271,7 +258,8 @@ internal sealed class RestoreCommand(
     // Only the newest state of a tree is wrong without these changes. In other cases an earlier state was asked for.
     private async Task ReportUnarchivedAsync(string path, InodeRecord record, CancellationToken cancellationToken)
     {
-        bool isNewestTree = At is null && Version is null && new ArchivedVersion(record, 0).Inode.IsDirectory;
+        bool isNewestTree = wanted.At is null && wanted.Version is null
+            && new ArchivedVersion(record, 0).Inode.IsDirectory;
         var unarchived = await UnarchivedFiles.ReadAsync(session.Store, search.Catalogue.Number, cancellationToken);
         var names = await session.Volume.SplitAsync(path, cancellationToken);
         var rules = (await session.Volume.GetNamesAsync(cancellationToken)).Local;
@@ -290,15 +278,9 @@ internal sealed class RestoreCommand(
     /// <summary>The operands and options of the command.</summary>
     /// <param name="Paths">What to restore.</param>
     /// <param name="To">The new path; null: the old one.</param>
-    internal sealed record Wanted(IReadOnlyList<string> Paths, string? To)
-    {
-        /// <summary>The value of --at, in seconds since 1970.</summary>
-        public long? At { get; init; }
-
-        /// <summary>The value of --version.</summary>
-        public string? Version { get; init; }
-
-        /// <summary>The value of --from.</summary>
-        public ulong? From { get; init; }
-    }
+    /// <param name="At">The value of <c>--at</c>, in seconds since 1970.</param>
+    /// <param name="Version">The value of <c>--version</c>.</param>
+    /// <param name="From">The value of <c>--from</c>.</param>
+    internal sealed record Wanted(
+        IReadOnlyList<string> Paths, string? To, long? At = null, string? Version = null, ulong? From = null);
 }

@@ -21,21 +21,16 @@ internal static class RetentionCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var config = ArchiverSession.ConfigOption();
-        var days = new Option<int?>("--keep-days")
-        {
-            Description = "The new period. With 0, a cleaning deletes all data that is not current.",
-            HelpName = "DAYS",
-        };
-        var dryRun = new Option<bool>("--dry-run") { Description = "List what would expire, but change nothing." };
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "retention",
             "Shows or changes how long the archive keeps deleted and overwritten data, for all of its volumes. Only "
-            + "this command shortens the period. It lists and logs what the next cleaning then deletes.")
-        {
-            config, days, dryRun,
-        };
-        command.SetAction(async (parse, cancellationToken) =>
+            + "this command shortens the period. It lists and logs what the next cleaning then deletes.");
+        var config = command.AddConfig();
+        var days = command.AddValue<int?>(
+            "--keep-days", "DAYS", "The new period. With 0, a cleaning deletes all data that is not current.");
+        var dryRun = command.AddFlag("--dry-run", "List what would expire, but change nothing.");
+        return command.WithAction(async (parse, cancellationToken) =>
         {
             if (parse.GetValue(days) is < 0 or > ArchiveRetention.MaxDays)
                 throw new NodeException($"--keep-days takes 0 to {ArchiveRetention.MaxDays}.", ExitCodes.Usage);
@@ -56,7 +51,6 @@ internal static class RetentionCommand
             Console.WriteLine($"The archive keeps deleted and overwritten data for {retention.Period.Days} days.");
             return ExitCodes.Success;
         });
-        return command;
     }
 
     private static async Task<string> PlanAsync(

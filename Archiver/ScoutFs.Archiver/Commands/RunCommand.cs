@@ -23,34 +23,24 @@ internal static class RunCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var config = ArchiverSession.ConfigOption();
-        var once = new Option<bool>("--once")
-        {
-            Description = "Copy the current changes, release files if necessary, and exit. Recalls are not served.",
-        };
-        var dryRun = new Option<bool>("--dry-run")
-        {
-            Description = "Only print what would be copied and released, with the reasons.",
-        };
-        var untilEof = new Option<bool>("--until-eof")
-        {
-            Description = "Also stop when standard input closes, so that it does not outlive its parent process.",
-        };
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "run",
             "Archives, releases and recalls until Ctrl-C or SIGTERM. It waits for a missing volume or store. Start one "
-            + "on each node that mounts the volume: they share the work, and each serves the recalls of its own node.")
-        {
-            config, once, dryRun, untilEof,
-        };
-        command.SetAction((parse, cancellationToken) => parse.GetValue(dryRun)
+            + "on each node that mounts the volume: they share the work, and each serves the recalls of its own node.");
+        var config = command.AddConfig();
+        var once = command.AddFlag(
+            "--once", "Copy the current changes, release files if necessary, and exit. Recalls are not served.");
+        var dryRun = command.AddFlag("--dry-run", "Only print what would be copied and released, with the reasons.");
+        var untilEof = command.AddFlag(
+            "--until-eof", "Also stop when standard input closes, so that it does not outlive its parent process.");
+        return command.WithAction((parse, cancellationToken) => parse.GetValue(dryRun)
             ? DryRun.RunAsync(host, parse.GetValue(config), cancellationToken)
             : RunAsync(
                 host,
                 parse.GetValue(config),
                 parse.GetValue(once),
                 parse.GetValue(untilEof) ? CancelAtEof(cancellationToken) : cancellationToken));
-        return command;
     }
 
     /// <summary>Runs work, and waits only a limited time after cancellation: a blocked system call ignores it.
@@ -102,7 +92,7 @@ internal static class RunCommand
                 isOnce ? null : new ArchiverService(config, report, () => mover, host);
             await using var session = service is null
                 ? await ArchiverSession.OpenAsync(host, config, cancellationToken)
-                : await WaitForSessionAsync(service, cancellationToken);
+                : await service.OpenAsync(cancellationToken);
             if (session is null)
                 return;
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, host.Time);
@@ -119,20 +109,6 @@ internal static class RunCommand
         Console.WriteLine(Describe(report, mover));
         bool isIncomplete = mover.FailedCount > 0 || mover.Copies.IsIncomplete || mover.HasGaps;
         return isOnce && isIncomplete ? ExitCodes.Failed : ExitCodes.Success;
-    }
-
-    // A service that is stopped while it waits has not failed.
-    private static async Task<ArchiverSession?> WaitForSessionAsync(
-        ArchiverService service, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await service.OpenAsync(cancellationToken);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return null;
-        }
     }
 
     private static string Describe(MoverReport? report, Mover? mover)

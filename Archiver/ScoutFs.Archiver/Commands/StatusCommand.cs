@@ -4,11 +4,11 @@ using System.CommandLine;
 using System.Globalization;
 using System.Linq;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Health;
-using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Hosting;
@@ -22,34 +22,27 @@ internal static class StatusCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var config = ArchiverSession.ConfigOption();
-        var json = new Option<bool>("--json") { Description = "Print one JSON document." };
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "status",
             "Shows the running archivers, unarchived changes and failed files. Exits with status 1 if something needs "
-            + "attention.")
-        {
-            config, json,
-        };
-        command.SetAction((parse, cancellationToken) =>
-            RunAsync(host, parse.GetValue(config), parse.GetValue(json), cancellationToken));
-        return command;
+            + "attention.");
+        _ = command.AddConfig();
+        var json = command.AddFlag("--json", "Print one JSON document.");
+        return command.WithSession((session, parse, cancellationToken) =>
+            RunAsync(session, parse.GetValue(json), cancellationToken));
     }
 
-    private static async Task<int> RunAsync(
-        ArchiverHost host, string? config, bool isJson, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(ArchiverSession session, bool isJson, CancellationToken cancellationToken)
     {
-        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.WarnOfPathsAsync(cancellationToken);
-        var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
-        if (epoch.Notice is { } notice)
-            await Console.Error.WriteLineAsync(notice);
+        var epoch = await session.ReadEpochAsync(cancellationToken);
         var status = await new StatusReader(session.Volume, session.Store, session.Time)
             .ReadAsync(epoch, session.Settings.Release, cancellationToken);
         var problems = status.ListProblems(session.Settings).ToList();
         if (isJson)
         {
-            WriteJson(session, status, problems);
+            Console.WriteLine(ToJson(session, status, problems).ToJsonString());
         }
         else
         {
@@ -103,62 +96,32 @@ internal static class StatusCommand
             yield return $"Health   {problem}";
     }
 
-    private static void WriteJson(ArchiverSession session, ArchiveStatus status, List<string> problems)
+    private static JsonObject ToJson(ArchiverSession session, ArchiveStatus status, List<string> problems) => new()
     {
-        using (var writer = new Utf8JsonWriter(Console.OpenStandardOutput()))
+        ["volume"] = session.Settings.Volume,
+        ["fsid"] = status.Fsid.ToString("x16", CultureInfo.InvariantCulture),
+        ["archive"] = session.Store.Name,
+        ["used_percent"] = Math.Round(status.UsedPercent, 1),
+        ["open_changes"] = status.OpenChanges,
+        ["release_refused"] = status.ReleaseRefusal,
+        ["clean_refused"] = status.CleanRefusal,
+        ["movers"] = new JsonArray([.. status.Alive]),
+        ["oldest_change_seconds"] = (long)(status.OldestChange?.TotalSeconds ?? 0),
+        ["failed_count"] = status.FailedCount,
+        ["marked_count"] = status.MarkedCount,
+        ["cleaned"] = status.Times.Cleaned?.ToUnixTimeSeconds() ?? 0,
+        ["failed"] = new JsonArray([.. status.Failed.Select(file =>
+            new JsonObject { ["ino"] = file.Ino, ["path"] = NameText.Readable(file.Path), ["cause"] = file.Cause })]),
+        ["stores"] = new JsonArray([.. status.Stores.Select(store => new JsonObject
         {
-            writer.WriteStartObject();
-            writer.WriteString("volume", session.Settings.Volume);
-            writer.WriteString("fsid", status.Fsid.ToString("x16", CultureInfo.InvariantCulture));
-            writer.WriteString("archive", session.Store.Name);
-            writer.WriteNumber("used_percent", Math.Round(status.UsedPercent, 1));
-            writer.WriteNumber("open_changes", status.OpenChanges);
-            writer.WriteString("release_refused", status.ReleaseRefusal);
-            writer.WriteString("clean_refused", status.CleanRefusal);
-            WriteTexts(writer, "movers", status.Alive);
-            writer.WriteNumber("oldest_change_seconds", (long)(status.OldestChange?.TotalSeconds ?? 0));
-            writer.WriteNumber("failed_count", status.FailedCount);
-            writer.WriteNumber("marked_count", status.MarkedCount);
-            writer.WriteNumber("cleaned", status.Times.Cleaned?.ToUnixTimeSeconds() ?? 0);
-            writer.WriteStartArray("failed");
-            foreach (var (ino, path, cause) in status.Failed)
-            {
-                writer.WriteStartObject();
-                writer.WriteNumber("ino", ino);
-                writer.WriteString("path", NameText.Readable(path));
-                writer.WriteString("cause", cause);
-                writer.WriteEndObject();
-            }
-
-            writer.WriteEndArray();
-            writer.WriteStartArray("stores");
-            foreach (var store in status.Stores)
-            {
-                writer.WriteStartObject();
-                writer.WriteString("name", store.Name);
-                writer.WriteString("location", store.Location);
-                writer.WriteString("fault", store.Fault);
-                writer.WriteNumber("pending_parts", store.PendingParts);
-                writer.WriteNumber("lag_seconds", (long)store.Lag.TotalSeconds);
-                writer.WriteEndObject();
-            }
-
-            writer.WriteEndArray();
-            writer.WritePropertyName("scrub");
-            JsonSerializer.Serialize(writer, status.Scrub, PassJson.Default.ScrubState);
-            writer.WriteBoolean("healthy", problems.Count == 0);
-            WriteTexts(writer, "problems", problems);
-            writer.WriteEndObject();
-        }
-
-        Console.WriteLine();
-    }
-
-    private static void WriteTexts(Utf8JsonWriter writer, string name, IEnumerable<string> texts)
-    {
-        writer.WriteStartArray(name);
-        foreach (string text in texts)
-            writer.WriteStringValue(text);
-        writer.WriteEndArray();
-    }
+            ["name"] = store.Name,
+            ["location"] = store.Location,
+            ["fault"] = store.Fault,
+            ["pending_parts"] = store.PendingParts,
+            ["lag_seconds"] = (long)store.Lag.TotalSeconds,
+        })]),
+        ["scrub"] = JsonSerializer.SerializeToNode(status.Scrub, PassJson.Default.ScrubState),
+        ["healthy"] = problems.Count == 0,
+        ["problems"] = new JsonArray([.. problems]),
+    };
 }

@@ -15,17 +15,15 @@ internal static class UpgradeCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var config = ArchiverSession.ConfigOption();
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "upgrade",
             "Converts the archive to format 5, which has an indexed catalogue. From format 3 or 4, archivers of this "
             + "release may keep running; otherwise stop them first. Repeat the command to resume. Older versions "
-            + "cannot use the archive afterwards.")
-        {
-            config,
-        };
-        command.SetAction((parse, cancellationToken) => RunAsync(host, parse.GetValue(config), cancellationToken));
-        return command;
+            + "cannot use the archive afterwards.");
+        var config = command.AddConfig();
+        return command.WithAction(
+            (parse, cancellationToken) => RunAsync(host, parse.GetValue(config), cancellationToken));
     }
 
     private static async Task<int> RunAsync(ArchiverHost host, string? config, CancellationToken cancellationToken)

@@ -19,46 +19,30 @@ internal static class VerifyCommand
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var config = ArchiverSession.ConfigOption();
-        var quick = new Option<bool>("--quick") { Description = "Check only the existence and length of each copy." };
-        var paths = new Argument<string[]>("PATH")
-        {
-            Description = "Files or directories to verify. [default: the whole archive]",
-            Arity = ArgumentArity.ZeroOrMore,
-        };
-        PathOperands.Validate(paths);
-        var resume = new Option<bool>("--resume")
-        {
-            Description = "Continue the last verification if it was interrupted, or share its work if it is running.",
-        };
-        var command = new Command(
+        var command = new ArchiverCommand(
+            host,
             "verify",
             "Compares the volume with the catalogue, and online data and each file's newest copy in every store with "
             + "their checksum. Repairs copies from another store or the volume where it can. Exits with status 1 when "
-            + "it found a fault.")
-        {
-            paths, config, quick, resume,
-        };
+            + "it found a fault.");
+        var paths = command.AddPaths(
+            ArgumentArity.ZeroOrMore, "Files or directories to verify. [default: the whole archive]");
+        _ = command.AddConfig();
+        var quick = command.AddFlag("--quick", "Check only the existence and length of each copy.");
+        var resume = command.AddFlag(
+            "--resume", "Continue the last verification if it was interrupted, or share its work if it is running.");
         command.Validators.Add(result =>
         {
             if (result.GetValue(resume) && result.GetResult(paths)?.Tokens.Count > 0)
                 result.AddError("--resume applies only to the whole archive. Give no PATH.");
         });
-        command.SetAction((parse, cancellationToken) => RunAsync(
-            host, parse.GetValue(config), parse.GetValue(paths) ?? [], parse.GetValue(quick), parse.GetValue(resume),
-            cancellationToken));
-        return command;
+        return command.WithSession((session, parse, cancellationToken) => RunAsync(
+            session, parse.GetValue(paths) ?? [], parse.GetValue(quick), parse.GetValue(resume), cancellationToken));
     }
 
     private static async Task<int> RunAsync(
-        ArchiverHost host,
-        string? config,
-        string[] paths,
-        bool isQuick,
-        bool resumes,
-        CancellationToken cancellationToken)
+        ArchiverSession session, string[] paths, bool isQuick, bool resumes, CancellationToken cancellationToken)
     {
-        await using var session = await ArchiverSession.OpenAsync(host, config, cancellationToken);
         await session.RequireAccessAsync(cancellationToken);
         var epoch = await session.BeginEpochAsync(cancellationToken);
         var (volume, store, number, time) = (session.Volume, session.Store, epoch.Number, session.Time);

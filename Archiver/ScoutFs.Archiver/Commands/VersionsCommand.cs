@@ -3,11 +3,13 @@ using System.CommandLine;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Processes;
@@ -23,28 +25,21 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
     {
-        var paths = new Argument<string[]>("PATH")
+        var command = new ArchiverCommand(
+            host, "versions", "Lists the archived versions of files, including deleted files.");
+        var paths = command.AddPaths(
+            ArgumentArity.OneOrMore,
+            "Paths of the volume, which need not exist. A directory stands for all files below it.");
+        _ = command.AddConfig();
+        var from = command.AddOption(HistorySearch.FromOption());
+        var json = command.AddFlag("--json", "Print a JSON object for each version, one per line.");
+        return command.WithSession(async (session, parse, cancellationToken) =>
         {
-            Description = "Paths of the volume, which need not exist. A directory stands for all files below it.",
-            Arity = ArgumentArity.OneOrMore,
-        };
-        PathOperands.Validate(paths);
-        var config = ArchiverSession.ConfigOption();
-        var from = HistorySearch.FromOption();
-        var json = new Option<bool>("--json") { Description = "Print a JSON object for each version, one per line." };
-        var command = new Command("versions", "Lists the archived versions of files, including deleted files.")
-        {
-            paths, config, from, json,
-        };
-        command.SetAction(async (parse, cancellationToken) =>
-        {
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
             await session.CombineStoresAsync(cancellationToken);
             var search = await HistorySearch.OpenAsync(session, parse.GetValue(from), cancellationToken);
             return await new VersionsCommand(session.Volume, search, parse.GetValue(json))
                 .RunAsync(parse.GetRequiredValue(paths), cancellationToken);
         });
-        return command;
     }
 
     private async Task<int> RunAsync(string[] paths, CancellationToken cancellationToken)
@@ -85,15 +80,9 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
 
     private async Task PrintAsync(string path, ArchivedVersion version, CancellationToken cancellationToken)
     {
-        string state;
-        try
-        {
-            state = await StateOfAsync(path, version, cancellationToken);
-        }
-        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
-        {
-            state = "unknown";
-        }
+        string state = await Attempt.OrDefaultAsync(
+            () => StateOfAsync(path, version, cancellationToken),
+            exception => exception is VolumeCallException { Fault: VolumeFault.Refused }) ?? "unknown";
 
         string type = version.Inode switch
         {
@@ -106,18 +95,18 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
         string archived = ClockLog.TextOf(version.Time);
         if (isJson)
         {
-            JsonLines.Print(json =>
+            Console.WriteLine(new JsonObject
             {
-                json.WriteString("path", NameText.Readable(path));
-                json.WriteString("version", version.Id);
-                json.WriteString("type", type);
-                json.WriteString("state", state);
-                json.WriteBoolean("restorable", version.IsRestorable);
-                json.WriteNumber("size", size);
-                json.WriteString("archived", archived);
-                json.WriteString("mtime", ClockLog.TextOf(version.Record.Mtime.Seconds));
-                json.WriteString("sha256", version.Record.Copy?.Sha256);
-            });
+                ["path"] = NameText.Readable(path),
+                ["version"] = version.Id,
+                ["type"] = type,
+                ["state"] = state,
+                ["restorable"] = version.IsRestorable,
+                ["size"] = size,
+                ["archived"] = archived,
+                ["mtime"] = ClockLog.TextOf(version.Record.Mtime.Seconds),
+                ["sha256"] = version.Record.Copy?.Sha256,
+            }.ToJsonString());
             return;
         }
 

@@ -74,17 +74,10 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
     }
 
     /// <summary>Whether a failed write may have left a tar file with other bytes than it sent.</summary>
-    public async Task<bool> MayHaveLeftDamageAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return _hash is not null && !await HasAsync(key, _hash, cancellationToken);
-        }
-        catch (StoreException)
-        {
-            return true;
-        }
-    }
+    public async Task<bool> MayHaveLeftDamageAsync(CancellationToken cancellationToken) =>
+        _hash is { } hash
+        && !await Attempt.OrDefaultAsync(
+            () => HasAsync(key, hash, cancellationToken), cause => cause is StoreException);
 
     private static byte[] Compress(IEnumerable<MemberRecord> index)
     {
@@ -158,7 +151,6 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
             throw new StoreException($"{name} in {store.Name} exists, with other data.") { IsConflict = true };
     }
 
-    private Task<bool> HasAsync(string name, byte[] expected, CancellationToken cancellationToken) =>
-        new ContainerStore(store).GuardAsync(
-            name, async () => (await store.ReadHashedAsync(name, null, cancellationToken)).SequenceEqual(expected));
+    private async Task<bool> HasAsync(string name, byte[] expected, CancellationToken cancellationToken) =>
+        (await store.ReadHashedAsync(name, null, cancellationToken)).SequenceEqual(expected);
 }

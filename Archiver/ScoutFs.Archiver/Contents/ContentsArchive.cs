@@ -195,7 +195,7 @@ internal sealed class ContentsArchive
                     || await _store.TryWriteNewTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
             }
             catch (Exception exception)
-                when (ArchiveReader.IsLoss(exception) || exception is StoreException { IsCold: true } or IOException)
+                when (ArchiveReader.IsLoss(exception) || exception is StoreException { IsCold: true })
             {
                 return false;
             }
@@ -295,17 +295,9 @@ internal sealed class ContentsArchive
             await CompareAsync(copy, pieces, checksWhole: copy.IsMapped && written is null, cancellationToken);
             return null;
         }
-        catch (DamagedCopyException exception)
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
         {
             return exception.Message;
-        }
-        catch (StoreException exception) when (exception.IsLoss)
-        {
-            return exception.Message;
-        }
-        catch (IOException exception)
-        {
-            return $"{copy.Key} in {_store.Name} cannot be read: {exception.Message}";
         }
     }
 
@@ -418,11 +410,6 @@ internal sealed class ContentsArchive
         catch (EndOfStreamException)
         {
             throw new DamagedCopyException($"{copy.Key} in {_store.Name} is shorter than what was copied.");
-        }
-        catch (IOException exception)
-        {
-            throw new StoreException(
-                $"{copy.Key} in {_store.Name} cannot be read: {exception.Message}", inner: exception);
         }
 
         if (ContentsPiece.HashOf(contents.Span) != piece.Sha256)

@@ -106,8 +106,7 @@ internal sealed class MemberReader(
     {
         try
         {
-            var index = await containers.GuardAsync(
-                ContainerKey.IndexOf(key), () => containers.ReadIndexAsync(key, cancellationToken));
+            var index = await containers.ReadIndexAsync(key, cancellationToken);
             return ByChecksum(index.Select(member => (member.Sha256, member.Offset)));
         }
         catch (Exception exception) when (exception is DamagedCopyException or StoreException)
@@ -117,12 +116,11 @@ internal sealed class MemberReader(
         }
     }
 
-    private Task<Dictionary<string, ulong[]>> ScanAsync(string key, CancellationToken cancellation) =>
-        containers.GuardAsync(key, async () =>
-        {
-            await using var tar = new BufferedStream(await containers.OpenAsync(key, 0, null, cancellation), 64 << 10);
-            return ByChecksum(await ContainerImage.ScanAsync(tar, cancellation).ToListAsync(cancellation));
-        });
+    private async Task<Dictionary<string, ulong[]>> ScanAsync(string key, CancellationToken cancellation)
+    {
+        await using var tar = new BufferedStream(await containers.OpenAsync(key, 0, null, cancellation), 64 << 10);
+        return ByChecksum(await ContainerImage.ScanAsync(tar, cancellation).ToListAsync(cancellation));
+    }
 
     private static Dictionary<string, ulong[]> ByChecksum(IEnumerable<(string Sha256, ulong Offset)> members) => members
         .GroupBy(member => member.Sha256 ?? "", member => member.Offset)

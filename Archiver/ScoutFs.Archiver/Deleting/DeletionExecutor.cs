@@ -102,15 +102,7 @@ internal sealed class DeletionExecutor(
         return true;
     }
 
-    private static async Task TryEraseAsync(ArchiveView store, string key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await store.EraseAsync(key, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsDenied)
-        {
-            // It only takes space.
-        }
-    }
+    // An object that may not be deleted only takes space.
+    private static Task<bool> TryEraseAsync(ArchiveView store, string key, CancellationToken cancellationToken) =>
+        Attempt.UnlessDeniedAsync(() => store.EraseAsync(key, cancellationToken));
 }

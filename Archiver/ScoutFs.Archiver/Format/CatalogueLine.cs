@@ -46,8 +46,5 @@ internal static class CatalogueLine
 
     /// <summary>The stored form of one of the <see cref="Catalogue.IndexEntries"/>.</summary>
     internal sealed record IndexLine(
-        [property: JsonPropertyName("key")] ulong Key,
-        [property: JsonPropertyName("of")] ulong Of,
-        [property: JsonPropertyName("time")] long Time,
-        [property: JsonPropertyName("expired")] bool IsExpired);
+        ulong Key, ulong Of, long Time, [property: JsonPropertyName("expired")] bool IsExpired);
 }

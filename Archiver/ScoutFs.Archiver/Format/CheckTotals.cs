@@ -3,12 +3,7 @@ using System.Text.Json.Serialization;
 namespace ScoutFs.Archiver.Format;
 
 /// <summary>What an <see cref="Verifying.ArchiveCheck"/> has found in some inodes.</summary>
-internal sealed record CheckTotals(
-    [property: JsonPropertyName("copies")] long Copies = 0,
-    [property: JsonPropertyName("bytes")] long Bytes = 0,
-    [property: JsonPropertyName("faults")] long Faults = 0,
-    [property: JsonPropertyName("repaired")] long Repaired = 0,
-    [property: JsonPropertyName("online")] long Online = 0)
+internal sealed record CheckTotals(long Copies = 0, long Bytes = 0, long Faults = 0, long Repaired = 0, long Online = 0)
 {
     /// <summary>An offline file has no intact copy.</summary>
     [JsonPropertyName("lost_files")]
@@ -19,11 +14,9 @@ internal sealed record CheckTotals(
     public bool IsIncomplete { get; init; }
 
     /// <summary>A store was left out.</summary>
-    [JsonPropertyName("omits_store")]
     public bool OmitsStore { get; init; }
 
     /// <summary>In a checkpoint, the inode number at which the check continues.</summary>
-    [JsonPropertyName("next_ino")]
     public ulong NextIno { get; init; }
 
     /// <summary>Adds the counts of another, or with -1 subtracts them. Its flags are kept in both cases.</summary>

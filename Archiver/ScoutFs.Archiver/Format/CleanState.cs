@@ -13,10 +13,7 @@ namespace ScoutFs.Archiver.Format;
 /// <param name="Credit">How many inodes the cleanings since the last sweep entitle the next one to examine.</param>
 /// <param name="Sweep">The ID of the unfinished sweep; null: there is none.</param>
 internal sealed record CleanState(
-    [property: JsonPropertyName("seq")] ulong Seq,
-    [property: JsonPropertyName("committed")] ulong CommittedSeq,
-    [property: JsonPropertyName("credit")] long Credit,
-    [property: JsonPropertyName("sweep")] string? Sweep)
+    ulong Seq, [property: JsonPropertyName("committed")] ulong CommittedSeq, long Credit, string? Sweep)
 {
     /// <summary>Reads it; null if it is missing or damaged.</summary>
     public static Task<CleanState?> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>

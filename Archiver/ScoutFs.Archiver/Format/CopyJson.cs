@@ -9,35 +9,27 @@ namespace ScoutFs.Archiver.Format;
 /// the upgrade therefore rejects the record; otherwise it would delete the whole container with one member.</remarks>
 internal sealed record CopyJson
 {
-    [JsonPropertyName("key")]
     public string? Key { get; init; }
 
-    [JsonPropertyName("container")]
     public string? Container { get; init; }
 
-    [JsonPropertyName("version")]
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required ulong Version { get; init; }
 
-    [JsonPropertyName("size")]
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required ulong Size { get; init; }
 
     /// <summary>Always written, since older programs require it; they omit it when it is 0.</summary>
-    [JsonPropertyName("bytes")]
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public ulong Bytes { get; init; }
 
-    [JsonPropertyName("sha256")]
     public required string Sha256 { get; init; }
 
     [JsonPropertyName("mapped")]
     public bool IsMapped { get; init; }
 
-    [JsonPropertyName("map_sha256")]
     public string? MapSha256 { get; init; }
 
-    [JsonPropertyName("offset")]
     public ulong Offset { get; init; }
 
     /// <summary>Reads and writes a <see cref="CopyRecord"/> in this form.</summary>

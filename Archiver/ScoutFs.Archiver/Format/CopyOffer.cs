@@ -8,6 +8,6 @@ namespace ScoutFs.Archiver.Format;
 /// <param name="Id">Tells it from the offers that the same mover has abandoned.</param>
 /// <param name="Slices">The changes of each slice.</param>
 internal sealed record CopyOffer(
-    [property: JsonPropertyName("owner"), JsonRequired] string Owner,
-    [property: JsonPropertyName("id"), JsonRequired] string Id,
-    [property: JsonPropertyName("slices"), JsonRequired] IReadOnlyList<IReadOnlyList<ChangedInode>> Slices);
+    [property: JsonRequired] string Owner,
+    [property: JsonRequired] string Id,
+    [property: JsonRequired] IReadOnlyList<IReadOnlyList<ChangedInode>> Slices);

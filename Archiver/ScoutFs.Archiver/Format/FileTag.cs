@@ -16,11 +16,9 @@ internal sealed record FileTag
     public const ulong OpenDataSeq = ulong.MaxValue;
 
     /// <summary>The <see cref="StoreMark.Id"/> of the archive that the tag belongs to.</summary>
-    [JsonPropertyName("archive")]
     public string Archive { get; init; } = "";
 
     /// <summary>The file's latest copy.</summary>
-    [JsonPropertyName("copy")]
     public CopyRecord? Copy { get; init; }
 
     /// <summary>The file was restored from another inode's copy, which only a <see cref="RestoreLease"/> keeps. It
@@ -30,24 +28,18 @@ internal sealed record FileTag
 
     /// <summary>Only in the stored form: the <see cref="Copy"/> that is borrowed. Under "copy" an older archiver would
     /// take it for the file's own.</summary>
-    [JsonPropertyName("borrowed")]
     public CopyRecord? Borrowed { get; init; }
 
     /// <summary>The file's data_seq when the copy was current; 0: unknown.</summary>
-    [JsonPropertyName("data_seq")]
     public ulong DataSeq { get; init; }
 
     /// <summary>Digest of the file's latest catalogue record.</summary>
-    [JsonPropertyName("record")]
     public string Record { get; init; } = "";
 
     /// <summary>When it was last known to be written, read or recalled, in seconds since 1970.</summary>
-    [JsonPropertyName("used")]
     public long Used { get; init; }
 
     /// <summary>Only in a release note: how many 4 KiB blocks at the start of the file were not released.</summary>
-    [JsonPropertyName("kept_blocks")]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong KeptBlocks { get; init; }
 
     /// <summary>Reads a value of the attribute.</summary>

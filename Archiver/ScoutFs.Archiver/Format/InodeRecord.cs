@@ -9,17 +9,14 @@ namespace ScoutFs.Archiver.Format;
 internal sealed record InodeRecord
 {
     /// <summary>Inode number.</summary>
-    [JsonPropertyName("ino")]
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required ulong Ino { get; init; }
 
     /// <summary>Its meta_seq when it was read.</summary>
-    [JsonPropertyName("seq")]
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public ulong Seq { get; init; }
 
     /// <summary>When it was read, in seconds since 1970, by the mover's clock.</summary>
-    [JsonPropertyName("time")]
     public required long Time { get; init; }
 
     /// <summary>The inode was deleted; the remaining properties are empty.</summary>
@@ -27,35 +24,27 @@ internal sealed record InodeRecord
     public bool IsGone { get; init; }
 
     /// <summary>Type and permissions, as in stat(2).</summary>
-    [JsonPropertyName("mode")]
     public uint Mode { get; init; }
 
     /// <summary>Owner.</summary>
-    [JsonPropertyName("uid")]
     public uint Uid { get; init; }
 
     /// <summary>Group.</summary>
-    [JsonPropertyName("gid")]
     public uint Gid { get; init; }
 
     /// <summary>Length of a file.</summary>
-    [JsonPropertyName("size")]
     public ulong Size { get; init; }
 
     /// <summary>Modification time (mtime).</summary>
-    [JsonPropertyName("mtime")]
     public RecordTime Mtime { get; init; }
 
     /// <summary>Its atime when the record was made; null: unknown.</summary>
-    [JsonPropertyName("atime")]
     public RecordTime? Atime { get; init; }
 
     /// <summary>Creation time (crtime).</summary>
-    [JsonPropertyName("crtime")]
     public RecordTime Crtime { get; init; }
 
     /// <summary>Project id.</summary>
-    [JsonPropertyName("project")]
     public ulong Project { get; init; }
 
     /// <summary>It is under retention.</summary>
@@ -63,28 +52,22 @@ internal sealed record InodeRecord
     public bool IsRetained { get; init; }
 
     /// <summary>Number of a device node.</summary>
-    [JsonPropertyName("device")]
     public ulong Device { get; init; }
 
     /// <summary>The target of a symbolic link, encoded by <see cref="RecordText"/>.</summary>
-    [JsonPropertyName("target")]
     public string? Target { get; init; }
 
     /// <summary>The inode's directory entries.</summary>
-    [JsonPropertyName("links")]
     public IReadOnlyList<LinkRecord> Links { get; init; } = [];
 
     /// <summary>Extended attributes, except the archiver's own.</summary>
-    [JsonPropertyName("xattrs")]
     public IReadOnlyDictionary<string, byte[]>? Xattrs { get; init; }
 
     /// <summary>The copy of its data; null if it is empty or not a regular file.</summary>
-    [JsonPropertyName("copy")]
     public CopyRecord? Copy { get; init; }
 
     /// <summary>Only for inode number 0: why records from before this one may be lost. The current state of every
     /// inode was recorded again.</summary>
-    [JsonPropertyName("loss")]
     public string? Loss { get; init; }
 
     /// <summary>From format 4: it cancels the record with the same inode, seq, time and copy, in any part.</summary>

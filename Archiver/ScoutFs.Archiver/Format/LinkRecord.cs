@@ -10,6 +10,5 @@ internal sealed record LinkRecord
     public required ulong Directory { get; init; }
 
     /// <summary>The entry's name, encoded by <see cref="RecordText"/>.</summary>
-    [JsonPropertyName("name")]
     public required string Name { get; init; }
 }

@@ -61,13 +61,9 @@ internal sealed record MaintenanceTimes(
             ? time
             : null;
 
-    private static async Task WriteAsync(
-        IObjectStore store, ulong fsid, string name, TimeProvider time, CancellationToken cancellationToken)
-    {
-        string text = $"{time.GetUtcNow():u}\n";
-        await store.WriteTextAsync(KeyOf(fsid, name), text, cancellationToken);
-        await store.FlushAsync(cancellationToken);
-    }
+    private static Task WriteAsync(
+        IObjectStore store, ulong fsid, string name, TimeProvider time, CancellationToken cancellationToken) =>
+        store.WriteDurablyAsync(KeyOf(fsid, name), $"{time.GetUtcNow():u}\n", cancellationToken);
 
     private static string KeyOf(ulong fsid, string name) => $"{StoreKeys.OfVolume(fsid)}times/{name}";
 }

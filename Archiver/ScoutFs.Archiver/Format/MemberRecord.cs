@@ -1,52 +1,39 @@
-using System.Text.Json.Serialization;
-
 namespace ScoutFs.Archiver.Format;
 
 /// <summary>A file in a container: one line of the container's index.</summary>
 internal sealed record MemberRecord
 {
     /// <summary>Inode number.</summary>
-    [JsonPropertyName("ino")]
     public required ulong Ino { get; init; }
 
     /// <summary>Its data_version.</summary>
-    [JsonPropertyName("version")]
     public ulong Version { get; init; }
 
     /// <summary>Where its data begins in this generation of the container.</summary>
-    [JsonPropertyName("offset")]
     public ulong Offset { get; init; }
 
     /// <summary>Length of its data.</summary>
-    [JsonPropertyName("bytes")]
     public required ulong Bytes { get; init; }
 
     /// <summary>SHA-256 of its data, hexadecimal.</summary>
-    [JsonPropertyName("sha256")]
     public required string Sha256 { get; init; }
 
     /// <summary>Its name in the tar file: the escaped path that the file had when it was copied.</summary>
-    [JsonPropertyName("name")]
     public required string Name { get; init; }
 
     /// <summary>Type and permissions, as in stat(2).</summary>
-    [JsonPropertyName("mode")]
     public uint Mode { get; init; }
 
     /// <summary>Owner.</summary>
-    [JsonPropertyName("uid")]
     public uint Uid { get; init; }
 
     /// <summary>Group.</summary>
-    [JsonPropertyName("gid")]
     public uint Gid { get; init; }
 
     /// <summary>Its mtime, in seconds since 1970.</summary>
-    [JsonPropertyName("mtime")]
     public long Mtime { get; init; }
 
     /// <summary>In a merged container: the container that records name.</summary>
-    [JsonPropertyName("origin")]
     public string? Origin { get; init; }
 
     /// <summary>The copy that it is in a container.</summary>

@@ -8,11 +8,9 @@ internal sealed record MoverRecord
 {
     /// <summary>Changes with each write. A mover whose value stays the same for too long is presumed dead, so no clocks
     /// are compared.</summary>
-    [JsonPropertyName("beat")]
     public required ulong Beat { get; init; }
 
     /// <summary>For each shard, the seq up to which all changes have been processed.</summary>
-    [JsonPropertyName("positions")]
     public required IReadOnlyList<ulong> Positions { get; init; }
 
     /// <summary>The mover has exited, so others can take over without waiting for a timeout.</summary>
@@ -20,20 +18,16 @@ internal sealed record MoverRecord
     public bool HasEnded { get; init; }
 
     /// <summary>It can replicate and scrub, which the first release could not.</summary>
-    [JsonPropertyName("replicates")]
     public bool Replicates { get; init; }
 
     /// <summary>The newest archive format that it knows; 0: 3 or earlier.</summary>
-    [JsonPropertyName("format")]
     public int Format { get; init; }
 
     /// <summary>When it was written, in seconds since 1970; 0: unknown. This and all that follows is for
     /// <c>status</c>.</summary>
-    [JsonPropertyName("time")]
     public long Time { get; init; }
 
     /// <summary>The mover's host.</summary>
-    [JsonPropertyName("host")]
     public string? Host { get; init; }
 
     /// <summary>The rid of the mount whose recalls it serves; 0: unknown.</summary>
@@ -45,18 +39,14 @@ internal sealed record MoverRecord
     public int ProcessId { get; init; }
 
     /// <summary>Changes before this time are archived or failed, in seconds since 1970; 0: unknown.</summary>
-    [JsonPropertyName("archived_until")]
     public long ArchivedUntil { get; init; }
 
     /// <summary>How many files could not be archived.</summary>
-    [JsonPropertyName("failed_count")]
     public int FailedCount { get; init; }
 
     /// <summary>The first of them.</summary>
-    [JsonPropertyName("failed")]
     public IReadOnlyList<FailedFile>? Failed { get; init; }
 
     /// <summary>Its warning about a call to the store that hangs; null: there is none.</summary>
-    [JsonPropertyName("hang")]
     public string? Hang { get; init; }
 }

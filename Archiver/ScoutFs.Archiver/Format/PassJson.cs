@@ -3,6 +3,8 @@ using System.Text.Json.Serialization;
 namespace ScoutFs.Archiver.Format;
 
 /// <summary>Serializes the state of long work. Zero values are written too.</summary>
+/// <remarks>Property names are part of the format: a renamed property needs its old name in an attribute.</remarks>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(CopyOffer))]
 [JsonSerializable(typeof(PassPlan))]
 [JsonSerializable(typeof(SliceRecord))]

@@ -9,10 +9,10 @@ namespace ScoutFs.Archiver.Format;
 /// <param name="First">The first key.</param>
 /// <param name="Ends">The last key of each slice.</param>
 internal sealed record PassPlan(
-    [property: JsonPropertyName("started"), JsonRequired] long Started,
-    [property: JsonPropertyName("subject"), JsonRequired] string Subject,
-    [property: JsonPropertyName("first"), JsonRequired] ulong First,
-    [property: JsonPropertyName("ends"), JsonRequired] IReadOnlyList<ulong> Ends)
+    [property: JsonRequired] long Started,
+    [property: JsonRequired] string Subject,
+    [property: JsonRequired] ulong First,
+    [property: JsonRequired] IReadOnlyList<ulong> Ends)
 {
     /// <summary>The first key of a slice.</summary>
     public ulong LowOf(int slice) => slice == 0 ? First : Ends[slice - 1] + 1;

@@ -31,12 +31,8 @@ internal sealed record RestoreLease(string Key, ulong? Volume, ulong Seq, long U
     }
 
     /// <summary>Writes it durably.</summary>
-    public async Task WriteAsync(IObjectStore store, CancellationToken cancellationToken)
-    {
-        string text = $"{Volume:x16} {Seq} {Until}\n";
-        await store.WriteTextAsync(Key, text, cancellationToken);
-        await store.FlushAsync(cancellationToken);
-    }
+    public Task WriteAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        store.WriteDurablyAsync(Key, $"{Volume:x16} {Seq} {Until}\n", cancellationToken);
 
     private static RestoreLease Parse(string key, string text) =>
         text.TrimEnd().Split(' ') is [var first, var second, var third, ..]

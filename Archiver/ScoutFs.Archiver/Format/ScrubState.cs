@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
@@ -10,55 +9,42 @@ namespace ScoutFs.Archiver.Format;
 internal sealed record ScrubState
 {
     /// <summary>When it began, in seconds since 1970; 0: there has been none.</summary>
-    [JsonPropertyName("started")]
     public long Started { get; init; }
 
     /// <summary>When a scrub last finished; 0: never.</summary>
-    [JsonPropertyName("finished")]
     public long Finished { get; init; }
 
     /// <summary>The inode number at which it continues; 0: it has finished.</summary>
-    [JsonPropertyName("next_ino")]
     public ulong NextIno { get; init; }
 
     /// <summary>Copies that were read, counting each store.</summary>
-    [JsonPropertyName("copies")]
     public long Copies { get; init; }
 
     /// <summary>Their bytes.</summary>
-    [JsonPropertyName("bytes")]
     public long Bytes { get; init; }
 
     /// <summary>Faults that were found and repaired.</summary>
-    [JsonPropertyName("repaired")]
     public long Repaired { get; init; }
 
     /// <summary>Faults that could not be repaired.</summary>
-    [JsonPropertyName("unrepaired")]
     public long Unrepaired { get; init; }
 
     /// <summary>Those of the scrub before, until this one has finished.</summary>
-    [JsonPropertyName("earlier_unrepaired")]
     public long EarlierUnrepaired { get; init; }
 
     /// <summary>Online files that were compared with their checksums.</summary>
-    [JsonPropertyName("online_files")]
     public long OnlineFiles { get; init; }
 
     /// <summary>Those of them that were corrupt, and have been marked.</summary>
-    [JsonPropertyName("corrupt_files")]
     public long CorruptFiles { get; init; }
 
     /// <summary>Unrepaired faults of this scrub that a later <c>verify</c> has not found again.</summary>
-    [JsonPropertyName("cleared")]
     public long Cleared { get; init; }
 
     /// <summary>The share of its slices that are finished, from 0 to 1.</summary>
-    [JsonPropertyName("done")]
     public double Done { get; init; }
 
     /// <summary>An estimate of the time until it finishes; 0: unknown.</summary>
-    [JsonPropertyName("seconds_left")]
     public long SecondsLeft { get; init; }
 
     /// <summary>Reads it. A damaged one only makes the scrub start over.</summary>

@@ -8,7 +8,7 @@ namespace ScoutFs.Archiver.Format;
 /// <param name="State">The worker's checkpoint or result; empty: there is none.</param>
 /// <param name="IsDone">The slice is finished.</param>
 internal sealed record SliceRecord(
-    [property: JsonPropertyName("owner"), JsonRequired] string Owner,
-    [property: JsonPropertyName("time"), JsonRequired] long Time,
-    [property: JsonPropertyName("state"), JsonRequired] string State,
+    [property: JsonRequired] string Owner,
+    [property: JsonRequired] long Time,
+    [property: JsonRequired] string State,
     [property: JsonPropertyName("done")] bool IsDone = false);

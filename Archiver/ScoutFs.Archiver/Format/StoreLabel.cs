@@ -28,9 +28,6 @@ internal sealed record StoreLabel(string Name, string Stores)
             : null;
 
     /// <summary>Writes it durably.</summary>
-    public async Task WriteAsync(IObjectStore store, CancellationToken cancellationToken)
-    {
-        await store.WriteTextAsync(Key, $"{Name}\n{Stores}\n", cancellationToken);
-        await store.FlushAsync(cancellationToken);
-    }
+    public Task WriteAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        store.WriteDurablyAsync(Key, $"{Name}\n{Stores}\n", cancellationToken);
 }

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -56,7 +55,7 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
                 var lag = time.GetUtcNow() - pending.Min(part => (DateTimeOffset?)PartName.Of(part).Time);
                 return health with { PendingParts = pending.Count, Lag = lag > TimeSpan.Zero ? lag.Value : default };
             }
-            catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
+            catch (StoreException exception)
             {
                 return health with { Fault = exception.Message };
             }

@@ -30,8 +30,10 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     private Task _explorer = Task.CompletedTask;
 
     /// <summary>Waits until the volume and the store are available and no other archiver holds the name.</summary>
-    public Task<ArchiverSession> OpenAsync(CancellationToken cancellationToken) =>
-        StartupWait.RetryAsync(() => TryOpenAsync(cancellationToken), report, host.Time, cancellationToken);
+    /// <returns>Null if the service is stopped meanwhile, which is no failure.</returns>
+    public Task<ArchiverSession?> OpenAsync(CancellationToken cancellationToken) => Attempt.OrDefaultAsync(
+        () => StartupWait.RetryAsync(() => TryOpenAsync(cancellationToken), report, host.Time, cancellationToken),
+        exception => exception is OperationCanceledException && cancellationToken.IsCancellationRequested);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

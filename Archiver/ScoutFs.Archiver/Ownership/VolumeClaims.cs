@@ -4,7 +4,6 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
@@ -24,7 +23,7 @@ namespace ScoutFs.Archiver.Ownership;
 /// <param name="volume">The volume.</param>
 /// <param name="store">The first store.</param>
 /// <param name="number">The number.</param>
-/// <param name="life">The <see cref="EpochMarker.Life"/> that it stands for.</param>
+/// <param name="life">The <see cref="Format.EpochMarker.Life"/> that it stands for.</param>
 internal sealed class VolumeClaims(IArchiveVolume volume, ArchiveView store, ulong number, ulong life)
 {
     private const string NoteWord = "claim";
@@ -66,8 +65,7 @@ internal sealed class VolumeClaims(IArchiveVolume volume, ArchiveView store, ulo
     {
         // The step is beyond any that the volume has, even if this store has lost the last claims.
         var claim = new Claim(0, HeadOf(await ListAsync(store, number, 0, end)) + (1UL << 40), UniqueIds.New());
-        await store.WriteTextAsync(FolderOf(number) + claim.Name, text, end);
-        await store.FlushAsync(end);
+        await store.WriteDurablyAsync(FolderOf(number) + claim.Name, text, end);
     }
 
     /// <summary>Whether an available further store has a claim that the volume should have, but lacks. Then the volume
@@ -76,16 +74,11 @@ internal sealed class VolumeClaims(IArchiveVolume volume, ArchiveView store, ulo
     {
         foreach (var other in store.Set.All.Skip(1))
         {
-            try
-            {
-                if (await other.CheckAsync(cancellationToken) is null
-                    && await new VolumeClaims(volume, other, number, life).IsTakenAsync(cancellationToken))
-                    return true;
-            }
-            catch (StoreException)
-            {
-                // Archiving continues without it.
-            }
+            // Archiving continues without a store that fails.
+            var claims = new VolumeClaims(volume, other, number, life);
+            if (await other.CheckAsync(cancellationToken) is null && await Attempt.OrDefaultAsync(
+                () => claims.IsTakenAsync(cancellationToken), exception => exception is StoreException))
+                return true;
         }
 
         return false;
@@ -106,12 +99,11 @@ internal sealed class VolumeClaims(IArchiveVolume volume, ArchiveView store, ulo
 
             // An earlier attempt has failed. A store that takes no writes must not fill the root with claims.
             if (held.Any(other => other.Life == life && other.Step == step))
-                await store.WriteTextAsync(ArchiveKeys.Probe(number), "probe\n", cancellationToken);
+                await store.ProbeAsync(number, cancellationToken);
             var claim = new Claim(life, step, UniqueIds.New());
             var outdated = held.Where(other => other.Life < life || (other.Life == life && other.Step + 1 < step));
             await volume.ChangeNotesAsync(claim.Note, outdated.Select(other => other.Note), cancellationToken);
-            await store.WriteTextAsync(_folder + claim.Name, Text, cancellationToken);
-            await store.FlushAsync(cancellationToken);
+            await store.WriteDurablyAsync(_folder + claim.Name, Text, cancellationToken);
             var rivals = (await ListStoredAsync(cancellationToken)).Where(other => other.Step + 1 >= step);
             if (!(await ListHeldAsync(cancellationToken)).IsSupersetOf(rivals))
             {

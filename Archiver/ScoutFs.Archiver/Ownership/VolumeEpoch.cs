@@ -228,8 +228,7 @@ internal sealed class VolumeEpoch
     /// <summary>Records the seq of the volume's marker in the store.</summary>
     public async Task ConfirmAsync(ulong seq, CancellationToken cancellationToken)
     {
-        await _store.WriteTextAsync(KeyOf(seq), "The volume has come so far.\n", cancellationToken);
-        await _store.FlushAsync(cancellationToken);
+        await _store.WriteDurablyAsync(KeyOf(seq), "The volume has come so far.\n", cancellationToken);
         _reached = Math.Max(_reached, seq);
     }
 

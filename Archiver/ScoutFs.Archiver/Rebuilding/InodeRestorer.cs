@@ -142,7 +142,7 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
             // A recall fills the holes with zeros.
             return null;
         }
-        catch (Exception exception) when (exception is DamagedCopyException or StoreException { IsLoss: true })
+        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
         {
             contents.Store.Set.Damage.Note(DamageLedger.BadCopies);
             return exception.Message;

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -253,11 +252,6 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
             // A map without a checksum may be the cause.
             _ = _maps.Remove(from, copy);
             throw;
-        }
-        catch (IOException exception)
-        {
-            throw new StoreException(
-                $"{copy.Key} in {from.Store.Name} cannot be read: {exception.Message}", inner: exception);
         }
     }
 

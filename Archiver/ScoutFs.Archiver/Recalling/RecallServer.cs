@@ -151,14 +151,7 @@ internal sealed class RecallServer : IDisposable
             _ = running.RemoveAll(recall => recall.IsCompleted);
             while (Take() is { } request)
                 running.Add(Task.Run(() => RecallAsync(request, cancellationToken), CancellationToken.None));
-            try
-            {
-                await _changed.WaitAsync(cancellationToken);
-            }
-            catch (OperationCanceledException)
-            {
-                break;
-            }
+            await _changed.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await Task.WhenAll(running);

@@ -12,6 +12,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Releasing;
@@ -415,17 +416,9 @@ internal sealed class SpaceReleaser(
     }
 
     /// <summary>The settings for a file; null if its paths are unknown, and so it must stay online.</summary>
-    public async Task<ReleaseSettings?> FindPolicyAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await _settings.ForFileAsync(volume, ino, cancellationToken);
-        }
-        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
-        {
-            return null;
-        }
-    }
+    public Task<ReleaseSettings?> FindPolicyAsync(ulong ino, CancellationToken cancellationToken) =>
+        Attempt.OrDefaultAsync(
+            () => _settings.ForFileAsync(volume, ino, cancellationToken), VolumeCallException.IsOfInode);
 
     private async Task<FileRelease?> PlanAsync(
         IndexedFile file,

@@ -94,18 +94,11 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
 
     /// <summary>The index of one generation; null when it is missing or damaged.</summary>
     public static async Task<IReadOnlyList<MemberRecord>?> FindIndexAsync(
-        ArchiveView store, string key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            _ = await GzipObjects.VerifyAsync(store, ContainerKey.IndexOf(key), cancellationToken);
-            return await new ContainerStore(store).ReadIndexAsync(key, cancellationToken);
-        }
-        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
-        {
-            return null;
-        }
-    }
+        ArchiveView store, string key, CancellationToken cancellationToken) =>
+        await GzipObjects.IsIntactAsync(store, ContainerKey.IndexOf(key), cancellationToken)
+            ? await Attempt.OrDefaultAsync(
+                () => new ContainerStore(store).ReadIndexAsync(key, cancellationToken), ArchiveReader.IsLoss)
+            : null;
 
     private static bool Covers(IEnumerable<MemberRecord> index, IEnumerable<CopyRecord> members) =>
         !members.Select(member => member.Sha256).Except(index.Select(member => member.Sha256)).Any();

@@ -212,17 +212,10 @@ internal sealed class CopyCheck
     // If its repair fails, a damaged object must not count for a release after it has gone cold.
     private async Task DistrustAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
     {
-        try
+        if (store.MayBeCold && await _contents.ForStore(store).IsThereAsync(copy, cancellationToken))
         {
-            if (store.MayBeCold && await _contents.ForStore(store).IsThereAsync(copy, cancellationToken))
-            {
-                string key = await FindKeyAsync(store, copy, cancellationToken);
-                await UnverifiedCopies.AddBadAsync(store, key, cancellationToken);
-            }
-        }
-        catch (StoreException)
-        {
-            // The damage is the fault to report.
+            string key = await FindKeyAsync(store, copy, cancellationToken);
+            await UnverifiedCopies.AddBadAsync(store, key, cancellationToken);
         }
     }
 
@@ -259,7 +252,9 @@ internal sealed class CopyCheck
             {
                 if (await contents.FindFaultAsync(copy, cancellationToken) is not { } fault)
                     return there;
-                await DistrustAsync(store, copy, cancellationToken);
+
+                // The damage is the fault to report.
+                _ = await Attempt.OnStoreAsync(() => DistrustAsync(store, copy, cancellationToken));
                 return new CopyFinding(store, CopyState.Bad, fault);
             }
         }

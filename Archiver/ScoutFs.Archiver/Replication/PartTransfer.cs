@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -55,7 +54,10 @@ internal sealed class PartTransfer(
         var holders = new List<ArchiveStore>();
         foreach (var store in target.Set.All.Where(store => store != target && store.Fault is null))
         {
-            if (await HasAsync(store))
+            long? length = await Attempt.OrDefaultAsync(
+                () => store.FindLengthAsync(part, cancellationToken),
+                exception => exception is StoreException && holders.Count > 0);
+            if (length is not null)
                 holders.Add(store);
         }
 
@@ -101,18 +103,6 @@ internal sealed class PartTransfer(
             if (ArchiveReader.IsLoss(exception))
                 await target.Set.Damage.RecordPartAsync(part, exception.Message, cancellationToken);
             throw;
-        }
-
-        async Task<bool> HasAsync(ArchiveStore store)
-        {
-            try
-            {
-                return await store.FindLengthAsync(part, cancellationToken) is not null;
-            }
-            catch (Exception exception) when (exception is StoreException or IOException && holders.Count > 0)
-            {
-                return false;
-            }
         }
     }
 

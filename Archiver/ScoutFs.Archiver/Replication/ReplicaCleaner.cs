@@ -104,15 +104,10 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
                 await DeletionExecutor.MirrorAsync(replica, forward, cancellation);
         }
 
-        try
-        {
-            if (listsStore)
-                await replica.DropUnfinishedAsync(time.GetUtcNow().UtcDateTime - Unfinished, cancellation);
-        }
-        catch (StoreException exception) when (exception.IsDenied)
-        {
-            // They only take space.
-        }
+        // If they stay, they only take space.
+        var before = time.GetUtcNow().UtcDateTime - Unfinished;
+        if (listsStore)
+            _ = await Attempt.UnlessDeniedAsync(() => replica.DropUnfinishedAsync(before, cancellation));
     }
 
     private async Task<bool> MayDeleteContainerAsync(

@@ -190,16 +190,9 @@ internal sealed class Replicator : IDisposable
     private async Task<bool> SyncVolumeAsync(ArchiveStore replica, ulong fsid, CancellationToken cancellationToken)
     {
         // What cannot be copied back holds up deletions, but not new copies.
-        Exception? pullFailure = null;
         bool isPulled = false;
-        try
-        {
-            isPulled = await PullAsync(replica, fsid, cancellationToken);
-        }
-        catch (Exception exception) when (IsFailure(exception))
-        {
-            pullFailure = exception;
-        }
+        var pullFailure = await Attempt.CatchAsync(
+            async () => isPulled = await PullAsync(replica, fsid, cancellationToken), IsFailure);
 
         await _writers[replica].WaitAsync(cancellationToken);
         try
@@ -273,24 +266,15 @@ internal sealed class Replicator : IDisposable
         }
         catch (Exception exception) when (IsFailure(exception))
         {
-            if (await HasChangedAsync())
+            // The first failure is the one to report.
+            if (await Attempt.OrDefaultAsync(HasChangedAsync, IsFailure))
                 return false;
             throw;
         }
 
-        async Task<bool> HasChangedAsync()
-        {
-            try
-            {
-                return await CatalogueReader.IsAnyReplacedAsync(_stores.First, fsid, ours.Keys, cancellationToken)
-                    || await CatalogueReader.IsAnyReplacedAsync(replica, fsid, theirs.Keys, cancellationToken);
-            }
-            catch (Exception exception) when (IsFailure(exception))
-            {
-                // The first failure is the one to report.
-                return false;
-            }
-        }
+        async Task<bool> HasChangedAsync() =>
+            await CatalogueReader.IsAnyReplacedAsync(_stores.First, fsid, ours.Keys, cancellationToken)
+            || await CatalogueReader.IsAnyReplacedAsync(replica, fsid, theirs.Keys, cancellationToken);
     }
 
     private async Task<bool> CopyPartsAsync(
@@ -323,18 +307,8 @@ internal sealed class Replicator : IDisposable
         return failures.Count == 0 ? isComplete : throw new StoreException(failures[0].Message, inner: failures[0]);
     }
 
-    private static async Task<bool> IsWritableAsync(ArchiveStore store, string part, CancellationToken cancellation)
-    {
-        try
-        {
-            await store.WriteTextAsync(ArchiveKeys.Probe(StoreKeys.FsidOf(part)!.Value), "probe\n", cancellation);
-            return true;
-        }
-        catch (StoreException)
-        {
-            return false;
-        }
-    }
+    private static async Task<bool> IsWritableAsync(ArchiveStore store, string part, CancellationToken end) =>
+        await Attempt.OnStoreAsync(() => store.ProbeAsync(StoreKeys.FsidOf(part)!.Value, end)) is null;
 
     private async Task DeleteAsync(
         ArchiveStore replica,

@@ -55,7 +55,7 @@ internal sealed class StoreSetup(
             try
             {
                 store = open(settings);
-                var mark = await FindMarkAsync(store, cancellationToken);
+                var mark = await StoreMark.FindAsync(store, cancellationToken);
                 _found.Add(new Found(settings, store, mark, await StoreLabel.ReadAsync(store, cancellationToken)));
             }
             catch (StoreException exception)
@@ -157,18 +157,6 @@ internal sealed class StoreSetup(
 
     /// <inheritdoc/>
     public void Dispose() => _found.ForEach(store => store.Store.Dispose());
-
-    private static async Task<StoreMark?> FindMarkAsync(IObjectStore store, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await StoreMark.ReadAsync(store, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsMissing)
-        {
-            return null;
-        }
-    }
 
     private async Task RequireDistinctAsync(CancellationToken cancellationToken)
     {

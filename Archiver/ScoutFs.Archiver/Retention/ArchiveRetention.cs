@@ -104,8 +104,7 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
         {
             if (await one.FindLengthAsync(Folder + Name, cancellationToken) is not null)
                 return;
-            await one.WriteTextAsync(Folder + Name, $"{line} {remark}".Trim() + "\n", cancellationToken);
-            await one.FlushAsync(cancellationToken);
+            await one.WriteDurablyAsync(Folder + Name, $"{line} {remark}".Trim() + "\n", cancellationToken);
         });
         var notes = await ListNotesAsync(volume, cancellationToken);
         if (volume is not null && !store.IsDryRun && !notes.Contains(NotePrefix + Name))
@@ -139,15 +138,9 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
         await work(store);
         foreach (var other in store.Set.All.Skip(1).Where(other => other.Fault is null))
         {
-            try
-            {
-                using var scratch = new ScratchFile();
-                await work(store.IsDryRun ? new DryRunView(other, scratch) : other);
-            }
-            catch (StoreException)
-            {
-                // The first store and the volume suffice.
-            }
+            // If this fails, the first store and the volume suffice.
+            using var scratch = new ScratchFile();
+            _ = await Attempt.OnStoreAsync(() => work(store.IsDryRun ? new DryRunView(other, scratch) : other));
         }
     }
 }

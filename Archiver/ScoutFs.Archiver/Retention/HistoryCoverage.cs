@@ -39,8 +39,7 @@ internal sealed class HistoryCoverage(ArchiveView store, ulong number)
         if (old.Exists(start => start >= time))
             return;
         time = Math.Max(time, await FindStartAsync(cancellationToken));
-        await store.WriteTextAsync($"{_folder}{time}", "The history is complete from then.\n", cancellationToken);
-        await store.FlushAsync(cancellationToken);
+        await store.WriteDurablyAsync($"{_folder}{time}", "The history is complete from then.\n", cancellationToken);
         foreach (long start in old)
             _ = await store.DiscardAsync($"{_folder}{start}", cancellationToken);
     }

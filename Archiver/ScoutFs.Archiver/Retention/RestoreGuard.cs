@@ -1,5 +1,4 @@
 using System;
-using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
@@ -43,7 +42,7 @@ internal sealed class RestoreGuard(
         finally
         {
             await end.CancelAsync();
-            await renewing;
+            _ = await Attempt.CatchAsync(() => renewing, exception => exception is OperationCanceledException);
 
             // The cleaners of another volume cannot see which files still borrow, so that lease is left to expire.
             if (!HasBorrowed)
@@ -53,34 +52,18 @@ internal sealed class RestoreGuard(
         }
     }
 
-    private static async Task TryAsync(Func<Task> change)
-    {
-        try
-        {
-            await change();
-        }
-        catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
-        {
-            // The stored lease stays valid until it expires.
-        }
-    }
+    // After a failure, the stored lease stays valid until it expires.
+    private static Task<Exception?> TryAsync(Func<Task> change) => Attempt.OnStoreAsync(change);
 
     private Task RenewAsync(RestoreLease lease, CancellationToken cancellationToken) =>
         (lease with { Until = (time.GetUtcNow() + Duration).ToUnixTimeSeconds() }).WriteAsync(store, cancellationToken);
 
     private async Task KeepAsync(RestoreLease lease, CancellationToken end)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await Task.Delay(BetweenRenewals, time, end);
-                await TryAsync(() => RenewAsync(lease, end));
-            }
-        }
-        catch (OperationCanceledException) when (end.IsCancellationRequested)
-        {
-            // The restore has ended.
+            await Task.Delay(BetweenRenewals, time, end);
+            await TryAsync(() => RenewAsync(lease, end));
         }
     }
 }

@@ -87,15 +87,9 @@ internal sealed class CatalogueUpkeep(
     /// <summary>Does the small merges that are due, so that lookups stay fast without a service.</summary>
     public async Task MergeOnceAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            if (await StoreMark.HasIndexAsync(store, cancellationToken))
-                _ = await MakeMerger().MergeAsync(cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsDenied)
-        {
-            // A cleaning with other credentials merges them.
-        }
+        // If deleting is denied, a cleaning with other credentials merges them.
+        if (await StoreMark.HasIndexAsync(store, cancellationToken))
+            _ = await Attempt.UnlessDeniedAsync(() => MakeMerger().MergeAsync(cancellationToken));
     }
 
     /// <summary>Takes part in large merges and in sweeps until it is canceled, beside <see cref="RunAsync"/>.</summary>

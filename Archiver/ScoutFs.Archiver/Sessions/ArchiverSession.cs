@@ -1,5 +1,4 @@
 using System;
-using System.CommandLine;
 using System.IO;
 using System.Linq;
 using System.Threading;
@@ -38,13 +37,6 @@ internal sealed class ArchiverSession(
     /// <summary>The first store, which the archiver writes to; or see <see cref="CombineStoresAsync"/>.</summary>
     public ArchiveView Store { get; private set; } = stores.First;
 
-    /// <summary>The option that all commands have.</summary>
-    public static Option<string?> ConfigOption() => new("--config")
-    {
-        Description = $"Configuration file. [default: {ArchiverConfiguration.DefaultFile}]",
-        HelpName = "FILE",
-    };
-
     /// <summary>Reads the configuration, and opens the stores and the volume.</summary>
     /// <param name="host">The host.</param>
     /// <param name="file">The configuration file; null: the default.</param>
@@ -67,6 +59,15 @@ internal sealed class ArchiverSession(
             stores.Dispose();
             throw;
         }
+    }
+
+    /// <summary>The volume's epoch. A rollback of the volume is reported.</summary>
+    public async Task<VolumeEpoch> ReadEpochAsync(CancellationToken cancellationToken)
+    {
+        var epoch = await VolumeEpoch.FindAsync(Volume, Store, cancellationToken);
+        if (epoch.Notice is { } notice)
+            Warn(notice);
+        return epoch;
     }
 
     /// <summary>The volume's number in the archive. A rollback of volume or store is reported.</summary>
@@ -153,9 +154,7 @@ internal sealed class ArchiverSession(
 
     private async Task<VolumeEpoch> FindEpochAsync(CancellationToken cancellationToken)
     {
-        var epoch = await VolumeEpoch.FindAsync(Volume, Store, cancellationToken);
-        if (epoch.Notice is { } notice)
-            await Console.Error.WriteLineAsync(notice);
+        var epoch = await ReadEpochAsync(cancellationToken);
         if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
         {
             await Console.Error.WriteLineAsync(

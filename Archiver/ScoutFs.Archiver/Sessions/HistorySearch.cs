@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
@@ -6,28 +5,21 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Sessions;
 
 /// <summary>What <c>versions</c> and <c>restore</c> share: the search for a path in a catalogue.</summary>
-internal sealed class HistorySearch
+internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalogue, ulong ownNumber)
 {
-    private readonly IArchiveVolume _volume;
-
-    /// <summary>Searches a given catalogue.</summary>
-    public HistorySearch(IArchiveVolume volume, CatalogueScan catalogue, ulong ownNumber) =>
-        (_volume, Catalogue, OwnNumber) = (volume, catalogue, ownNumber);
-
     /// <summary>The catalogue.</summary>
-    public CatalogueScan Catalogue { get; }
+    public CatalogueScan Catalogue => catalogue;
 
     /// <summary>It is that of the mounted volume, so its inode numbers are valid there.</summary>
     public bool IsOwn => Catalogue.Number == OwnNumber;
 
     /// <summary>The mounted volume's number in the archive.</summary>
-    public ulong OwnNumber { get; }
+    public ulong OwnNumber => ownNumber;
 
     /// <summary>The option that selects another volume's catalogue.</summary>
     public static Option<ulong?> FromOption() => new("--from")
@@ -49,9 +41,7 @@ internal sealed class HistorySearch
         ArchiverSession session, ulong? from, CancellationToken cancellationToken)
     {
         // Not the session's FindNumberAsync, which takes a replica that stands in for the first store as rolled back.
-        var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
-        if (epoch.Notice is { } notice)
-            await Console.Error.WriteLineAsync(notice);
+        var epoch = await session.ReadEpochAsync(cancellationToken);
         return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? epoch.Number), epoch.Number);
     }
 
@@ -59,9 +49,9 @@ internal sealed class HistorySearch
     public async Task<(PathHistory? History, string Failure)> FindAsync(
         string path, CancellationToken cancellationToken)
     {
-        if (await _volume.SplitAsync(path, cancellationToken) is not { } names)
+        if (await volume.SplitAsync(path, cancellationToken) is not { } names)
             return (null, "The path is outside the configured volume.");
-        var rules = (await _volume.GetNamesAsync(cancellationToken)).Local;
+        var rules = (await volume.GetNamesAsync(cancellationToken)).Local;
         var history = await PathHistory.FindAsync(Catalogue, names, rules, cancellationToken);
         if (rules.IgnoresCase && await HasOtherSpellingAsync(history, names, rules, cancellationToken))
         {
@@ -73,12 +63,12 @@ internal sealed class HistorySearch
             return (history, "");
 
         // The catalogue may not know yet that a directory on the way was renamed. Its inode number is the same.
-        var (directory, below) = IsOwn ? await _volume.FindNearestDirectoryAsync(path, cancellationToken) : (null, []);
+        var (directory, below) = IsOwn ? await volume.FindNearestDirectoryAsync(path, cancellationToken) : (null, []);
         if (directory is { Ino: not InodeState.RootIno })
             history = await PathHistory.FindAsync(Catalogue, directory.Ino, below, rules, cancellationToken);
         if (history.Versions.Any())
             return (history, "");
-        return (null, IsOwn && await _volume.FindAsync(path, cancellationToken) is not null
+        return (null, IsOwn && await volume.FindAsync(path, cancellationToken) is not null
             ? "The catalogue does not have this path yet. If the file was renamed, use its old path, or run "
                 + "\"scoutfs-archiver archive\" on it first."
             : "The catalogue has no such path. It was never archived, or \"clean\" has removed it. "
@@ -92,7 +82,7 @@ internal sealed class HistorySearch
         string path = string.Join('/', names);
         foreach (ulong ino in IsOwn ? history.Versions.Select(version => version.Record.Ino).Distinct() : [])
         {
-            if (await _volume.TryFindPathAsync(ino, cancellationToken) is { } other
+            if (await volume.TryFindPathAsync(ino, cancellationToken) is { } other
                 && other != path && rules.AreEqual(other, path))
                 return true;
         }

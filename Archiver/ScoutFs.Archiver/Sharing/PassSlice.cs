@@ -1,5 +1,4 @@
 using System;
-using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
@@ -66,15 +65,8 @@ internal sealed class PassSlice : IAsyncDisposable
         }
     }
 
-    private async Task TrySaveAsync(bool isHeld, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _pass.WriteAsync(_number, _state, isHeld, isDone: false, cancellationToken);
-        }
-        catch (Exception exception) when (exception is StoreException or IOException or OperationCanceledException)
-        {
-            // The assignment expires, and another worker repeats the work since the last checkpoint.
-        }
-    }
+    // After a failure the assignment expires, and another worker repeats the work since the last checkpoint.
+    private Task<Exception?> TrySaveAsync(bool isHeld, CancellationToken cancellationToken) => Attempt.CatchAsync(
+        () => _pass.WriteAsync(_number, _state, isHeld, isDone: false, cancellationToken),
+        exception => exception is StoreException or OperationCanceledException);
 }

@@ -18,6 +18,10 @@ internal abstract class ArchiveView(StoreSet set) : ForwardingStore
     /// <summary>Its changes reach no store.</summary>
     public virtual bool IsDryRun => false;
 
+    /// <summary>Fails unless the store accepts a write in the folder of a volume.</summary>
+    public Task ProbeAsync(ulong fsid, CancellationToken cancellationToken) =>
+        this.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
+
     /// <summary>Deletes an object of bookkeeping.</summary>
     public override Task DeleteAsync(string key, CancellationToken cancellationToken) =>
         ArchiveKeys.IsArchivedData(key)

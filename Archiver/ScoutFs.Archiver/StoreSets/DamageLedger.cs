@@ -81,15 +81,9 @@ internal sealed class DamageLedger(StoreSet set)
         ulong number, string name, CancellationToken cancellationToken, string? message = null)
     {
         _unsaved[(number, name)] = true;
-        try
-        {
-            await SetAsync(set.First, KeyOf(number, name), (message ?? MessageOf(name)) + "\n", cancellationToken);
+        string text = (message ?? MessageOf(name)) + "\n";
+        if (await Attempt.OnStoreAsync(() => SetAsync(set.First, KeyOf(number, name), text, cancellationToken)) is null)
             _ = _unsaved.TryRemove((number, name), out _);
-        }
-        catch (StoreException)
-        {
-            // It stays unsaved.
-        }
     }
 
     /// <summary>Makes all entries durable: in the first store, or else on the volume.</summary>
@@ -131,8 +125,7 @@ internal sealed class DamageLedger(StoreSet set)
     {
         if ((await store.ReadTextAsync(key, cancellationToken) ?? "") == text)
             return;
-        await store.WriteTextAsync(key, text, cancellationToken);
-        await store.FlushAsync(cancellationToken);
+        await store.WriteDurablyAsync(key, text, cancellationToken);
     }
 
     private static string KeyOf(ulong number, string name) => $"{StoreKeys.OfVolume(number)}problems/{name}";

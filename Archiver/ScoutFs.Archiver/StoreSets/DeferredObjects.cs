@@ -42,8 +42,7 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
         if (deferred.Count == 0)
             return;
         foreach (var (_, key, text) in deferred)
-            await store.WriteTextAsync(key, text, cancellation);
-        await store.FlushAsync(cancellation);
+            await store.WriteDurablyAsync(key, text, cancellation);
         await volume.ChangeNotesAsync(null, deferred.Select(one => one.Note), cancellation);
     }
 
@@ -123,15 +122,9 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
         bool isStored = targets.Count > 0;
         foreach (var target in targets)
         {
-            try
-            {
-                await target.WriteTextAsync(key, text, cancellationToken);
-                await target.FlushAsync(cancellationToken);
-            }
-            catch (StoreException exception)
-            {
+            if (await Attempt.OnStoreAsync(
+                () => target.WriteDurablyAsync(key, text, cancellationToken)) is { } exception)
                 (isStored, _fault) = (false, exception.Message);
-            }
         }
 
         await ReplaceNoteAsync(key, isStored ? null : text, cancellationToken);

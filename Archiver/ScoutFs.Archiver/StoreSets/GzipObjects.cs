@@ -58,18 +58,8 @@ internal static class GzipObjects
     }
 
     /// <summary>Whether a store has an object undamaged.</summary>
-    public static async Task<bool> IsIntactAsync(IObjectStore store, string key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            _ = await VerifyAsync(store, key, cancellationToken);
-            return true;
-        }
-        catch (Exception exception) when (ArchiveReader.IsLoss(exception))
-        {
-            return false;
-        }
-    }
+    public static async Task<bool> IsIntactAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
+        await Attempt.CatchAsync(() => VerifyAsync(store, key, cancellationToken), ArchiveReader.IsLoss) is null;
 
     /// <summary>Copies an object that <see cref="VerifyAsync"/> has returned a hash for, and reads it back.</summary>
     public static async Task CopyAsync(

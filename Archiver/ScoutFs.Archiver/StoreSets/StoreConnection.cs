@@ -46,19 +46,11 @@ internal sealed class StoreConnection(string location, string? archiveId, Func<I
     {
         if (archiveId is null)
             return;
-        StoreMark mark;
-        try
-        {
-            mark = await StoreMark.ReadAsync(store, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsMissing)
-        {
-            // Not "missing": an empty mount point proves nothing about the object that the caller wants.
-            throw new StoreException(
-                $"There is no archive in {location}. Mount its disk. If the store is new or was replaced, run "
-                + "\"scoutfs-archiver init\".",
-                inner: exception);
-        }
+
+        // Not "missing": an empty mount point proves nothing about the object that the caller wants.
+        var mark = await StoreMark.FindAsync(store, cancellationToken) ?? throw new StoreException(
+            $"There is no archive in {location}. Mount its disk. If the store is new or was replaced, run "
+            + "\"scoutfs-archiver init\".");
 
         if (mark.Id != archiveId)
         {

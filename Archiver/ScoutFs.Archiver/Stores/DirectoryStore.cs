@@ -69,35 +69,17 @@ internal sealed class DirectoryStore : IObjectStore
     {
         cancellationToken.ThrowIfCancellationRequested();
         RequireMark();
-        try
-        {
-            return Task.FromResult<Stream>(new Reader(this, key, new UncachedFile(PathOf(key), offset, length)));
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw Failure("read", key, exception);
-        }
+        var file = Call("read", key, () => new UncachedFile(PathOf(key), offset, length));
+        return Task.FromResult<Stream>(new Reader(this, key, file));
     }
 
     /// <inheritdoc/>
     public Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
     {
-        try
-        {
-            // Length throws on errors, whereas Exists would report every error as a missing file.
-            long length = new FileInfo(PathOf(key)).Length;
-            RequireMark();
-            return Task.FromResult<long?>(length);
-        }
-        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
-        {
-            RequireMark();
-            return Task.FromResult<long?>(null);
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw Failure("find", key, exception);
-        }
+        // Length throws on errors, whereas Exists would report every error as a missing file.
+        long? length = Call<long?>("find", key, () => new FileInfo(PathOf(key)).Length, ifMissing: () => null);
+        RequireMark();
+        return Task.FromResult(length);
     }
 
     /// <inheritdoc/>
@@ -132,19 +114,13 @@ internal sealed class DirectoryStore : IObjectStore
     public Task DeleteAsync(string key, CancellationToken cancellationToken)
     {
         RequireMark();
-        try
+        return Call("delete", key, DeleteFileAsync, ifMissing: () => Task.CompletedTask);
+
+        Task DeleteFileAsync()
         {
             File.Delete(PathOf(key));
             _written[Path.GetDirectoryName(PathOf(key))!] = true;
             return Task.CompletedTask;
-        }
-        catch (DirectoryNotFoundException)
-        {
-            return Task.CompletedTask;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw Failure("delete", key, exception);
         }
     }
 
@@ -193,6 +169,19 @@ internal sealed class DirectoryStore : IObjectStore
     /// <inheritdoc/>
     public void Dispose() => _flushing.Dispose();
 
+    private T Call<T>(string action, string key, Func<T> call, Func<T>? ifMissing = null)
+    {
+        try
+        {
+            return call();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            var failure = Failure(action, key, exception);
+            return failure.IsMissing && ifMissing is not null ? ifMissing() : throw failure;
+        }
+    }
+
     private StoreException Failure(string action, string key, Exception exception)
     {
         // EIO, ENODATA, EBADMSG and EUCLEAN; ERROR_CRC, ERROR_DATA_CHECKSUM_ERROR, ERROR_DEVICE_HARDWARE_ERROR,
@@ -234,18 +223,9 @@ internal sealed class DirectoryStore : IObjectStore
 
         foreach (var file in files.Where(static file => !file.Name.EndsWith(Unfinished, StringComparison.Ordinal)))
         {
-            long length;
-            try
-            {
-                length = file.Length;
-            }
-            catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
-            {
-                continue;
-            }
-
-            yield return new StoredObject(
-                Path.GetRelativePath(_root, file.FullName).Replace(Path.DirectorySeparatorChar, '/'), length);
+            string key = Path.GetRelativePath(_root, file.FullName).Replace(Path.DirectorySeparatorChar, '/');
+            if (Call<long?>("list", key, () => file.Length, ifMissing: () => null) is { } length)
+                yield return new StoredObject(key, length);
         }
     }
 
@@ -278,21 +258,15 @@ internal sealed class DirectoryStore : IObjectStore
 
     private byte[]? ReadMark()
     {
-        try
+        return Call("read", StoreMark.Key, Read, ifMissing: () => null);
+
+        byte[]? Read()
         {
             using var file = new FileStream(
                 PathOf(StoreMark.Key), FileMode.Open, FileAccess.Read, AllowsReplacing, bufferSize: 0);
             byte[] mark = new byte[file.Length];
             file.ReadExactly(mark);
             return mark;
-        }
-        catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return null;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw Failure("read", StoreMark.Key, exception);
         }
     }
 

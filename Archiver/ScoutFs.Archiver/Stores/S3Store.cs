@@ -123,15 +123,8 @@ internal sealed class S3Store : IObjectStore
             return found.ContentLength;
 
         // A response to HEAD has no error code, so a gateway's 404 looks the same. One to GET has.
-        try
-        {
-            using var response = await GetAsync(key, null, null, cancellationToken);
-            return response.ContentLength;
-        }
-        catch (StoreException exception) when (exception.IsMissing)
-        {
-            return null;
-        }
+        using var response = await Attempt.UnlessMissingAsync(() => GetAsync(key, null, null, cancellationToken));
+        return response?.ContentLength;
     }
 
     /// <inheritdoc/>
@@ -174,14 +167,8 @@ internal sealed class S3Store : IObjectStore
     {
         if (!_isArchive)
             return;
-        try
-        {
-            _ = await StoreMark.ReadAsync(this, cancellationToken);
-        }
-        catch (StoreException exception)
-        {
+        if (await Attempt.OnStoreAsync(() => StoreMark.ReadAsync(this, cancellationToken)) is { } exception)
             throw new StoreException($"The archive {Name} is unavailable: {exception.Message}", inner: exception);
-        }
     }
 
     /// <inheritdoc/>
@@ -460,14 +447,10 @@ internal sealed class S3Store : IObjectStore
             if (_uploadId is null)
                 return;
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
-            try
-            {
-                _ = await _store.AbortAsync(_store._place.Prefix + _key, _uploadId, timeout.Token);
-            }
-            catch (Exception exception) when (exception is StoreException or OperationCanceledException)
-            {
-                // Cleaning aborts the upload later.
-            }
+
+            // If this fails, cleaning aborts the upload later.
+            await ((Task)_store.AbortAsync(_store._place.Prefix + _key, _uploadId, timeout.Token))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         private async Task<BufferPool.Rental> RentAsync(CancellationToken cancellationToken)

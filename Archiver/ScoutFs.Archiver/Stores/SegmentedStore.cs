@@ -161,15 +161,11 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
         var (number, start) = Math.DivRem(offset, cached.Manifest.SegmentBytes);
         if (start + length > cached.Manifest.SegmentBytes || offset + length > cached.Manifest.Bytes)
             return null;
-        try
-        {
-            return await inner.OpenAsync(cached.Manifest.SegmentOf(key, number), start, length, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsMissing)
-        {
+        var stream = await Attempt.UnlessMissingAsync(
+            () => inner.OpenAsync(cached.Manifest.SegmentOf(key, number), start, length, cancellationToken));
+        if (stream is null)
             _ = _manifests.TryRemove(key, out _);
-            return null;
-        }
+        return stream;
     }
 
     // Null: the object is not to be split.
@@ -250,8 +246,7 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
             return false;
         if (old is not null)
             await WriteDeletionNoteAsync(key, old.Id, cancellationToken);
-        await inner.WriteTextAsync(SegmentManifest.KeyOf(key), manifest.ToText(), cancellationToken);
-        await inner.FlushAsync(cancellationToken);
+        await inner.WriteDurablyAsync(SegmentManifest.KeyOf(key), manifest.ToText(), cancellationToken);
         await inner.DiscardAsync($"{Notes}{manifest.Id:n}", cancellationToken);
         if (mayReplace)
             await inner.DiscardAsync(key, cancellationToken);

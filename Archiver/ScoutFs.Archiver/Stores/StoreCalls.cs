@@ -62,6 +62,14 @@ internal static class StoreCalls
         this IObjectStore store, string key, T value, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
         store.WriteTextAsync(key, JsonSerializer.Serialize(value, type), cancellationToken);
 
+    /// <summary>Writes a text, and makes it durable together with all earlier objects.</summary>
+    public static async Task WriteDurablyAsync(
+        this IObjectStore store, string key, string text, CancellationToken cancellationToken)
+    {
+        await store.WriteTextAsync(key, text, cancellationToken);
+        await store.FlushAsync(cancellationToken);
+    }
+
     /// <summary>Writes an object from chunks. It returns false if the key is taken and may not be replaced.</summary>
     public static async Task<bool> WriteAsync(
         this IObjectStore store,
@@ -111,17 +119,7 @@ internal static class StoreCalls
 
     /// <summary>Deletes an object that does no harm if it stays.</summary>
     /// <returns>False: the credentials may not delete it.</returns>
-    public static async Task<bool> DiscardAsync(
-        this IObjectStore store, string key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await store.DeleteAsync(key, cancellationToken);
-            return true;
-        }
-        catch (StoreException exception) when (exception.IsDenied)
-        {
-            return false;
-        }
-    }
+    public static Task<bool> DiscardAsync(
+        this IObjectStore store, string key, CancellationToken cancellationToken) =>
+        Attempt.UnlessDeniedAsync(() => store.DeleteAsync(key, cancellationToken));
 }

@@ -74,6 +74,10 @@ internal sealed record StoreMark
         }
     }
 
+    /// <summary>The same; null if there is no archive.</summary>
+    public static Task<StoreMark?> FindAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        Attempt.UnlessMissingAsync(() => ReadAsync(store, cancellationToken));
+
     /// <summary>Whether the catalogues of an archive have a <see cref="Catalogue.CatalogueProof"/>.</summary>
     public static async Task<bool> HasProofAsync(IObjectStore store, CancellationToken cancellationToken) =>
         await ReadFormatAsync(store, cancellationToken) >= ProofFormat;
@@ -85,18 +89,9 @@ internal sealed record StoreMark
         await ReadFormatAsync(store, cancellationToken) >= IndexFormat;
 
     /// <summary>The format in which to read and write the catalogue.</summary>
-    public static async Task<int> ReadFormatAsync(IObjectStore store, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await ReadAsync(store, cancellationToken)).Format;
-        }
-        catch (StoreException exception) when (exception.IsMissing)
-        {
-            // The loss of the mark must not switch the proof off.
-            return ProofFormat;
-        }
-    }
+    /// <remarks>The loss of the mark must not switch the proof off.</remarks>
+    public static async Task<int> ReadFormatAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        (await FindAsync(store, cancellationToken))?.Format ?? ProofFormat;
 
     /// <summary>Whether a stored mark is that of the same archive, in a later format that this program knows.</summary>
     public static bool IsUpgrade(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
@@ -126,12 +121,9 @@ internal sealed record StoreMark
     }
 
     /// <summary>Writes this mark to a store and flushes it.</summary>
-    public async Task WriteAsync(IObjectStore store, CancellationToken cancellationToken)
-    {
-        await store.WriteTextAsync(
+    public Task WriteAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        store.WriteDurablyAsync(
             Key, JsonSerializer.Serialize(this, StoreMarkJson.Default.StoreMark), cancellationToken);
-        await store.FlushAsync(cancellationToken);
-    }
 }
 
 /// <summary>Serializes <see cref="StoreMark"/>.</summary>

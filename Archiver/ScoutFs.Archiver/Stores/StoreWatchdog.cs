@@ -34,6 +34,9 @@ internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, Time
     private long _callCount;
     private string? _stall;
 
+    /// <summary>The store, for messages.</summary>
+    public string Name => name;
+
     /// <summary>There is no other store to use, so calls are only timed, without a thread switch.</summary>
     public bool IsOnlyStore { get; init; }
 

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Primitives;
 namespace ScoutFs.Archiver.Stores;
 
 /// <summary>A store whose calls fail when a <see cref="StoreWatchdog"/> abandons them.</summary>
+/// <remarks>Every I/O error, also of a stream, becomes a <see cref="StoreException"/> here.</remarks>
 internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) : IObjectStore
 {
     private const int ListBatch = 1000;
@@ -40,12 +41,8 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
     }
 
     /// <inheritdoc/>
-    public async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
-    {
-        long? length = null;
-        await RunAsync(async end => length = await inner.FindLengthAsync(key, end), isWrite: false, cancellationToken);
-        return length;
-    }
+    public Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken) =>
+        new Session(watchdog).GetAsync(end => inner.FindLengthAsync(key, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredObject> ListAsync(
@@ -55,16 +52,9 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         var batches = inner.ListAsync(folder, cancellationToken).Chunk(ListBatch).GetAsyncEnumerator(cancellationToken);
         try
         {
-            while (true)
+            while (await session.GetAsync(_ => batches.MoveNextAsync().AsTask(), isWrite: false, cancellationToken))
             {
-                StoredObject[]? batch = null;
-                await session.RunAsync(
-                    async _ => batch = await batches.MoveNextAsync() ? batches.Current : null,
-                    isWrite: false,
-                    cancellationToken);
-                if (batch is null)
-                    yield break;
-                foreach (var found in batch)
+                foreach (var found in batches.Current)
                     yield return found;
             }
         }
@@ -83,12 +73,8 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         RunAsync(inner.RequireAvailableAsync, isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken)
-    {
-        bool isCold = false;
-        await RunAsync(async end => isCold = await inner.IsColdAsync(key, end), isWrite: false, cancellationToken);
-        return isCold;
-    }
+    public Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
+        new Session(watchdog).GetAsync(end => inner.IsColdAsync(key, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
@@ -118,6 +104,26 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         public bool MayAbandon => !watchdog.IsOnlyStore;
 
         public async Task RunAsync(
+            Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken)
+        {
+            try
+            {
+                await WatchAsync(call, isWrite, cancellationToken);
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                throw new StoreException($"A request to {watchdog.Name} failed: {exception.Message}", inner: exception);
+            }
+        }
+
+        public async Task<T> GetAsync<T>(Func<CancellationToken, Task<T>> call, bool isWrite, CancellationToken end)
+        {
+            T result = default!;
+            await RunAsync(async token => result = await call(token), isWrite, end);
+            return result;
+        }
+
+        private async Task WatchAsync(
             Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken)
         {
             if (!MayAbandon)
@@ -216,13 +222,8 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         public Task CompleteAsync(CancellationToken cancellationToken) =>
             session.RunAsync(inner.CompleteAsync, isWrite: true, cancellationToken);
 
-        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
-        {
-            bool isNew = false;
-            await session.RunAsync(
-                async end => isNew = await inner.TryCompleteNewAsync(end), isWrite: true, cancellationToken);
-            return isNew;
-        }
+        public Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
+            session.GetAsync(inner.TryCompleteNewAsync, isWrite: true, cancellationToken);
 
         public ValueTask DisposeAsync() => session.CloseAsync(inner.DisposeAsync);
     }

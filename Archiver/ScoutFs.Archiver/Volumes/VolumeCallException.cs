@@ -33,4 +33,8 @@ internal sealed class VolumeCallException : Exception
 
     /// <summary>The file was refused because a repair has marked it as damaged.</summary>
     public bool IsDamaged { get; init; }
+
+    /// <summary>Whether a failure concerns only one inode, so that work on others can continue.</summary>
+    public static bool IsOfInode(Exception exception) =>
+        exception is VolumeCallException { Fault: not VolumeFault.Lost };
 }

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -122,16 +123,9 @@ internal static class VolumeQueries
     public static async Task<string?> TryFindPathAsync(
         this IArchiveVolume volume, ulong ino, CancellationToken cancellationToken)
     {
-        try
-        {
-            if (await volume.ListPathsAsync(ino, cancellationToken) is [var path, ..])
-                return path;
-        }
-        catch (VolumeCallException)
-        {
-            // The number is enough to report the original failure.
-        }
-
-        return null;
+        // The number is enough to report the original failure.
+        var paths = await Attempt.OrDefaultAsync(
+            () => volume.ListPathsAsync(ino, cancellationToken), exception => exception is VolumeCallException);
+        return paths is [var path, ..] ? path : null;
     }
 }

@@ -1,0 +1,77 @@
+using System;
+using System.CommandLine;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Settings;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary>A command that reads the configuration. Help lists its options in the order of their addition.</summary>
+internal sealed class ArchiverCommand(ArchiverHost host, string name, string description) : Command(name, description)
+{
+    private const string Config = "--config";
+
+    /// <summary>Rejects empty paths and unknown options, which the parser would take for paths: a command must not
+    /// change files although the user typed "--dry-run".</summary>
+    public static void ValidatePaths(Argument paths) => paths.Validators.Add(result =>
+    {
+        foreach (string path in result.Tokens.Select(token => token.Value))
+        {
+            if (path.Length == 0)
+                result.AddError("A path is empty.");
+            else if (path[0] == '-')
+                result.AddError($"Unknown option '{path}'. For a file of that name write './{path}'.");
+        }
+    });
+
+    /// <summary>Adds an option.</summary>
+    public Option<T> AddOption<T>(Option<T> option)
+    {
+        Add(option);
+        return option;
+    }
+
+    /// <summary>Adds an option without a value.</summary>
+    public Option<bool> AddFlag(string option, string help) => AddValue<bool>(option, null, help);
+
+    /// <summary>Adds an option with a value.</summary>
+    public Option<T> AddValue<T>(string option, string? value, string help) =>
+        AddOption(new Option<T>(option) { Description = help, HelpName = value });
+
+    /// <summary>Adds the option that names the configuration file.</summary>
+    public Option<string?> AddConfig() =>
+        AddValue<string?>(Config, "FILE", $"Configuration file. [default: {ArchiverConfiguration.DefaultFile}]");
+
+    /// <summary>Adds an operand.</summary>
+    public Argument<T> AddOperand<T>(string operand, ArgumentArity arity, string help)
+    {
+        var argument = new Argument<T>(operand) { Description = help, Arity = arity };
+        Add(argument);
+        return argument;
+    }
+
+    /// <summary>Adds the operand PATH.</summary>
+    public Argument<string[]> AddPaths(ArgumentArity arity, string help)
+    {
+        var paths = AddOperand<string[]>("PATH", arity, help);
+        ValidatePaths(paths);
+        return paths;
+    }
+
+    /// <summary>Sets the action, which returns the exit code.</summary>
+    public Command WithAction(Func<ParseResult, CancellationToken, Task<int>> run)
+    {
+        SetAction(run);
+        return this;
+    }
+
+    /// <summary>The same for an action on the configured volume and archive.</summary>
+    public Command WithSession(Func<ArchiverSession, ParseResult, CancellationToken, Task<int>> run) =>
+        WithAction(async (parse, end) =>
+        {
+            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue<string?>(Config), end);
+            return await run(session, parse, end);
+        });
+}
