@@ -43,8 +43,9 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
             if (last.By != fsid || !isDue || await IsNeededAsync(number, cancellationToken))
             {
                 expiry.Result.Remarks.Add(
-                    $"The retired volume {number:x16} stays until the retention period has passed, no restore reads "
-                    + "it, and its heirs are fully archived in every store.");
+                    $"The retired volume {number:x16} stays: " + (last.By != fsid ? $"{last.By:x16} cleans it."
+                        : !isDue ? $"its retention period began at {ClockLog.TextOf(last.Time)}."
+                        : "a restore reads it, or an heir is not yet fully archived in every store."));
                 continue;
             }
 

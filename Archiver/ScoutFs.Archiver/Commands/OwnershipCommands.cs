@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Hosting;
@@ -28,6 +29,8 @@ internal static class OwnershipCommands
             bool isNew = await VolumeEpoch.AdoptAsync(session.Volume, session.Store, cancellationToken);
             ulong number = await session.FindNumberAsync(cancellationToken);
             Console.WriteLine($"These disks {(isNew ? "now" : "already")} own the volume {number:x16} in the archive.");
+            if (await new HistoryCoverage(session.Store, number).FindOriginsAsync(cancellationToken) is { } origins)
+                Console.WriteLine(origins);
             return await session.ReplicateAsync(number, cancellationToken) ? ExitCodes.Success : ExitCodes.Failed;
         });
     }
@@ -74,6 +77,8 @@ internal static class OwnershipCommands
         if (await Retirement.FindAsync(store, other.Number, cancellationToken) is not { } old
             || (!old.HasExpired && (isNow || old.By != own)))
             await retirement.WriteAsync(store, other.Number, cancellationToken);
+        if (await ArchivedUntil.ReadAsync(store, other.Number, cancellationToken) is > 0 and long until)
+            Console.WriteLine($"{other.Fsid} was last archived at {ClockLog.TextOf(until)}, from {other.MountPoint}.");
         Console.WriteLine(
             $"The volume {other.Fsid} is retired. Cleaning deletes its history and its copies "
             + $"{(isNow ? "next time" : "after the retention period")}, except for those that a living volume uses. If "

@@ -150,6 +150,7 @@ internal sealed class RestoreCommand(
         if (record is null || record.Ino != (interrupted?.Ino ?? record.Ino))
         {
             return "The archive has no such version. \"scoutfs-archiver versions\" lists those that it has."
+                + $" {await search.Catalogue.Coverage.FindOriginsAsync(cancellationToken)}".TrimEnd()
                 + $" {await search.Catalogue.Coverage.FindGapAsync(time, cancellationToken)}".TrimEnd();
         }
 

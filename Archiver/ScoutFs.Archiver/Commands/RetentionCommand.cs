@@ -28,7 +28,7 @@ internal static class RetentionCommand
             + "this command shortens the period. It lists and logs what the next cleaning then deletes.");
         var config = command.AddConfig();
         var days = command.AddValue<int?>(
-            "--keep-days", "DAYS", "The new period. With 0, a cleaning deletes all data that is not current.");
+            "--keep-days", "DAYS", "The new period. For a deleted file, it begins with the next cleaning.");
         var dryRun = command.AddFlag("--dry-run", "List what would expire, but change nothing.");
         return command.WithAction(async (parse, cancellationToken) =>
         {
@@ -83,6 +83,7 @@ internal static class RetentionCommand
         };
         var result = await CleanCommand.ShowAsync(cleaner, epoch.Number, isDry: true, cancellationToken);
         return $"Shortened: {result.ForgottenCount} copies ({ByteText.Of(result.BytesForgotten)}) of the volume "
-            + $"{epoch.Number:x16} expire.";
+            + $"{epoch.Number:x16} expire now. The copies of {result.DeletedCount} newly deleted files follow after "
+            + "the period.";
     }
 }

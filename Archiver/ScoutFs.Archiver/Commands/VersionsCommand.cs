@@ -72,6 +72,8 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
 
         if (!isJson && await search.Catalogue.Coverage.FindGapAsync(0, cancellationToken) is { } gap)
             await Console.Error.WriteLineAsync(gap);
+        if (!isJson && await search.Catalogue.Coverage.FindOriginsAsync(cancellationToken) is { } origins)
+            await Console.Error.WriteLineAsync(origins);
         var doubts = search.Catalogue.ListDoubts(at: null).ToList();
         foreach (string doubt in doubts)
             await MarkedErrors.WriteAsync(NameText.Escape(doubt));

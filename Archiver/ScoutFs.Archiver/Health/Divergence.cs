@@ -25,7 +25,8 @@ internal static class Divergence
         if (epoch.Earlier is not null)
         {
             problems.Add(
-                "The volume was rolled back, or has diverged from a clone. No catalogue describes it, and its copies "
+                "The volume was rolled back, has diverged from a clone, is a copy, or was retired. If it was only "
+                + "moved, run \"scoutfs-archiver adopt\". Otherwise no catalogue describes it, and its copies "
                 + "are not safe from cleaning, until \"scoutfs-archiver run\" has started on it. Do not start it on a "
                 + "snapshot that you only read.");
         }

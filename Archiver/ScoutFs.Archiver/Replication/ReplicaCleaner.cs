@@ -62,15 +62,25 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
             // The search for incomplete writes lists the whole store. In a large one it follows only a full merge.
             bool listsStore = parts.Count < MaxSmallParts
                 || done.Any(part => PartName.TryParse(part)?.Level >= PartName.PurgedLevel);
-            await DeleteDataAsync(data, listsStore, cancellationToken);
+            await DeleteDataAsync(replica, data, listsStore, cancellationToken);
         }
 
         return [.. done, .. data];
     }
 
-    private async Task DeleteDataAsync(List<string> keys, bool listsStore, CancellationToken cancellation)
+    /// <summary>Deletes expired data in a store that is too full to catch up. The first store must have all of this
+    /// store's records, and its catalogue decides.</summary>
+    public async Task MakeRoomAsync(IEnumerable<string> deleted, CancellationToken cancellationToken)
     {
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(replica, fsid, KeyRanges.None, cancellation);
+        if (deleted.Where(StoreKeys.IsOfContents).ToList() is { Count: > 0 } data
+            && await Retirement.ListUsersAsync(_first, fsid, cancellationToken) is [])
+            await DeleteDataAsync(_first, data, listsStore: false, cancellationToken);
+    }
+
+    private async Task DeleteDataAsync(
+        ArchiveStore judge, List<string> keys, bool listsStore, CancellationToken cancellation)
+    {
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(judge, fsid, KeyRanges.None, cancellation);
         var unnamed = await catalogue.FindUnnamedAsync(keys.Select(ArchiveKeys.RecordedKeyOf), cancellation);
 
         // After a repair or a transfer, this store may have tar files that the first store knows nothing of.
@@ -82,7 +92,9 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
                 .Except(new ContainerStore(_first).ListMergedAsync(fsid, cancellation)).ToListAsync(cancellation));
         }
 
-        foreach (string key in keys.Union(others).Order(StringComparer.Ordinal))
+        // What needs no successor goes first, and makes room for the successors.
+        foreach (string key in keys.Union(others).Order(StringComparer.Ordinal)
+            .OrderBy(key => !unnamed.Contains(ArchiveKeys.RecordedKeyOf(key)) || ContainerKey.IsMerged(key)))
         {
             string recorded = ArchiveKeys.RecordedKeyOf(key);
             if (ContainerKey.TryParse(key) is null)

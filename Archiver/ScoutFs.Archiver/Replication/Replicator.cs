@@ -210,7 +210,19 @@ internal sealed class Replicator : IDisposable
 
             async Task<bool> PushAsync()
             {
-                bool isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
+                bool isPushed;
+                try
+                {
+                    isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
+                }
+                catch (StoreException exception) when (exception.IsFull && isPulled && isStable)
+                {
+                    await _stores.Damage.RecordAsync(
+                        fsid, DamageLedger.FullOf(replica), cancellationToken, Describe(replica, exception.Message));
+                    await new ReplicaCleaner(replica, fsid, _stores.Time).MakeRoomAsync(deleted, cancellationToken);
+                    isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
+                }
+
                 if (pullFailure is not null)
                     throw new StoreException(pullFailure.Message, inner: pullFailure);
                 if (!isPulled || !isPushed || !isStable)
@@ -218,6 +230,7 @@ internal sealed class Replicator : IDisposable
                 string[] current = [.. ours.Keys.Except(deleted)];
                 await CatalogueReplicas.CopyProofAsync(replica, fsid, current, cancellationToken);
                 await DeleteAsync(replica, fsid, deleted, current, theirs, cancellationToken);
+                await _stores.Damage.ClearAsync(fsid, DamageLedger.FullOf(replica), cancellationToken);
                 return true;
             }
         }

@@ -32,6 +32,15 @@ internal sealed class HistoryCoverage(ArchiveView store, ulong number)
             + "then may be missing, because their versions have expired."
             : null;
 
+    /// <summary>Names the volumes that have the history from before this one began; null if there are none.</summary>
+    public async Task<string?> FindOriginsAsync(CancellationToken cancellationToken) =>
+        await (await VolumeRecord.ListNumbersAsync(store, cancellationToken)).Except([number]).ToAsyncEnumerable()
+            .Where(async (other, end) => await VolumeRecord.IsHeirAsync(store, other, number, end)
+                && !await Retirement.HasExpiredAsync(store, other, end))
+            .Select(other => $"--from {other:x16}").ToListAsync(cancellationToken) is { Count: > 0 } options
+            ? $"Versions from before the volume was moved, rolled back or rebuilt need {string.Join(" or ", options)}."
+            : null;
+
     /// <summary>Records durably that states which ended at or before a time may be gone.</summary>
     public async Task AdvanceAsync(long time, CancellationToken cancellationToken)
     {

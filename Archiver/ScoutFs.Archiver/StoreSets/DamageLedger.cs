@@ -2,6 +2,7 @@ using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
@@ -38,6 +39,10 @@ internal sealed class DamageLedger(StoreSet set)
     /// <summary>Whether <see cref="SaveAsync"/> has work.</summary>
     public bool HasUnsaved => !_unsaved.IsEmpty || !Suspects.IsEmpty;
 
+    /// <summary>The entry of a further store that has had no space for the last changes.</summary>
+    public static string FullOf(ArchiveStore store) =>
+        $"full-{Convert.ToHexStringLower(Encoding.UTF8.GetBytes(store.Label.Name))}";
+
     /// <summary>The messages of a volume's entries, by name.</summary>
     public static async Task<IReadOnlyDictionary<string, string>> ListAsync(
         ArchiveView store, ulong number, CancellationToken cancellationToken)
@@ -51,7 +56,9 @@ internal sealed class DamageLedger(StoreSet set)
         {
             // Other files in the folder, such as .DS_Store or Thumbs.db, are ignored.
             string name = key[KeyOf(number, "").Length..];
-            if (bytes > 0 && name.All(letter => char.IsAsciiLetterLower(letter) || letter == '-')
+            if (bytes > 0 && name.All(letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
+                && (!name.StartsWith("full-", StringComparison.Ordinal)
+                    || store.Set.All.Skip(1).Select(FullOf).Contains(name))
                 && (await store.ReadTextAsync(key, cancellationToken))?.Trim() is { Length: > 0 } text)
                 entries[name] = text is StoreCalls.Unreadable || text == name ? MessageOf(name) : text;
         }
@@ -118,7 +125,8 @@ internal sealed class DamageLedger(StoreSet set)
         LostFiles => "The archive lacks the data of offline files: copies are missing or damaged. Keep all former "
             + "stores and backups, and run \"scoutfs-archiver verify\", which names the files.",
         BadCopies => "Copies are missing or damaged, and were not repaired. \"scoutfs-archiver verify\" names them.",
-        _ => "The catalogue is damaged. Run \"scoutfs-archiver verify\".",
+        Catalogue => "The catalogue is damaged. Run \"scoutfs-archiver verify\".",
+        _ => "A further store is full. Add space, and run \"scoutfs-archiver clean\".",
     };
 
     private static async Task SetAsync(ArchiveView store, string key, string text, CancellationToken cancellationToken)

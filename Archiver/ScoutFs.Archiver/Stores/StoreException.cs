@@ -25,7 +25,7 @@ internal sealed class StoreException : Exception
     public bool IsConflict { get; init; }
 
     /// <summary>The store has no space left, or its quota is used up.</summary>
-    public bool IsFull { get; init; }
+    public bool IsFull { get => field || InnerException is StoreException { IsFull: true }; init; }
 
     /// <summary>The store works, but cannot read this object, as with a bad sector.</summary>
     public bool IsUnreadable { get; init; }

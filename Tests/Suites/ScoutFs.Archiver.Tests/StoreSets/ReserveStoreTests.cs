@@ -23,4 +23,18 @@ public sealed class ReserveStoreTests
         foreach (string line in (string[])["clean", "clean", "run --once", "verify", "status"])
             Assert.That(await site.CommandAsync(line), Is.Zero, line);
     }
+
+    [Test]
+    public async Task FurtherStore_TooFullToCatchUp_IsReportedAndCleaned([Values] bool hasContainers)
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers);
+        site.Disks['b'].Capacity = site.Disks['b'].UsedBytes + 4000;
+        site.Write(20);
+        Assert.That((await site.CommandAsync("run --once"), await site.CommandAsync("status")), Is.EqualTo((1, 1)));
+        for (ulong ino = 10; ino < 13; ino++)
+            site.Volume.Delete(ino);
+        _ = await site.CommandAsync("clean");
+        Assert.That((await site.CommandAsync("clean"), await site.CommandAsync("status")), Is.EqualTo((0, 0)));
+        Assert.That(await site.ListIntactAsync('b'), Is.EqualTo([20]));
+    }
 }
