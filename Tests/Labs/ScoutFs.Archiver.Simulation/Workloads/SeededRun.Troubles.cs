@@ -26,6 +26,7 @@ internal sealed partial class SeededRun
 
     private async Task RaceAsync(Node node)
     {
+        world.Scheduler.Now += TimeSpan.FromSeconds(2);
         for (int count = 0; count < 2; count++, node = Choices.Pick<Node>(_nodes))
         {
             var request = Choices.Below(8) switch
@@ -33,7 +34,7 @@ internal sealed partial class SeededRun
                 < 2 when FindArchiver(node) is null => node.RunOnce(),
                 2 => PickFileRequest(node),
                 3 or 4 => PickRestore(node) ?? node.Verify(),
-                _ => node.Clean(),
+                _ => world.ClockErrors.Count == 0 ? node.Clean("--trust-clock") : node.Clean(),
             };
             _ = world.Start(node, request.Args);
             await world.PassAsync(TimeSpan.FromMilliseconds(Choices.Below(120)));
@@ -101,13 +102,17 @@ internal sealed partial class SeededRun
     private async Task DamageAsync(Node node)
     {
         var store = Choices.Pick<SimStore>(world.Site.Stores);
-        string folder = Choices.Pick("/contents/", "/contents/", "/catalogue/", "/catalogue/", "/indexes/", "volumes/");
+        string folder = Choices.Percent(45)
+            ? "/contents/"
+            : Choices.Pick("/catalogue/", "/catalogue/", "/indexes/", "volumes/");
         var keys = store.Objects.Keys.Where(key => key.Contains(folder, StringComparison.Ordinal));
         if (Choices.PickOrNull(keys) is { } key)
             world.Damage(store, key, Choices.Pick(Fault.Missing, Fault.Corrupt, Fault.Unreadable));
         if (Choices.Percent(30))
             return;
-        await (folder == "/contents/" ? MoveFileAsync(node) : RestoreAsync(node));
+        await (folder == "/contents/"
+            ? ExecuteAsync(Choices.Percent(70) ? node.Release() : node.Recall())
+            : RestoreAsync(node));
         _ = await node.Status().RunAsync(world);
     }
 
@@ -173,8 +178,15 @@ internal sealed partial class SeededRun
         world.Scheduler.Log($"v{clone.Volume} is a clone of v{node.Volume}", $"comparable disks: {isComparable}");
         if (!isComparable || _unproven.Contains(node.Volume))
             _ = _unproven.Add(clone.Volume);
-        await ChangeAsync(clone);
-        await (Choices.Percent(50) ? ArchiveAllAsync(clone) : CleanAsync(clone));
+        if (Choices.Percent(50))
+        {
+            await ExpireAsync(clone);
+        }
+        else if (Choices.Percent(80))
+        {
+            await ArchiveAllAsync(clone);
+            await ExpireAsync(node);
+        }
     }
 
     private async Task MoveDisksAsync(Node node)
@@ -232,8 +244,8 @@ internal sealed partial class SeededRun
             command = await request.RunAsync(world);
         if (command.Job.ExitCode != 0)
             Destroy(command.Volume);
-        else if (Choices.Percent(60))
-            await ArchiveAllAsync(target);
+        else
+            await (Choices.Percent(60) ? ArchiveAllAsync(target) : ExpireAsync(node));
     }
 
     private async Task RetireAsync(Node node)

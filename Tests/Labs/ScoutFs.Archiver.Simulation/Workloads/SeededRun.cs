@@ -14,7 +14,7 @@ namespace ScoutFs.Archiver.Simulation.Workloads;
 /// </remarks>
 internal sealed partial class SeededRun(World world)
 {
-    private const int StepCount = 9;
+    private const int StepCount = 8;
 
     private static readonly Fault[] Interruptions =
         [Fault.Kill, Fault.Kill, Fault.PowerLoss, Fault.Signal, Fault.Error, Fault.LostReply];
@@ -82,7 +82,7 @@ internal sealed partial class SeededRun(World world)
         List<Func<Node, Task>> steps =
         [
             ChangeAsync, ChangeAsync, ChangeAndArchiveAsync, ArchiveAllAsync, MoveFileAsync,
-            MoveFileAsync, CleanAsync, ExpireAsync, ExpireAsync, ExpireAsync, AgeAsync, RestoreAsync, RestoreAsync,
+            MoveFileAsync, CleanAsync, ExpireAsync, ExpireAsync, AgeAsync, RestoreAsync, RestoreAsync,
             InspectAsync,
         ];
         if (Enable(40, CrashNodeAsync))
@@ -90,11 +90,11 @@ internal sealed partial class SeededRun(World world)
         if (Enable(35, RaceAsync, RaceAsync, ResumeAsync))
             _faults.AddRange(Fault.Pause, Fault.Pause, Fault.Pause);
         _ = Enable(20, ServeAsync, ServeAsync, ReadOfflineAsync);
-        _ = Enable(30, DamageAsync, DamageAsync, InspectAsync);
+        _ = Enable(30, DamageAsync, DamageAsync, DamageAsync, InspectAsync);
         _ = Enable(20, BreakDownAsync, BreakDownAsync);
         _ = Enable(8, RestoreStoreAsync, RestoreStoreAsync, RestoreStoreAsync);
         _ = Enable(20, SetClockAsync, SetClockAsync);
-        _ = Enable(30, CloneAsync, CloneAsync, MoveDisksAsync, RetireAsync);
+        _ = Enable(30, CloneAsync, CloneAsync, CloneAsync, MoveDisksAsync, RetireAsync);
         _ = Enable(20, RollBackAsync, RollBackAsync, RollBackAsync, RetireEarlierAsync);
         _ = Enable(25, RebuildAsync, RebuildAsync, RetireAsync);
         _ = Enable(25, ReconfigureAsync, ShortenRetentionAsync);
@@ -206,6 +206,8 @@ internal sealed partial class SeededRun(World world)
     // Single steps would seldom come in the order that deletes something.
     private async Task ExpireAsync(Node node)
     {
+        foreach (var file in VolumeOf(node).Files.Where(_ => Choices.Percent(40)))
+            ApplicationsOf(node).WriteAny(VolumeOf(node).PathsOf(file).First());
         await ChangeAndArchiveAsync(node);
         if (Guarantees.Retention > TimeSpan.Zero && Choices.Percent(70))
             await AgeAsync(node);
