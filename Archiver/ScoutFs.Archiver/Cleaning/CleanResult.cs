@@ -51,6 +51,9 @@ internal sealed record CleanResult
     /// <summary>How many of these were deleted since the last cleaning.</summary>
     public long DeletedCount { get; set; }
 
+    /// <summary>Versions that can no longer be restored. A container may keep their bytes for longer.</summary>
+    public long ExpiredCount { get; set; }
+
     /// <summary>Copies that were deleted from the archive.</summary>
     public long ForgottenCount { get; set; }
 

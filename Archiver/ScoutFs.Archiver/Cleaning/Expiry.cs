@@ -137,6 +137,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
                 _historyStart = Math.Max(_historyStart, Times.Apply([all[i]])[0].Time);
         }
 
+        Result.ExpiredCount += history.Dropped.Count;
         _containers!.See(all, history.Kept);
         foreach (var copy in CopiesOf(history.Kept))
             _expired.Keep(copy);

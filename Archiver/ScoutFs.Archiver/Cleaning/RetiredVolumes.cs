@@ -54,7 +54,7 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
         }
 
         foreach (ulong heir in (await Retirement.ListUsersAsync(store, fsid, cancellationToken)).Except(_retired.Keys))
-            Remark($"No copies are deleted, because the clone or rebuilt volume {heir:x16} uses them.", heir);
+            Remark($"This volume's own old copies stay, because its clone or rebuild {heir:x16} may use them.", heir);
     }
 
     /// <summary>Deletes what is left of the expired volumes: at first, and then with each sweep.</summary>

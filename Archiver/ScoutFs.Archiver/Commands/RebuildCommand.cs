@@ -124,7 +124,8 @@ internal static class RebuildCommand
         if (await session.Stores.First.CheckAsync(end) is { } refusal)
         {
             await Console.Error.WriteLineAsync(NameText.Escape(
-                $"With this configuration the archiver recalls files, but archives no changes: {refusal}"));
+                $"With this configuration the archiver recalls files, but archives no changes. In a drill, leave it "
+                + $"so. Otherwise: {refusal}"));
         }
     }
 

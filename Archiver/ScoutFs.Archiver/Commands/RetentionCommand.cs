@@ -41,6 +41,7 @@ internal static class RetentionCommand
             {
                 var next = retention.ChangeTo(TimeSpan.FromDays(count), settings);
                 await session.RequireAccessAsync(cancellationToken);
+                await next.RequireAgreementAsync(store, cancellationToken);
                 string effect = next.Period < retention.Period ? await PlanAsync(session, next, cancellationToken) : "";
                 if (!parse.GetValue(dryRun))
                     await (retention = next).WriteAsync(volume, store, effect, cancellationToken);
@@ -82,8 +83,9 @@ internal static class RetentionCommand
             TrustsClock = true,
         };
         var result = await CleanCommand.ShowAsync(cleaner, epoch.Number, isDry: true, cancellationToken);
-        return $"Shortened: {result.ForgottenCount} copies ({ByteText.Of(result.BytesForgotten)}) of the volume "
-            + $"{epoch.Number:x16} expire now. The copies of {result.DeletedCount} newly deleted files follow after "
-            + "the period.";
+        string effect = $"{result.ExpiredCount} copies of the volume {epoch.Number:x16} expire, which frees "
+            + $"{ByteText.Of(result.BytesForgotten)}. {result.DeletedCount} newly deleted files follow later.";
+        Console.WriteLine(effect);
+        return $"Shortened: {effect}";
     }
 }

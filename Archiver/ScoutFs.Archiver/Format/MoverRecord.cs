@@ -49,4 +49,10 @@ internal sealed record MoverRecord
 
     /// <summary>Its warning about a call to the store that hangs; null: there is none.</summary>
     public string? Hang { get; init; }
+
+    /// <summary>Its archive.exclude, sorted and in brackets; null: unknown.</summary>
+    public string? Exclude { get; init; }
+
+    /// <summary>Its clean.keepDays; 0 if that is omitted.</summary>
+    public int KeepDays { get; init; }
 }

@@ -65,6 +65,9 @@ internal sealed record ArchiveStatus
     /// <summary>A message for each running archiver that waits for a call to the store that hangs.</summary>
     public IReadOnlyList<string> Hangs { get; init; } = [];
 
+    /// <summary>The different exclude patterns of the running archivers.</summary>
+    public IReadOnlyList<string> Excludes { get; init; } = [];
+
     /// <summary>Why no file is released; null: files are.</summary>
     public string? ReleaseRefusal { get; init; }
 
@@ -107,6 +110,12 @@ internal sealed record ArchiveStatus
             yield return hang;
         foreach (string problem in NodeProblems)
             yield return $"The volume has a problem: {problem} See \"scoutfs status\".";
+        if (Excludes.Count > 1)
+        {
+            yield return $"The archivers differ in archive.exclude, {string.Join(" and ", Excludes)}, so some of those "
+                + "files have no copy. Give all nodes the same patterns, and restart their archivers.";
+        }
+
         if (MarkedCount > 0)
         {
             yield return $"{MarkedCount}"

@@ -66,6 +66,7 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             Fsid = space.Fsid,
             UsedPercent = space.UsedPercent,
             Alive = alive,
+            Excludes = [.. alive.Select(name => movers[name].Exclude).OfType<string>().Distinct()],
             Dead = [.. movers.Keys.Where(name => !movers[name].HasEnded && movers[name].Time >= since).Except(alive)],
             Hangs = [.. alive.Where(name => movers[name].Hang is not null)
                 .Select(name => $"Archiver {name}: {movers[name].Hang}")],

@@ -15,7 +15,7 @@ namespace ScoutFs.Archiver.Replication;
 
 /// <summary>Checks copies in the stores that were available when it began, and repairs them from each other.
 /// Thread-safe.</summary>
-/// <remarks>A failure of the first store is thrown. Another store that fails is left out from then on.</remarks>
+/// <remarks>An outage of the first store is thrown. Another store that fails is left out from then on.</remarks>
 internal sealed class CopyCheck
 {
     private readonly ContentsArchive _contents;
@@ -84,10 +84,13 @@ internal sealed class CopyCheck
         {
             return await ReadAsync(store, copy, isQuick, cancellationToken);
         }
-        catch (Exception exception) when (exception is StoreException or IOException && !store.IsFirst)
+        catch (Exception exception) when (exception is StoreException or IOException && Stores.All.Count > 1)
         {
             // One unreadable object does not make its store unavailable.
-            if (await store.CheckAsync(cancellationToken) is not null)
+            bool isAway = await store.CheckAsync(cancellationToken) is not null;
+            if (isAway && store.IsFirst)
+                throw;
+            if (isAway)
                 Omit(store, exception.Message);
             return new CopyFinding(store, CopyState.Unavailable, exception.Message);
         }

@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
@@ -75,14 +76,28 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
             .OfType<ArchiveRetention>().OrderBy(one => (one.Generation, one.Period))
             .Select(one => store.ReadTextAsync(Folder + one.Name, cancellationToken)));
 
+    /// <summary>The least period that a configuration demands.</summary>
+    public static int DaysStatedBy(CleanSettings settings) => settings.OmitsKeep ? 0 : settings.Keep.Days;
+
+    /// <summary>Fails if a running archiver of any volume demands a longer period.</summary>
+    public async Task RequireAgreementAsync(ArchiveView store, CancellationToken cancellationToken)
+    {
+        foreach (ulong number in await VolumeRecord.ListNumbersAsync(store, cancellationToken))
+        {
+            var longer = (await MoverGroup.ReadAllAsync(store, number, cancellationToken)).Movers
+                .Where(mover => mover.Value.KeepDays > Period.Days).ToDictionary();
+            var alive = await MoverLiveness.ListAliveAsync(store, number, longer, store.Set.Time, cancellationToken);
+            if (alive is [var name, ..])
+                throw Refusal($"The archiver {name}", longer[name].KeepDays);
+        }
+    }
+
     /// <summary>The successor with another period.</summary>
     /// <exception cref="NodeException">The configuration would lengthen it again.</exception>
     public ArchiveRetention ChangeTo(TimeSpan period, CleanSettings settings) =>
         settings.OmitsKeep || settings.Keep <= period
             ? new(Math.Max(1, Generation + (period < Period ? 1 : 0)), period)
-            : throw new NodeException(
-                $"The configuration has clean.keepDays {settings.Keep.Days}, and the longest value applies. Nothing "
-                + "was changed. Remove that key from the configurations of all nodes, and restart their archivers.");
+            : throw Refusal("The configuration", settings.Keep.Days);
 
     /// <summary>What the owner of a configuration should know about it; null: nothing.</summary>
     public string? FindNotice(CleanSettings settings) =>
@@ -113,6 +128,10 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
 
     private static ArchiveRetention? GreatestOf(IEnumerable<ArchiveRetention?> all) =>
         all.MaxBy(one => (one?.Generation, one?.Period));
+
+    private static NodeException Refusal(string source, int days) => new(
+        $"{source} has clean.keepDays {days}, and the longest value applies. Nothing was changed. Remove that key "
+        + "from the configurations of all nodes, and restart their archivers.");
 
     private static ArchiveRetention? TryParse(string name) =>
         name.Split('.') is [var first, var second]

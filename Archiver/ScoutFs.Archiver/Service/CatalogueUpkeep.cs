@@ -40,7 +40,7 @@ internal sealed class CatalogueUpkeep(
     public async Task NoteClockAsync(CancellationToken cancellationToken)
     {
         var retention = await ArchiveRetention.ApplyAsync(volume, store, settings, cancellationToken);
-        if (_retention is not null && retention != _retention)
+        if (_retention is not null && retention.Period != _retention.Period)
             report.Warn($"The retention has changed from {_retention.Period.Days} to {retention.Period.Days} days.");
         if (retention != _retention && retention.FindNotice(settings) is { } notice)
             report.Warn(notice);

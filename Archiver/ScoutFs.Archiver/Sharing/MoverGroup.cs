@@ -41,6 +41,12 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     /// <summary>As in <see cref="MoverRecord"/>.</summary>
     public ulong MountId { get; set; }
 
+    /// <summary>As in <see cref="MoverRecord"/>.</summary>
+    public string? Exclude { get; set; }
+
+    /// <summary>As in <see cref="MoverRecord"/>.</summary>
+    public int KeepDays { get; set; }
+
     /// <summary>It may exit before the timeout, so it judges records by their age. A wrong clock only repeats work.
     /// </summary>
     public bool IsBrief { get; set; }
@@ -198,6 +204,8 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             Time = _time.GetUtcNow().ToUnixTimeSeconds(),
             Host = _store.Set.Process.Host,
             MountId = MountId,
+            Exclude = Exclude,
+            KeepDays = KeepDays,
             ProcessId = _store.Set.Process.Id,
             ArchivedUntil = ArchivedUntil,
             FailedCount = failed.Count,

@@ -104,6 +104,14 @@ internal sealed class HealthTests
     }
 
     [Test]
+    public async Task Archivers_WithDifferentExclusions_AreAProblem()
+    {
+        foreach (string name in (string[])["one", "two"])
+            await new MoverGroup(Disk, Fsid, name, _site.Time) { Exclude = name }.BeatAsync(new(), None);
+        Assert.That(await ListProblemsAsync(), Has.One.Contain("differ in archive.exclude"));
+    }
+
+    [Test]
     public async Task Rollback_ToFilesWhoseCopiesHaveExpired_IsNeverHealthy([Values] bool hasExpired)
     {
         _ = await _site.ReleaseAsync();

@@ -1,10 +1,12 @@
 using System;
 using System.Linq;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
@@ -64,6 +66,14 @@ public sealed class ArchiveRetentionTests
             _site.Volume.Node = new NodeState(new DiskIdentity("a-3", "a-4"), []);
         Assert.That(await _site.CommandAsync("retention --keep-days 7"), Is.EqualTo(1));
         Assert.That((await ArchiveRetention.ReadAsync(null, Disk, default))!.Period.Days, Is.EqualTo(3650));
+    }
+
+    [Test]
+    public async Task Shortening_AgainstARunningArchiver_IsRefused()
+    {
+        var atCommand = new FakeTimeProvider(_site.Time.GetUtcNow().AddHours(1));
+        await new MoverGroup(Disk, SimulatedVolume.Fsid, "two", atCommand) { KeepDays = 90 }.BeatAsync(new(), default);
+        Assert.That(await _site.CommandAsync("retention --keep-days 7"), Is.EqualTo(1));
     }
 
     [TestCase("a-1", 0)]

@@ -42,6 +42,16 @@ public sealed class DamageLedgerTests
     }
 
     [Test]
+    public async Task Copy_ThatTheFirstStoreDenies_DoesNotEndTheCheck()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        string denied = (await site.CopyOfAsync(10)).Key;
+        await site.DamageAsync('b', 12);
+        site.Disks['a'].Opening = key => _ = key == denied ? throw new StoreException("Access denied.") : 0;
+        Assert.That((await site.VerifyAsync(), await site.CommandAsync("status")), Is.EqualTo(((2, 1), 1)));
+    }
+
+    [Test]
     public async Task Status_WhileTheNodeHasAProblem_IsUnhealthy()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
