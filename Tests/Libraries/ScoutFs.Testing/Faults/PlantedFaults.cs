@@ -668,8 +668,8 @@ internal static class PlantedFaults
             ArchiverSimulation,
             new SourceChange(
                 Archiver + "Retention/ArchiveRetention.cs",
-                "Math.Max(1, stored?.Generation ?? 0)",
-                "Math.Max(1, stored?.Generation ?? 0) + (PLANTED && stored?.Period > settings.Keep ? 1 : 0)")),
+                "Math.Max(1, stored.Generation)",
+                "Math.Max(1, stored.Generation) + (PLANTED && stored.Period > settings.Keep ? 1 : 0)")),
         new(
             "AR-5",
             "A reader does not record a damaged catalogue part.",
