@@ -49,11 +49,16 @@ internal static class Program
         Description = "Run no further seeds after one has failed.",
     };
 
+    private static readonly Option<bool> Fixed = new("--regressions")
+    {
+        Description = "Run the fixed histories that few seeds reach.",
+    };
+
     private static Task<int> Main(string[] args)
     {
         var root = new RootCommand("Runs scoutfs-archiver on simulated volumes, stores and clocks.")
         {
-            Seeds, Faults, Every, Level, Twice, FirstFailure,
+            Seeds, Faults, Every, Level, Twice, FirstFailure, Fixed,
         };
         root.SetAction((parse, end) =>
             Console.IsErrorRedirected ? Task.Run(() => RunAsync(parse), end) : RestartAsync(args));
@@ -76,6 +81,12 @@ internal static class Program
         Console.SetError(SimProcess.Terminal);
         var results = new Results(Output);
         int level = parse.GetValue(Level);
+        foreach (var (name, storeCount, history) in parse.GetValue(Fixed) ? Regressions.All : [])
+        {
+            var world = new World(1, new EventTrace(Output, level));
+            await results.RunAsync(name, "", world, () => new Regressions(world).RunAsync(storeCount, history));
+        }
+
         foreach (ulong seed in ParseSeeds(parse.GetValue(Seeds) ?? ""))
         {
             ulong hash = await RunSeedAsync(results, seed, level);

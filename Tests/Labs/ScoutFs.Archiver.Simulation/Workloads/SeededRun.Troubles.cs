@@ -151,14 +151,15 @@ internal sealed partial class SeededRun
         }
     }
 
-    private Task SetClockAsync(Node node)
+    private async Task SetClockAsync(Node node)
     {
+        if (world.Running.Any(command => command.Args.Contains("--trust-clock")))
+            await DrainAsync();
         var error = TimeSpan.FromHours(Choices.Pick(0, 0, 3, -3, 9600, 9600, -9600));
         world.Scheduler.Log($"the clock of {node.Name} is off by {error.TotalHours} hours");
         world.ClockErrors[node.Name] = error;
         if (error.Duration() < TimeSpan.FromHours(36))
             Guarantees.ClockSlack += error.Duration();
-        return Task.CompletedTask;
     }
 
     private Node AddNode(Node model, SimVolume volume)

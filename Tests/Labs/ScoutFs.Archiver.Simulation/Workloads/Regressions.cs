@@ -1,0 +1,118 @@
+using System;
+using System.Collections.Generic;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Simulation.Hosts;
+using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Archiver.Simulation.Scheduling;
+
+namespace ScoutFs.Archiver.Simulation.Workloads;
+
+/// <summary>Histories that few seeds reach. A seed would mean another history after any change of the code.</summary>
+internal sealed class Regressions(World world)
+{
+    private readonly Node _node = new(0, 0) { KeepDays = 0 };
+
+    public static IReadOnlyList<(string Name, int StoreCount, Func<Regressions, Task> Run)> All { get; } =
+    [
+        ("dead-archiver", 1, one => one.RunAfterDeadArchiverAsync()),
+        ("power-after-exit", 1, one => one.LosePowerAfterExitAsync()),
+        ("bad-sector", 1, one => one.RecallBesideBadSectorAsync()),
+        ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
+        ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
+        ("repair-on-full-store", 1, one => one.RepairOnFullStoreAsync()),
+        ("inherited-copy", 2, one => one.VerifyInheritedCopyAsync()),
+    ];
+
+    private SimVolume Volume => world.Site.Volumes[0];
+
+    private SimStore Store => world.Site.Stores[^1];
+
+    private Applications Files => new(world, Volume);
+
+    /// <summary>Archives two members of a container and a larger file, and then runs a history.</summary>
+    public async Task RunAsync(int storeCount, Func<Regressions, Task> history)
+    {
+        Installation.Prepare(world, _node, storeCount, null);
+        await ExpectAsync(0, new Request(_node, "init"));
+        Files.Write("small", Applications.SmallBytes);
+        Files.Write("member", 4000);
+        Files.Write("large", Applications.LargeBytes);
+        await ExpectAsync(0, _node.RunOnce());
+        await history(this);
+    }
+
+    private async Task RunAfterDeadArchiverAsync()
+    {
+        var service = world.Start(_node, ["run"]);
+        await world.PassAsync(TimeSpan.FromSeconds(1));
+        service.Job.Kill();
+        await world.PassAsync(TimeSpan.FromHours(1));
+        for (int file = 0; file < 3; file++)
+            Files.Write($"new{file}", Applications.SmallBytes);
+        await ExpectAsync(0, (_node with { Mount = 1 }).RunOnce());
+    }
+
+    private Task LosePowerAfterExitAsync()
+    {
+        Store.LosePower(_ => true);
+        return ExpectAsync(0, _node.Status());
+    }
+
+    private async Task RecallBesideBadSectorAsync()
+    {
+        await ExpectAsync(0, _node.Release());
+        Damage("member", Fault.Unreadable);
+        await ExpectAsync(1, _node.Recall());
+        if (Volume.Find("small")!.Offline != 0)
+            throw new ViolationException("an intact copy is not recalled", "small");
+    }
+
+    private async Task RecallWithStaleTagAsync()
+    {
+        var stale = Volume.Find("member")!.Tag;
+        Damage("member", Fault.Corrupt);
+        await ExpectAsync(0, _node.Release("member"));
+        Volume.Put(Volume.Find("member")! with { Tag = stale });
+        await ExpectAsync(0, _node.Recall());
+    }
+
+    private async Task RollBackToDroppedMemberAsync()
+    {
+        var snapshot = Volume.Copy(world.Scheduler, 0);
+        Files.Write("member", Applications.SmallBytes);
+        await ExpectAsync(0, _node.RunOnce());
+        await world.PassAsync(TimeSpan.FromHours(1));
+        await ExpectAsync(0, _node.Clean("--trust-clock"));
+        Volume.RollBack(snapshot);
+        await ExpectAsync(0, _node.RunOnce());
+    }
+
+    private async Task RepairOnFullStoreAsync()
+    {
+        Damage("large", Fault.Corrupt);
+        Store.CapacityBytes = Store.UsedBytes;
+        await ExpectAsync(1, _node.Release("large"));
+        world.RestoreService();
+        await ExpectAsync(1, _node.Status());
+    }
+
+    private async Task VerifyInheritedCopyAsync()
+    {
+        var heir = _node with { Volume = world.Site.AddVolume().Id };
+        await ExpectAsync(0, heir.Rebuild(Checkpoint.Take(world, Volume), isLatest: true));
+        Damage("large", Fault.Missing);
+        await ExpectAsync(1, heir.Verify());
+    }
+
+    private void Damage(string path, Fault fault)
+    {
+        var copy = Volume.Find(path)!.Tag!.Copy!;
+        world.Damage(Store, copy.Key, fault, (long)copy.Offset, (long)copy.Bytes);
+    }
+
+    private async Task ExpectAsync(int exitCode, Request request)
+    {
+        if (await request.RunAsync(world) is var command && command.Job.ExitCode != exitCode)
+            throw new ViolationException($"{request.Args[0]} does not exit with status {exitCode}", $"{command}");
+    }
+}
