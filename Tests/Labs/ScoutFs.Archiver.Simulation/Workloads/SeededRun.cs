@@ -208,12 +208,12 @@ internal sealed partial class SeededRun(World world)
     {
         foreach (var file in VolumeOf(node).Files.Where(_ => Choices.Percent(40)))
             ApplicationsOf(node).WriteAny(VolumeOf(node).PathsOf(file).First());
-        await ChangeAndArchiveAsync(node);
+        await (Choices.Percent(50) ? ChangeAndArchiveAsync(node) : ArchiveAllAsync(node));
         if (Guarantees.Retention > TimeSpan.Zero && Choices.Percent(70))
             await AgeAsync(node);
         await CleanAsync(node);
-        if (Choices.Percent(30))
-            await RestoreAsync(node);
+        if (Choices.Percent(40))
+            await (Choices.Percent(60) ? RestoreAsync(node) : RebuildAsync(node));
     }
 
     // Services sleep through the time, as on a suspended VM.
