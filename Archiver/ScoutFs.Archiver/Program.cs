@@ -63,28 +63,18 @@ internal static class Program
         {
             return ExitInterrupted;
         }
-        catch (NodeException exception)
+        catch (Exception exception) when (exception is NodeException or UntrustedPathException)
         {
-            return await FailAsync(exception, exception.ExitCode);
-        }
-        catch (UntrustedPathException exception)
-        {
-            return await FailAsync(exception, ExitCodes.Usage);
+            // Only messages about usage and configuration have several lines; they have no names from the volume.
+            await MarkedErrors.WriteAsync(NameText.EscapeLines(exception.Message));
+            return (exception as NodeException)?.ExitCode ?? ExitCodes.Usage;
         }
         catch (Exception exception) when (exception is StoreException or VolumeCallException or DamagedCopyException
             or IOException or UnauthorizedAccessException)
         {
-            return await FailAsync(exception, ExitCodes.Failed);
+            await MarkedErrors.WriteAsync(NameText.Escape(exception.Message));
+            return ExitCodes.Failed;
         }
-    }
-
-    private static async Task<int> FailAsync(Exception exception, int exitCode)
-    {
-        // Only messages about usage and configuration have several lines; they have no names from the volume.
-        bool isOwn = exception is NodeException or UntrustedPathException;
-        await MarkedErrors.WriteAsync(
-            isOwn ? NameText.EscapeLines(exception.Message) : NameText.Escape(exception.Message));
-        return exitCode;
     }
 
     /// <summary>Creates the root command.</summary>

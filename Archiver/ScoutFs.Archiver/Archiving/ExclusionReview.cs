@@ -35,7 +35,7 @@ internal sealed class ExclusionReview(
         string policy = ignoresCase ? "ignore case\n" + _policy : _policy;
         if (await store.ReadTextAsync(ArchiveKeys.Policy(fsid), cancellationToken) == policy)
             return;
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);
         var archived = volume.ListChangesAsync(1, committed, cancellationToken)
             .Where(change => positions.IsDone(change.Ino, change.Seq))
             .Select(change => change.Ino);

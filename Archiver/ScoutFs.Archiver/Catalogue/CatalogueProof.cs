@@ -86,14 +86,10 @@ internal static class CatalogueProof
 
     /// <summary>The keys of the parts that have a receipt.</summary>
     public static async Task<HashSet<string>> ListReceiptsAsync(
-        ArchiveView store, ulong fsid, CancellationToken cancellationToken)
-    {
-        string folder = ArchiveKeys.Receipts(fsid);
-        return await store.ListAsync(folder, cancellationToken)
-            .Where(found => PartName.TryParse(found.Key) is not null)
-            .Select(found => ArchiveKeys.Catalogue(fsid) + found.Key[folder.Length..])
-            .ToHashSetAsync(StringComparer.Ordinal, cancellationToken);
-    }
+        ArchiveView store, ulong fsid, CancellationToken cancellationToken) =>
+        [.. (await store.ListNamesAsync(ArchiveKeys.Receipts(fsid), cancellationToken))
+            .Select(name => ArchiveKeys.Catalogue(fsid) + name)
+            .Where(part => PartName.TryParse(part) is not null)];
 
     /// <summary>Writes the receipts that parts lack, and deletes those of parts that were merged.</summary>
     public static async Task UpdateReceiptsAsync(ArchiveView store, ulong fsid, CancellationToken cancellationToken)

@@ -18,13 +18,8 @@ internal static class CatalogueReader
 
     /// <summary>Reads the records of the parts without duplicates, ordered by inode number and seq.</summary>
     /// <remarks>Of two states of an inode with the same seq, the later one is current and comes last.</remarks>
-    /// <exception cref="StoreException">A part is corrupt or missing.</exception>
-    public static IAsyncEnumerable<InodeRecord> ReadAsync(
-        ArchiveView store, IReadOnlyList<string> segments, CancellationToken cancellationToken) =>
-        ReadAsync(store, segments, skip: null, cancellationToken);
-
-    /// <summary>Reads the records, but reports corruption to <paramref name="skip"/>, if given, and
-    /// continues.</summary>
+    /// <exception cref="StoreException">A part is missing, or it is corrupt and there is no <paramref name="skip"/> to
+    /// report that to.</exception>
     public static IAsyncEnumerable<InodeRecord> ReadAsync(
         ArchiveView store,
         IReadOnlyList<string> segments,

@@ -111,7 +111,13 @@ internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
             : _blocks.Where(block => wanted.Overlaps(block.Low, block.High) && !_skipped.Contains(block.Offset))
                 .Select(block => (_isWhole ? block.Offset : _positions[block.Offset], (long)block.Bytes));
         await using var gzip = new GZipStream(_file.Open(extents), CompressionMode.Decompress);
-        await using var text = new CountingStream(gzip);
+        long textBytes = 0;
+        await using var text = ReadOnlyStream.Of(null, async (buffer, end) =>
+        {
+            int count = await gzip.ReadAsync(buffer, end);
+            textBytes += count;
+            return count;
+        });
         using var lines = new StreamReader(text, Encoding.UTF8, bufferSize: 16 << 10);
         for (long number = 1; ; number++)
         {
@@ -135,7 +141,7 @@ internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
                 yield return record;
         }
 
-        if (_fault is null && Name.Hash is null && !EndsWithLength(text.Count))
+        if (_fault is null && Name.Hash is null && !EndsWithLength(textBytes))
             await ReportAsync("It is truncated.");
 
         async Task ReportAsync(string fault)
@@ -280,17 +286,4 @@ internal sealed class FetchedPart(ArchiveView store, string key) : IDisposable
     // GZipStream takes a truncated stream for a complete one, which ends with the length of its text.
     private bool EndsWithLength(long textBytes) =>
         textBytes > 0 && _file.ReadFrom(FetchedBytes - sizeof(uint)).ReadUInt32() == unchecked((uint)textBytes);
-
-    private sealed class CountingStream(Stream inner) : ReadOnlyStream
-    {
-        public long Count { get; private set; }
-
-        public override async ValueTask<int> ReadAsync(
-            Memory<byte> buffer, CancellationToken cancellationToken = default)
-        {
-            int count = await inner.ReadAsync(buffer, cancellationToken);
-            Count += count;
-            return count;
-        }
-    }
 }

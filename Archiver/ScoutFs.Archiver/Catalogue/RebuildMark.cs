@@ -19,8 +19,7 @@ internal static class RebuildMark
     public static async Task SetAsync(
         IArchiveVolume volume, ArchiveView store, ulong number, CancellationToken cancellationToken)
     {
-        await volume.SyncAsync(cancellationToken);
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong committed = await volume.CommitAsync(cancellationToken);
 
         // Another node's open transaction can keep the committed seq below that of our own changes.
         ulong seq = await volume.ListUncommittedAsync(committed, cancellationToken)
@@ -54,10 +53,8 @@ internal static class RebuildMark
         string? text = await store.ReadTextAsync(KeyOf(number), cancellationToken);
         if (!ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong seq))
             return false;
-        await volume.SyncAsync(cancellationToken);
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
-        return await volume.ListChangesAsync(seq + 1, committed, cancellationToken)
-            .Concat(volume.ListUncommittedAsync(committed, cancellationToken))
+        ulong committed = await volume.CommitAsync(cancellationToken);
+        return await volume.ListChangesFromAsync(seq + 1, committed, cancellationToken)
             .AnyAsync(change => change.Seq > seq, cancellationToken);
     }
 

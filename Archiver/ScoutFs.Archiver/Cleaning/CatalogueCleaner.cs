@@ -127,7 +127,7 @@ internal sealed class CatalogueCleaner(
         // The deletions that are found get the committed seq.
         await volume.SyncAsync(cancellationToken);
         var now = new ClockLog.Entry(
-            time.GetUtcNow().ToUnixTimeSeconds(), (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq, true);
+            time.GetUtcNow().ToUnixTimeSeconds(), await volume.GetCommittedSeqAsync(cancellationToken), true);
         var clock = await ClockLog.ReadAsync(view, fsid, cancellationToken);
         result.ClockWarning = TrustsClock ? null : clock.FindJump(now.Time, retention.Period);
         var limit = clock.With(now, retention.Period).FindLimit(retention.Period);

@@ -21,7 +21,7 @@ namespace ScoutFs.Archiver.Cleaning;
 /// stays dead and every generation of a container has all live members.</para>
 /// </remarks>
 internal sealed class ContainerCleaner(
-    IArchiveVolume volume, ulong fsid, BorrowedCopies borrowed, TimeProvider time)
+    IArchiveVolume volume, ulong fsid, Expiry expiry, BorrowedCopies borrowed, TimeProvider time)
 {
     /// <summary>A copy that no record names may belong to a batch in progress for this long.</summary>
     public static readonly TimeSpan InProgress = TimeSpan.FromDays(2);
@@ -32,17 +32,8 @@ internal sealed class ContainerCleaner(
     // Space of the members that kept records name, by container. It only selects the containers to examine.
     private readonly Dictionary<string, long> _named = new(StringComparer.Ordinal);
 
-    /// <summary>Only the containers that it has been told about are examined, and the store is not listed.</summary>
-    public bool IsPartial { get; init; }
-
     /// <summary>False: it sees single inodes, so only the containers that have lost members are examined.</summary>
     public bool SeesAllMembers { get; init; }
-
-    /// <inheritdoc cref="ContainerReclaimer.MergedBytes"/>
-    public long MergedBytes { get; init; }
-
-    /// <summary>Receives a message for each container that cannot be judged.</summary>
-    public required Action<string> ReportDamage { get; init; }
 
     /// <summary>Notes all records of an inode, and those that stay.</summary>
     public void See(IEnumerable<InodeRecord> records, IEnumerable<InodeRecord> kept)
@@ -63,16 +54,15 @@ internal sealed class ContainerCleaner(
 
     /// <summary>Cleans the containers of a store, after the catalogue has forgotten the dropped records. It refreshes
     /// the snapshot, and changes its selection.</summary>
-    public async Task CleanAsync(
-        ArchiveView store, CatalogueSnapshot catalogue, DeletionExecutor executor, CancellationToken cancellationToken)
+    public async Task CleanAsync(ArchiveView store, CatalogueSnapshot catalogue, CancellationToken cancellationToken)
     {
         if (borrowed.IsRestoring)
             return;
-        var inventory = new ContainerInventory(store, ReportDamage);
-        var reclaimer = new ContainerReclaimer(store, fsid, executor, time) { MergedBytes = MergedBytes };
+        var inventory = new ContainerInventory(store, expiry.ReportDamage);
+        var reclaimer = new ContainerReclaimer(store, fsid, expiry.Executor, time) { MergedBytes = expiry.MergedBytes };
         var candidates = new List<ContainerCandidate>();
         int memberCount = 0;
-        var stored = IsPartial
+        var stored = expiry.IsPartial
             ? _named.Keys.Where(key => StoreKeys.FsidOf(key) == fsid).ToAsyncEnumerable()
                 .Select(async (string key, CancellationToken end) => await inventory.FindAsync(key, end))
                 .OfType<StoredContainer>()
@@ -94,7 +84,7 @@ internal sealed class ContainerCleaner(
         async Task FinishPassAsync()
         {
             if (candidates.Count > 0 && await KeepRecordedAsync(catalogue, candidates, cancellationToken)
-                && await executor.MayDeleteAsync(fsid, cancellationToken))
+                && await expiry.Executor.MayDeleteAsync(fsid, cancellationToken))
             {
                 foreach (var candidate in candidates)
                     await KeepNeededAsync(candidate, cancellationToken);
@@ -151,19 +141,14 @@ internal sealed class ContainerCleaner(
         foreach (var members in candidate.Members.Except(candidate.Live).ToList().Chunk(VolumeQueries.BatchInodes))
         {
             var byIno = members.ToLookup(member => member.Ino);
-            var files = await volume.DescribeEachAsync([.. byIno.Select(one => one.Key)], KeepAsync, cancellationToken);
+            var keep = VolumeQueries.Noting((ino, _) => candidate.Live.UnionWith(byIno[ino]));
+            var files = await volume.DescribeEachAsync([.. byIno.Select(one => one.Key)], keep, cancellationToken);
             foreach (var file in files)
             {
                 candidate.Live.UnionWith(byIno[file.Inode.Ino].Where(member =>
                     member.Version == file.Inode.DataVersion || member.Version == file.Tag?.Copy?.Version
                     || (file.Inode.OfflineBlocks > 0 && member.Version == file.Released?.Version)
                     || UntaggedCopies.IsUntagged(file)));
-            }
-
-            Task KeepAsync(ulong ino, Exception exception)
-            {
-                candidate.Live.UnionWith(byIno[ino]);
-                return Task.CompletedTask;
             }
         }
     }

@@ -30,7 +30,7 @@ internal static class DeletedInodes
         var level = new InodeSet();
         foreach (ulong[] inos in changed.List().Chunk(InodesOfCall))
         {
-            var found = await volume.PeekEachAsync(inos, (_, _) => Task.CompletedTask, cancellationToken);
+            var found = await volume.PeekEachAsync(inos, null, cancellationToken);
             foreach (ulong ino in inos.Except(found.Where(one => !one.Inode.IsDirectory).Select(one => one.Inode.Ino)))
                 _ = level.Add(ino);
         }

@@ -47,7 +47,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
     /// <summary>Where the retention period begins.</summary>
     public required RetentionLimit Limit { get; init; }
 
-    /// <summary>A step sees only some inodes.</summary>
+    /// <summary>A step sees only some inodes, and examines their containers without listing the store.</summary>
     public required bool IsPartial { get; init; }
 
     /// <inheritdoc cref="ContainerReclaimer.MergedBytes"/>
@@ -75,13 +75,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
             (Result.IsPostponed, Executor.KnownLeases) = (_borrowed.IsRestoring, _borrowed.Leases);
         }
 
-        _containers = new ContainerCleaner(volume, fsid, _borrowed, time)
-        {
-            IsPartial = IsPartial,
-            SeesAllMembers = isDense,
-            MergedBytes = MergedBytes,
-            ReportDamage = ReportDamage,
-        };
+        _containers = new ContainerCleaner(volume, fsid, this, _borrowed, time) { SeesAllMembers = isDense };
     }
 
     /// <summary>Names the inodes that <see cref="SelectAsync"/> gets next, in ascending order.</summary>
@@ -182,7 +176,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
         _containers!.Examine(_expired.Members.Select(file => file.Copy));
         if (!Result.IsPostponed && await Executor.RunAsync(plan, cancellationToken))
         {
-            await _containers.CleanAsync(store, catalogue, Executor, cancellationToken);
+            await _containers.CleanAsync(store, catalogue, cancellationToken);
             if (await Executor.MayDeleteAsync(fsid, cancellationToken))
                 await _expired.FinishAsync(remaining, cancellationToken);
         }
@@ -215,7 +209,7 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
             return false;
 
         // A file that cannot be described counts as untagged.
-        return await volume.DescribeEachAsync([ino], (_, _) => Task.CompletedTask, cancellationToken) is not [var file]
+        return await volume.DescribeEachAsync([ino], null, cancellationToken) is not [var file]
             || UntaggedCopies.IsUntagged(file);
     }
 }

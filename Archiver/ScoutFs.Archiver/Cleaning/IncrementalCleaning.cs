@@ -171,22 +171,18 @@ internal sealed class IncrementalCleaning(
                 return;
             expiry.Result.Phase = $"Sweeping all inodes: {pass.Describe()}";
             ulong low = ulong.TryParse(slice.State, CultureInfo.InvariantCulture, out ulong next) ? next : slice.Low;
-            await SweepAsync(low, slice.High, slice, cancellationToken);
-            await slice.CompleteAsync("", cancellationToken);
-        }
-    }
+            while (low <= slice.High)
+            {
+                // A restore needs one deletion time for a tree, and none before the tree existed. So the deletions that
+                // helpers and later steps find are listed as due, for the next cleaning.
+                expiry.RecordsDeletions &= time.GetElapsedTime(_started) < MaxDeletionDelay;
+                ulong end = await catalogue.FindEndAsync(low, InodesOfStep * BytesOfInode, cancellationToken);
+                await StepAsync(KeyRanges.Between(low, Math.Min(end, slice.High)), isDense: true, cancellationToken);
+                low = end + 1;
+                slice.State = low.ToString(CultureInfo.InvariantCulture);
+            }
 
-    private async Task SweepAsync(ulong low, ulong high, PassSlice? slice, CancellationToken cancellationToken)
-    {
-        while (low <= high)
-        {
-            // A restore needs one deletion time for a tree, and none before the tree existed. So the deletions that
-            // helpers and later steps find are listed as due, for the next cleaning.
-            expiry.RecordsDeletions &= time.GetElapsedTime(_started) < MaxDeletionDelay;
-            ulong end = await catalogue.FindEndAsync(low, InodesOfStep * BytesOfInode, cancellationToken);
-            await StepAsync(KeyRanges.Between(low, Math.Min(end, high)), isDense: true, cancellationToken);
-            low = end + 1;
-            slice?.State = low.ToString(CultureInfo.InvariantCulture);
+            await slice.CompleteAsync("", cancellationToken);
         }
     }
 

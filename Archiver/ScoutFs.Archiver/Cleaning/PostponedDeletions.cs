@@ -68,10 +68,10 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, ArchiveView stor
         if (_positions is null)
         {
             (_positions, _) = await MoverGroup.ReadAllAsync(store, fsid, cancellationToken);
-            _nextSeq = _positions.FirstOpen([.. Enumerable.Range(0, ShardAssignment.Count)]);
+            _nextSeq = _positions.FirstOpen();
         }
 
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);
         var changes = volume.ListUncommittedAsync(committed, cancellationToken);
         if (_nextSeq <= committed)
             changes = volume.ListChangesAsync(_nextSeq, committed, cancellationToken).Concat(changes);
@@ -79,8 +79,7 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, ArchiveView stor
         var open = changes.Where(change => !_positions.IsDone(change.Ino, change.Seq)).Select(change => change.Ino);
         await foreach (ulong[] batch in open.Chunk(VolumeQueries.BatchInodes).WithCancellation(cancellationToken))
         {
-            var files = await volume.DescribeEachAsync(
-                [.. batch.Distinct()], (_, _) => Task.CompletedTask, cancellationToken);
+            var files = await volume.DescribeEachAsync([.. batch.Distinct()], null, cancellationToken);
             foreach (var file in files)
             {
                 _unread[file.Inode.Ino] = file.Links;
@@ -95,7 +94,7 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, ArchiveView stor
 
     // Whether a deleted inode is a directory, or was deleted with one.
     private async Task<bool> IsOfTreeAsync(InodeRecord deleted, CancellationToken cancellationToken) =>
-        new InodeState { Ino = deleted.Ino, Mode = deleted.Mode }.IsDirectory
+        deleted.ToState().IsDirectory
         || (await ListDeletedAsync(deleted.Links.Select(link => link.Directory), cancellationToken)).Count > 0;
 
     private async Task<List<ulong>> ListDeletedAsync(IEnumerable<ulong> directories, CancellationToken cancellation)
@@ -121,7 +120,7 @@ internal sealed class PostponedDeletions(IArchiveVolume volume, ArchiveView stor
         {
             var last = records[^1];
             _left.UnionWith(last.Links.Except(_unread[last.Ino]).Select(link => link.Directory));
-            if (last is { Copy: null, Size: > 0 } && new InodeState { Ino = last.Ino, Mode = last.Mode }.IsFile)
+            if (last is { Copy: null, Size: > 0 } && last.ToState().IsFile)
                 continue;
 
             // An inode with an open change may have been recorded under its name earlier, or by a command.

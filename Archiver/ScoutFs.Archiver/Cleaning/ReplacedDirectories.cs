@@ -53,7 +53,7 @@ internal static class ReplacedDirectories
         {
             foreach (ulong[] inos in level.Chunk(VolumeQueries.BatchInodes))
             {
-                foreach (var directory in await volume.PeekEachAsync(inos, (_, _) => Task.CompletedTask, end))
+                foreach (var directory in await volume.PeekEachAsync(inos, null, end))
                     entries.AddRange(directory.Links.Take(1).Select(link => (link, directory.Inode.Ino)));
             }
         }

@@ -100,6 +100,6 @@ internal sealed partial class UnnamedCopies(IArchiveVolume volume, ArchiveView s
     // An unlinked file may be open and offline. A marked one may have no better data than this object.
     private async Task<bool> IsObsoleteAsync(ulong ino, ulong version, CancellationToken cancellationToken) =>
         !(await volume.ListInodesAsync(ino - (ino % InodeCensus.InodesOfGroup), cancellationToken)).Contains(ino)
-        || (await volume.PeekEachAsync([ino], (_, _) => Task.CompletedTask, cancellationToken)
+        || (await volume.PeekEachAsync([ino], null, cancellationToken)
             is [{ IsDamaged: false, Tag.Copy: { } copy }] && copy.Version > version);
 }

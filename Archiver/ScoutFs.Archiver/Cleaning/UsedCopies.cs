@@ -66,8 +66,7 @@ internal sealed class UsedCopies(
         string? previous = null;
 
         // The volume first: a copy that leaves it meanwhile is then found in the catalogue.
-        await volume.SyncAsync(cancellationToken);
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong committed = await volume.CommitAsync(cancellationToken);
         await foreach (ulong[] inos in volume.ListAllInodesAsync(committed, cancellationToken))
         {
             foreach (var file in await volume.PeekAsync(inos, cancellationToken))

@@ -31,23 +31,18 @@ internal static class DryRun
         var space = await volume.GetSpaceAsync(cancellationToken);
         ulong number = await session.FindNumberAsync(cancellationToken);
         var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
-        ulong first = positions.FirstOpen([.. Enumerable.Range(0, ShardAssignment.Count)]);
         long copyCount = 0;
         ulong bytes = 0;
-        if (first <= space.CommittedSeq)
+        await foreach (var change in positions.ListOpenAsync(volume, space.CommittedSeq, cancellationToken))
         {
-            await foreach (var change in volume.ListChangesAsync(first, space.CommittedSeq, cancellationToken))
+            if (await archiver.PlanAsync(change.Ino, cancellationToken) is not var (inode, _, plan, _)
+                || plan.Step == FileStep.Record)
+                continue;
+            await PrintAsync(Describe(plan.Step), change.Ino, plan.Reason);
+            if (plan.Step is FileStep.Copy or FileStep.RecallAndCopy)
             {
-                if (positions.IsDone(change.Ino, change.Seq)
-                    || await archiver.PlanAsync(change.Ino, cancellationToken) is not var (inode, _, plan, _)
-                    || plan.Step == FileStep.Record)
-                    continue;
-                await PrintAsync(Describe(plan.Step), change.Ino, plan.Reason);
-                if (plan.Step is FileStep.Copy or FileStep.RecallAndCopy)
-                {
-                    copyCount++;
-                    bytes += inode.Size;
-                }
+                copyCount++;
+                bytes += inode.Size;
             }
         }
 

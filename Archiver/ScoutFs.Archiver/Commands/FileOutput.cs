@@ -107,7 +107,7 @@ internal sealed class FileOutput
 
     private long CountOf(FileOutcome outcome) => Volatile.Read(ref _counts[(int)outcome]);
 
-    private long CountBytes() => Report.BytesCopied + Report.BytesRecalled;
+    private long CountBytes() => Report.BytesCopied.Value + Report.BytesRecalled.Value;
 
     private string DescribeProgress()
     {

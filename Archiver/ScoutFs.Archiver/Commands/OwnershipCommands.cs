@@ -7,6 +7,8 @@ using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
@@ -71,7 +73,7 @@ internal static class OwnershipCommands
 
         // A drill that has never run an archiver is not in the index, where cleaning finds it.
         await VolumeRecord.WriteAsync(store, other.Number, other.MountPoint, other.Time, cancellationToken);
-        ulong seq = (await session.Volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong seq = await session.Volume.GetCommittedSeqAsync(cancellationToken);
         var retirement = isNow ? new Retirement(own, 0, 0) : new(
             own, session.Time.GetUtcNow().ToUnixTimeSeconds(), seq);
         if (await Retirement.FindAsync(store, other.Number, cancellationToken) is not { } old

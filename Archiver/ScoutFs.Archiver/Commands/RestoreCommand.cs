@@ -156,8 +156,7 @@ internal sealed class RestoreCommand(
 
         if (search.IsOwn && record.Ino == existing?.Ino)
             return exists;
-        if (existing is null && wanted.Version is null
-            && history.FindPartial(time) is { } partial)
+        if (existing is null && wanted.Version is null && history.FindPartial(time) is { } partial)
         {
             output.Report.Warn(partial == ArchivedVersion.IdOf(record)
                 ? $"{path}: The only version, {partial}, may be from an unfinished restore."
@@ -186,7 +185,7 @@ internal sealed class RestoreCommand(
                 output.Report.Warn(gap);
             return isCertain ? null : gap;
         }
-        catch (OperationCanceledException) when (new ArchivedVersion(record, 0).Inode.IsDirectory)
+        catch (OperationCanceledException) when (record.ToState().IsDirectory)
         {
             output.Report.Warn($"{target} may be unfinished. Repeat the command to resume.");
             throw;
@@ -259,8 +258,7 @@ internal sealed class RestoreCommand(
     // Only the newest state of a tree is wrong without these changes. In other cases an earlier state was asked for.
     private async Task ReportUnarchivedAsync(string path, InodeRecord record, CancellationToken cancellationToken)
     {
-        bool isNewestTree = wanted.At is null && wanted.Version is null
-            && new ArchivedVersion(record, 0).Inode.IsDirectory;
+        bool isNewestTree = wanted.At is null && wanted.Version is null && record.ToState().IsDirectory;
         var unarchived = await UnarchivedFiles.ReadAsync(session.Store, search.Catalogue.Number, cancellationToken);
         var names = await session.Volume.SplitAsync(path, cancellationToken);
         var rules = (await session.Volume.GetNamesAsync(cancellationToken)).Local;

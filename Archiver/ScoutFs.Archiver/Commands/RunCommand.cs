@@ -119,9 +119,9 @@ internal static class RunCommand
         string recalls = waiting + running == 0
             ? ""
             : $", {running} recalls running, {waiting} waiting";
-        return
-            $"{report.SeenCount} changes seen, {report.CopiedCount} files copied ({ByteText.Of(report.BytesCopied)}), "
-            + $"{report.ReleasedCount} released ({ByteText.Of(report.BytesReleased)}), "
-            + $"{report.RecalledCount} recalled ({ByteText.Of(report.BytesRecalled)}){recalls}";
+        return $"{report.Seen.Value} changes seen, "
+            + $"{report.Copied.Value} files copied ({ByteText.Of(report.BytesCopied.Value)}), "
+            + $"{report.Released.Value} released ({ByteText.Of(report.BytesReleased.Value)}), "
+            + $"{report.Recalled.Value} recalled ({ByteText.Of(report.BytesRecalled.Value)}){recalls}";
     }
 }

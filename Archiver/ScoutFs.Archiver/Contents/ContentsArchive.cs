@@ -14,18 +14,18 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Contents;
 
 /// <summary>Copies file data to a store and reads it back. Thread-safe.</summary>
-internal sealed class ContentsArchive
+/// <param name="volume">The volume to copy from.</param>
+/// <param name="store">The store to copy to.</param>
+/// <param name="readsBack">Whether each copy is read back and verified before it is returned.</param>
+internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, bool readsBack)
 {
     private const ulong BlockBytes = 4096;
 
     // A restore takes hours. It is requested again in case it has failed or expired.
     private static readonly TimeSpan RestoreInterval = TimeSpan.FromMinutes(30);
 
-    private readonly IArchiveVolume _volume;
-    private readonly ArchiveView _store;
-    private readonly bool _readsBack;
-    private readonly ContainerStore _containers;
-    private readonly ContainerCache _cache;
+    private readonly ContainerStore _containers = new(store);
+    private readonly ContainerCache _cache = new(new ContainerStore(store), ContainerWindows.Of(volume));
 
     // When the restore of a container was requested.
     private readonly ConcurrentDictionary<string, long> _restores = new(StringComparer.Ordinal);
@@ -33,36 +33,25 @@ internal sealed class ContentsArchive
     // Created on first use, because it contains instances of this class for the other stores.
     private RecallSources? _sources;
 
-    /// <summary>Creates an instance for one volume and one store.</summary>
-    /// <param name="volume">The volume to copy from.</param>
-    /// <param name="store">The store to copy to.</param>
-    /// <param name="readsBack">Whether each copy is read back and verified before it is returned.</param>
-    public ContentsArchive(IArchiveVolume volume, ArchiveView store, bool readsBack)
-    {
-        (_volume, _store, _readsBack) = (volume, store, readsBack);
-        _containers = new ContainerStore(store);
-        _cache = new ContainerCache(_containers, ContainerWindows.Of(volume));
-    }
-
     /// <summary>The clock.</summary>
-    public TimeProvider Time { get => field ?? _store.Set.Time; init; }
+    public TimeProvider Time { get => field ?? store.Set.Time; init; }
 
     // A check may use a container that this object has read before.
     private bool CachesChecks { get; init; }
 
     /// <summary>New copies are read back and verified.</summary>
-    public bool ReadsBack => _readsBack;
+    public bool ReadsBack => readsBack;
 
     /// <summary>The store that it works on.</summary>
-    public ArchiveView Store => _store;
+    public ArchiveView Store => store;
 
     /// <summary>The same archive in another of its stores.</summary>
     public ContentsArchive ForStore(ArchiveView store, bool? readsBack = null) =>
-        new(_volume, store, readsBack ?? _readsBack) { Time = Time };
+        new(volume, store, readsBack ?? ReadsBack) { Time = Time };
 
     /// <summary>The same archive for one round of checks, in which each container is read once. It must not be kept:
     /// it does not see later damage.</summary>
-    public ContentsArchive ForOneRound() => new(_volume, _store, _readsBack) { Time = Time, CachesChecks = true };
+    public ContentsArchive ForOneRound() => new(volume, store, readsBack) { Time = Time, CachesChecks = true };
 
     /// <summary>Copies a file, all of which must be online.</summary>
     /// <param name="fsid">The volume's number.</param>
@@ -73,7 +62,9 @@ internal sealed class ContentsArchive
     /// again.</returns>
     public Task<CopyRecord?> CopyAsync(
         ulong fsid, InodeState inode, CopyProgress? progress, CancellationToken cancellationToken) =>
-        CopyAsync(fsid, inode, bad: null, progress, cancellationToken);
+        WriteAsync(
+            ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion),
+            key => WriteOnceAsync(key, inode, inode.DataVersion, bad: null, progress, cancellationToken));
 
     /// <summary>Copies a file while it is being written. The copy may be a mix of versions, so it is for the catalogue
     /// only: no tag may name it.</summary>
@@ -82,12 +73,6 @@ internal sealed class ContentsArchive
         ulong fsid, InodeState inode, CopyProgress? progress, CancellationToken cancellationToken) => WriteAsync(
         ArchiveKeys.NewBusyContents(fsid, inode.Ino, inode.DataVersion),
         key => WriteOnceAsync(key, inode, version: null, bad: null, progress, cancellationToken));
-
-    private Task<CopyRecord?> CopyAsync(
-        ulong fsid, InodeState inode, CopyRecord? bad, CopyProgress? progress, CancellationToken cancellationToken) =>
-        WriteAsync(
-            ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion),
-            key => WriteOnceAsync(key, inode, inode.DataVersion, bad, progress, cancellationToken));
 
     // Other bytes under the key may be a good copy that a record names, so they stay.
     private static async Task<T> WriteAsync<T>(string key, Func<string, Task<T>> write)
@@ -114,17 +99,17 @@ internal sealed class ContentsArchive
 
         // Each read checks the data_version, but a file that is all holes has no reads, so check it here.
         if (places.Count == 0 && version is not null
-            && (await _volume.FindInodeAsync(inode.Ino, cancellationToken))?.DataVersion != inode.DataVersion)
+            && (await volume.FindInodeAsync(inode.Ino, cancellationToken))?.DataVersion != inode.DataVersion)
             return null;
         long expected = places.Sum(place => (long)place.Length);
-        await using var writer = _store.Create(key, expected);
+        await using var writer = store.Create(key, expected);
         try
         {
             // What the store has already is still read, for the checksums.
             long stored = version is not null && bad is null ? await writer.ResumeAsync(cancellationToken) : 0;
             var (pieces, sha256) = await PieceTransfer.WriteAsync(
                 places,
-                (offset, buffer) => _volume.ReadAsync(inode.Ino, version, offset, buffer, cancellationToken),
+                (offset, buffer) => volume.ReadAsync(inode.Ino, version, offset, buffer, cancellationToken),
                 async bytes =>
                 {
                     int skipped = (int)Math.Min(stored, bytes.Length);
@@ -168,11 +153,11 @@ internal sealed class ContentsArchive
         {
             await writer.CompleteAsync(cancellationToken);
             if (copy.IsMapped)
-                await _store.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
+                await store.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
         }
         else if (!await TryPublishNewAsync())
         {
-            throw new StoreException($"{copy.Key} in {_store.Name} exists, with other data.") { IsConflict = true };
+            throw new StoreException($"{copy.Key} in {store.Name} exists, with other data.") { IsConflict = true };
         }
 
         progress?.Uploaded();
@@ -192,7 +177,7 @@ internal sealed class ContentsArchive
                 if (isCompared)
                     await CompareAsync(copy, pieces, checksWhole: false, cancellationToken);
                 return !copy.IsMapped
-                    || await _store.TryWriteNewTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
+                    || await store.TryWriteNewTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
             }
             catch (Exception exception)
                 when (ArchiveReader.IsLoss(exception) || exception is StoreException { IsCold: true })
@@ -210,17 +195,17 @@ internal sealed class ContentsArchive
     {
         try
         {
-            if (_readsBack)
+            if (readsBack)
                 return await FindFaultAsync(copy, written, cancellationToken);
         }
         catch (StoreException exception) when (exception.IsCold)
         {
             // The store makes its objects cold immediately.
             if (!await IsThereAsync(copy, cancellationToken))
-                return $"{copy.Key} in {_store.Name} has the wrong length.";
+                return $"{copy.Key} in {store.Name} has the wrong length.";
         }
 
-        await UnverifiedCopies.AddAsync(_store, copy.Key, cancellationToken);
+        await UnverifiedCopies.AddAsync(store, copy.Key, cancellationToken);
         return null;
     }
 
@@ -236,7 +221,7 @@ internal sealed class ContentsArchive
         return await WriteAsync(ArchiveKeys.OfContents(fsid, ino, source.Version), async key =>
         {
             var copy = source with { Key = key, Offset = 0 };
-            await using var writer = _store.Create(key, (long)copy.Bytes);
+            await using var writer = store.Create(key, (long)copy.Bytes);
             await ReadAhead.RunAsync(
                 pieces,
                 (int)Math.Min(ContentsPiece.MaxBytes, copy.Bytes),
@@ -254,15 +239,18 @@ internal sealed class ContentsArchive
     public async Task<CopyRecord?> RepairAsync(
         ulong fsid, InodeState inode, FileTag tag, CancellationToken cancellationToken)
     {
-        if (await CopyAsync(fsid, inode, tag.Copy, null, cancellationToken) is not { } copy)
+        var copy = await WriteAsync(
+            ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion),
+            key => WriteOnceAsync(key, inode, inode.DataVersion, tag.Copy, progress: null, cancellationToken));
+        if (copy is null)
             return null;
-        await _store.FlushAsync(cancellationToken);
+        await store.FlushAsync(cancellationToken);
 
         // Clearing the digest makes the archiver write a new catalogue record.
         if (copy != tag.Copy)
         {
             var corrected = tag with { Copy = copy, Record = "" };
-            _ = await _volume.SetTagsAsync(
+            _ = await volume.SetTagsAsync(
                 [new TagChange(inode.Ino, corrected, ReleaseIndex.AttributeOf(tag), null)], cancellationToken);
         }
 
@@ -291,7 +279,7 @@ internal sealed class ContentsArchive
             // Piece by piece, as a recall does: that checks the checksums of the map, too.
             var pieces = await ReadMapAsync(copy, cancellationToken);
             if (written?.SequenceEqual(pieces) == false)
-                return $"{copy.MapKey} in {_store.Name} is damaged.";
+                return $"{copy.MapKey} in {store.Name} is damaged.";
             await CompareAsync(copy, pieces, checksWhole: copy.IsMapped && written is null, cancellationToken);
             return null;
         }
@@ -301,17 +289,13 @@ internal sealed class ContentsArchive
         }
     }
 
-    /// <summary>Fails while the store is unavailable: its responses then say nothing about copies.</summary>
-    public Task RequireStoreAsync(CancellationToken cancellationToken) =>
-        _store.RequireAvailableAsync(cancellationToken);
-
     /// <summary>Requests the restore of a copy from a cold storage class.</summary>
     public async Task RequestRestoreAsync(CopyRecord copy, CancellationToken cancellationToken)
     {
         if (!copy.IsMember)
         {
             foreach (string own in copy.Keys)
-                await _store.RequestRestoreAsync(own, cancellationToken);
+                await store.RequestRestoreAsync(own, cancellationToken);
             return;
         }
 
@@ -325,7 +309,7 @@ internal sealed class ContentsArchive
             // Several containers may have been merged into one.
             key = (await _containers.FindCurrentAsync(key, cancellationToken))?.Key ?? key;
             if (key == copy.Key || _restores.TryAdd(key, Time.GetTimestamp()))
-                await _store.RequestRestoreAsync(key, cancellationToken);
+                await store.RequestRestoreAsync(key, cancellationToken);
         }
         catch
         {
@@ -346,8 +330,8 @@ internal sealed class ContentsArchive
                     : await _containers.MayListAsync(found.Key, copy.Sha256, cancellationToken));
         }
 
-        return await _store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes
-            && (!copy.IsMapped || await _store.FindLengthAsync(copy.MapKey, cancellationToken) is not null);
+        return await store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes
+            && (!copy.IsMapped || await store.FindLengthAsync(copy.MapKey, cancellationToken) is not null);
     }
 
     /// <summary>The objects that hold a copy now. They differ from <see cref="CopyRecord.Keys"/> after its container
@@ -365,7 +349,7 @@ internal sealed class ContentsArchive
     {
         if (!copy.IsMapped)
             return [new ContentsPiece(0, copy.Size, 0, copy.Sha256)];
-        await using var stream = await _store.OpenAsync(copy.MapKey, 0, null, cancellationToken);
+        await using var stream = await store.OpenAsync(copy.MapKey, 0, null, cancellationToken);
         using var lines = new StreamReader(stream, Encoding.ASCII);
         var pieces = new List<ContentsPiece>();
         ulong start = 0;
@@ -381,7 +365,7 @@ internal sealed class ContentsArchive
         bool isIntact = copy.MapSha256 is null || copy.MapSha256 == ContentsPiece.HashOfMap(pieces);
         return start == copy.Bytes && isIntact ? pieces : throw Damaged();
 
-        DamagedCopyException Damaged() => new($"{copy.MapKey} in {_store.Name} is damaged.");
+        DamagedCopyException Damaged() => new($"{copy.MapKey} in {store.Name} is damaged.");
     }
 
     /// <summary>Reads one piece of a copy and verifies its checksum.</summary>
@@ -403,13 +387,13 @@ internal sealed class ContentsArchive
 
         try
         {
-            await using var stream = await _store.OpenAsync(
+            await using var stream = await store.OpenAsync(
                 copy.Key, (long)piece.Start, (long)piece.Length, cancellationToken);
             await stream.ReadExactlyAsync(contents, cancellationToken);
         }
         catch (EndOfStreamException)
         {
-            throw new DamagedCopyException($"{copy.Key} in {_store.Name} is shorter than what was copied.");
+            throw new DamagedCopyException($"{copy.Key} in {store.Name} is shorter than what was copied.");
         }
 
         if (ContentsPiece.HashOf(contents.Span) != piece.Sha256)
@@ -417,13 +401,13 @@ internal sealed class ContentsArchive
     }
 
     private DamagedCopyException Differs(CopyRecord copy) =>
-        new($"{copy.Key} in {_store.Name} does not match its checksum.");
+        new($"{copy.Key} in {store.Name} does not match its checksum.");
 
     private async Task CompareAsync(
         CopyRecord copy, IReadOnlyList<ContentsPiece> pieces, bool checksWhole, CancellationToken cancellationToken)
     {
         if (pieces.Any(piece => piece.Length > ContentsPiece.MaxBytes)
-            || !await PieceTransfer.MatchesAsync(_store, copy, pieces, checksWhole, cancellationToken))
+            || !await PieceTransfer.MatchesAsync(store, copy, pieces, checksWhole, cancellationToken))
             throw Differs(copy);
     }
 
@@ -433,7 +417,7 @@ internal sealed class ContentsArchive
         bool isDense = inode.OnlineBlocks >= (inode.Size + BlockBytes - 1) / BlockBytes;
         IReadOnlyList<FileExtent> extents = isDense
             ? [new FileExtent(0, inode.Size, false)]
-            : await _volume.ListExtentsAsync(inode.Ino, 0, inode.Size, cancellationToken);
+            : await volume.ListExtentsAsync(inode.Ino, 0, inode.Size, cancellationToken);
         var places = new List<FileExtent>();
         foreach (var extent in extents)
         {

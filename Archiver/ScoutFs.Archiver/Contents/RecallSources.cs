@@ -10,19 +10,11 @@ using ScoutFs.Archiver.StoreSets;
 namespace ScoutFs.Archiver.Contents;
 
 /// <summary>Reads copies for recalls, from whichever store has them. Thread-safe.</summary>
-internal sealed class RecallSources
+internal sealed class RecallSources(ContentsArchive first)
 {
-    private readonly StoreSet _stores;
-    private readonly Dictionary<ArchiveStore, ContentsArchive> _contents;
-
-    /// <summary>Creates the sources, given the first store.</summary>
-    public RecallSources(ContentsArchive first)
-    {
-        _stores = first.Store.Set;
-        _contents = _stores.All.ToDictionary(
-            store => store,
-            store => store.ForRecall == first.Store ? first : first.ForStore(store.ForRecall));
-    }
+    private readonly StoreSet _stores = first.Store.Set;
+    private readonly Dictionary<ArchiveStore, ContentsArchive> _contents = first.Store.Set.All.ToDictionary(
+        store => store, store => store.ForRecall == first.Store ? first : first.ForStore(store.ForRecall));
 
     /// <summary>Reads from the first store that delivers.</summary>
     /// <param name="ino">The file.</param>
@@ -68,7 +60,7 @@ internal sealed class RecallSources
                 catch (Exception exception)
                     when (exception is DamagedCopyException or StoreException { IsUnreadable: true })
                 {
-                    await contents.RequireStoreAsync(cancellationToken);
+                    await contents.Store.RequireAvailableAsync(cancellationToken);
                     if (wasDamaged)
                         throw;
                 }

@@ -116,17 +116,10 @@ internal sealed class VerbService(
         if (allowed.Count == 0)
             return;
         progress.IsQueued = true;
-        await _running.WaitAsync(cancellationToken);
-        try
-        {
-            progress.IsQueued = false;
-            var operation = await target.MakeOperationAsync(request, progress.Report, cancellationToken);
-            await new TreeWalk(target.Volume, operation, progress.Add).RunAsync(allowed, cancellationToken);
-        }
-        finally
-        {
-            _ = _running.Release();
-        }
+        using var held = await _running.HoldAsync(cancellationToken);
+        progress.IsQueued = false;
+        var operation = await target.MakeOperationAsync(request, progress.Report, cancellationToken);
+        await new TreeWalk(target.Volume, operation, progress.Add).RunAsync(allowed, cancellationToken);
     }
 
     private sealed class Progress(MoverReport report)
@@ -146,7 +139,7 @@ internal sealed class VerbService(
             while (_finished.TryDequeue(out var file))
                 files.Add(file);
             string? phase = IsQueued ? "waiting for other requests"
-                : report.BytesRecalled > 0 ? $"{ByteText.Of(report.BytesRecalled)} transferred"
+                : report.BytesRecalled.Value > 0 ? $"{ByteText.Of(report.BytesRecalled.Value)} transferred"
                 : null;
             return new VerbReply(files, phase, isLast, error);
         }

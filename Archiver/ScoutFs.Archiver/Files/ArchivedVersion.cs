@@ -12,7 +12,7 @@ internal sealed record ArchivedVersion(InodeRecord Record, long Time)
     public string Id => IdOf(Record);
 
     /// <summary>The inode's type.</summary>
-    public InodeState Inode => new() { Ino = Record.Ino, Mode = Record.Mode };
+    public InodeState Inode => Record.ToState();
 
     /// <summary>False for a file whose data was not archived.</summary>
     public bool IsRestorable => !Inode.IsFile || Record.Size == 0 || Record.Copy is not null;

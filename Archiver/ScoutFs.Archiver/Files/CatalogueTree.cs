@@ -54,7 +54,7 @@ internal sealed class CatalogueTree
             {
                 tree._kept = tree._kept?.Count < MaxKept ? tree._kept : null;
                 tree._kept?.Add(record);
-                if (new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory)
+                if (record.ToState().IsDirectory)
                     _ = tree._directories.TryAdd(record.Ino, record.Links[0]);
             }
         }

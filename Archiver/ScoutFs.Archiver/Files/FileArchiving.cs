@@ -32,7 +32,7 @@ internal sealed class FileArchiving(
         var before = inodes.Where(found => found.Inode.Ino != InodeState.RootIno)
             .ToDictionary(found => found.Inode.Ino);
         var repaired = await RepairAsync(before.Values, cancellationToken);
-        ulong committed = await CommitAsync(cancellationToken);
+        ulong committed = await volume.CommitAsync(cancellationToken);
         ulong reached = await epoch.ReachAsync(committed, committed, cancellationToken);
         var positions = new ChangePositions();
         await archiver.ArchiveNowAsync(
@@ -108,12 +108,6 @@ internal sealed class FileArchiving(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) =>
         (await volume.DescribeAsync(inos, cancellationToken)).ToDictionary(found => found.Inode.Ino);
 
-    private async Task<ulong> CommitAsync(CancellationToken cancellationToken)
-    {
-        await volume.SyncAsync(cancellationToken);
-        return (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
-    }
-
     private async Task MarkAsync(CancellationToken cancellationToken) =>
-        await epoch.MarkAsync(await CommitAsync(cancellationToken), cancellationToken);
+        await epoch.MarkAsync(await volume.CommitAsync(cancellationToken), cancellationToken);
 }

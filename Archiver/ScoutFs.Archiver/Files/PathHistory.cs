@@ -63,7 +63,7 @@ internal sealed class PathHistory
                     states.AddRange(ListStates(records, parents[^1], names[^1], rules));
                 else if (records[0].Ino == top)
                     states.AddRange(records.Select(record => new State(record, Always, HasPath: true)));
-                for (int i = 1; i < names.Count && IsDirectory(records[0]); i++)
+                for (int i = 1; i < names.Count && records[0].ToState().IsDirectory; i++)
                     isIncomplete |= Extend(parents[i], ListStates(records, parents[i - 1], names[i - 1], rules));
             }
         }
@@ -94,9 +94,6 @@ internal sealed class PathHistory
     /// does not know that it has.</summary>
     public long EndOf(ulong ino) =>
         _states.Where(state => state.HasPath && state.Record.Ino == ino).Max(state => state.Period.Until);
-
-    private static bool IsDirectory(InodeRecord record) =>
-        new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
 
     private static bool Extend(Dictionary<ulong, Period> directories, List<State> states)
     {
@@ -160,6 +157,6 @@ internal sealed class PathHistory
 
         // What users have written in an unfinished tree is the newest state of its path.
         public bool IsPartial => Period.PartialSince is { } since
-            && (IsDirectory(Record) || Record.Size == 0 || Record.Mtime.Seconds <= since);
+            && (Record.ToState().IsDirectory || Record.Size == 0 || Record.Mtime.Seconds <= since);
     }
 }

@@ -109,7 +109,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
                 .Where(link => names.Holds(record, link) && directories.ContainsKey(link.Directory))
                 .Select(link => directories[link.Directory].PlaceOf(link, local))
                 .ToList();
-            if (places.Count > 0 && !IsDirectory(record))
+            if (places.Count > 0 && !record.ToState().IsDirectory)
                 await TryAsync(places[0].Path, () => RestoreFileAsync(record, places));
         });
         foreach (var (record, ino, path) in Enumerable.Reverse(made))
@@ -119,9 +119,6 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         return made[0].Ino;
     }
 
-    private static bool IsDirectory(InodeRecord record) =>
-        new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
-
     private static async Task<(NameConflictResolver Names, ILookup<ulong, InodeRecord> Subdirectories)> ReadNamesAsync(
         CatalogueTree tree, CancellationToken cancellationToken)
     {
@@ -130,7 +127,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         await foreach (var record in tree.ReadAsync(cancellationToken))
         {
             names.See(record);
-            if (IsDirectory(record))
+            if (record.ToState().IsDirectory)
                 directories.Add(record);
         }
 

@@ -128,11 +128,8 @@ internal sealed class TreeWalk(
         var failures = new Dictionary<ulong, FileResult>();
         var inodes = await volume.DescribeEachAsync(
             [.. names.Select(links => links.Key)],
-            (ino, exception) =>
-            {
-                failures[ino] = FileResult.Failed(exception.Message);
-                return Task.CompletedTask;
-            },
+            VolumeQueries.Noting((ino, exception) =>
+                failures[ino] = FileResult.Failed(exception.Message)),
             cancellationToken);
         var sizes = inodes.ToDictionary(found => found.Inode.Ino, found => found.Inode.Size);
         foreach (ulong ino in names.Select(links => links.Key).Except(sizes.Keys))

@@ -24,8 +24,8 @@ internal sealed record CleanState(
         store.DiscardAsync(KeyOf(fsid), cancellationToken);
 
     /// <summary>Writes it.</summary>
-    public Task WriteAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) => store.WriteTextAsync(
-        KeyOf(fsid), JsonSerializer.Serialize(this, CatalogueJson.Default.CleanState), cancellationToken);
+    public Task WriteAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        store.WriteJsonAsync(KeyOf(fsid), this, CatalogueJson.Default.CleanState, cancellationToken);
 
     private static string KeyOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "cleaning";
 }

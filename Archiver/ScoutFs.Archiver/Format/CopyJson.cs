@@ -7,31 +7,18 @@ namespace ScoutFs.Archiver.Format;
 /// <summary>The stored form of a <see cref="CopyRecord"/>.</summary>
 /// <remarks>A member of a container has "container" in place of "key". An archiver that knows only format 1 and missed
 /// the upgrade therefore rejects the record; otherwise it would delete the whole container with one member.</remarks>
-internal sealed record CopyJson
+internal sealed record CopyJson(
+    string? Key,
+    string? Container,
+    [property: JsonRequired, JsonIgnore(Condition = JsonIgnoreCondition.Never)] ulong Version,
+    [property: JsonRequired, JsonIgnore(Condition = JsonIgnoreCondition.Never)] ulong Size,
+    // Always written, since older programs require it; they omit it when it is 0.
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] ulong Bytes,
+    [property: JsonRequired] string Sha256,
+    [property: JsonPropertyName("mapped")] bool IsMapped,
+    string? MapSha256,
+    ulong Offset)
 {
-    public string? Key { get; init; }
-
-    public string? Container { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
-    public required ulong Version { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
-    public required ulong Size { get; init; }
-
-    /// <summary>Always written, since older programs require it; they omit it when it is 0.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
-    public ulong Bytes { get; init; }
-
-    public required string Sha256 { get; init; }
-
-    [JsonPropertyName("mapped")]
-    public bool IsMapped { get; init; }
-
-    public string? MapSha256 { get; init; }
-
-    public ulong Offset { get; init; }
-
     /// <summary>Reads and writes a <see cref="CopyRecord"/> in this form.</summary>
     internal sealed class Converter : JsonConverter<CopyRecord>
     {
@@ -56,18 +43,16 @@ internal sealed record CopyJson
         /// <inheritdoc/>
         public override void Write(Utf8JsonWriter writer, CopyRecord value, JsonSerializerOptions options)
         {
-            var stored = new CopyJson
-            {
-                Key = value.IsMember ? null : value.Key,
-                Container = value.IsMember ? value.Key : null,
-                Version = value.Version,
-                Size = value.Size,
-                Bytes = value.Bytes,
-                Sha256 = value.Sha256,
-                IsMapped = value.IsMapped,
-                MapSha256 = value.MapSha256,
-                Offset = value.Offset,
-            };
+            var stored = new CopyJson(
+                value.IsMember ? null : value.Key,
+                value.IsMember ? value.Key : null,
+                value.Version,
+                value.Size,
+                value.Bytes,
+                value.Sha256,
+                value.IsMapped,
+                value.MapSha256,
+                value.Offset);
             JsonSerializer.Serialize(writer, stored, CatalogueJson.Default.CopyJson);
         }
     }

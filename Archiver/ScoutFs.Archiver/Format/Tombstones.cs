@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
@@ -28,20 +29,10 @@ internal static class Tombstones
 
     /// <summary>Keys of the deleted objects of a volume.</summary>
     public static async Task<HashSet<string>> ListAsync(
-        IObjectStore first, ulong fsid, CancellationToken cancellationToken)
-    {
-        string folder = FolderOf(fsid);
-        var keys = new HashSet<string>(StringComparer.Ordinal);
-        await foreach (var found in first.ListAsync(folder, cancellationToken))
-        {
-            string key = StoreKeys.OfVolume(fsid)
-                + found.Key[folder.Length..].Replace(Separator, "/", StringComparison.Ordinal);
-            if (StoreKeys.IsOfContents(key) || IsPart(key))
-                _ = keys.Add(key);
-        }
-
-        return keys;
-    }
+        IObjectStore first, ulong fsid, CancellationToken cancellationToken) =>
+        [.. (await first.ListNamesAsync(FolderOf(fsid), cancellationToken))
+            .Select(name => StoreKeys.OfVolume(fsid) + name.Replace(Separator, "/", StringComparison.Ordinal))
+            .Where(key => StoreKeys.IsOfContents(key) || IsPart(key))];
 
     /// <summary>Writes the tombstone of an object.</summary>
     public static Task WriteAsync(IObjectStore first, string key, CancellationToken cancellationToken) =>

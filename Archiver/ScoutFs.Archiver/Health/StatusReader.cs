@@ -31,16 +31,21 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
         var space = await volume.GetSpaceAsync(cancellationToken);
         var (positions, movers) = await MoverGroup.ReadAllAsync(store, life.Number, cancellationToken);
         var alive = await MoverLiveness.ListAliveAsync(store, life.Number, movers, time, cancellationToken);
-        var (count, firstIno) = await CountChangesAsync(positions, space.CommittedSeq, cancellationToken);
+
+        // Skip the root, which changes whenever an archiver updates its epoch marker.
+        var open = await positions.ListOpenAsync(volume, space.CommittedSeq, cancellationToken)
+            .Where(change => change.Ino != InodeState.RootIno)
+            .Take(MaxCounted)
+            .ToListAsync(cancellationToken);
 
         // A recall changes an inode but not its ctime, so the movers' progress bounds the age too.
         var times = new List<long>();
-        if (count > 0)
+        if (open.Count > 0)
         {
             long until = alive.Count > 0
                 ? alive.Min(name => movers[name].ArchivedUntil)
                 : movers.Values.Select(record => record.ArchivedUntil).DefaultIfEmpty().Max();
-            long? ctime = await volume.FindChangeTimeAsync(firstIno, cancellationToken);
+            long? ctime = await volume.FindChangeTimeAsync(open[0].Ino, cancellationToken);
             times.Add(Math.Max(until, ctime ?? (until > 0 ? until : long.MaxValue)));
         }
 
@@ -70,7 +75,7 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             Dead = [.. movers.Keys.Where(name => !movers[name].HasEnded && movers[name].Time >= since).Except(alive)],
             Hangs = [.. alive.Where(name => movers[name].Hang is not null)
                 .Select(name => $"Archiver {name}: {movers[name].Hang}")],
-            OpenChanges = count,
+            OpenChanges = open.Count,
             OldestChange = times.Count == 0 ? null : TimeSpan.FromSeconds(now - Math.Clamp(times.Min(), 0, now)),
             Failed = failed,
             FailedCount = failed.Count + movers.Values.Sum(record => record.FailedCount - (record.Failed?.Count ?? 0)),
@@ -101,24 +106,9 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
         };
     }
 
-    private async Task<(int Count, ulong FirstIno)> CountChangesAsync(
-        ChangePositions positions, ulong committedSeq, CancellationToken cancellationToken)
-    {
-        ulong first = positions.FirstOpen([.. Enumerable.Range(0, ShardAssignment.Count)]);
-        if (first > committedSeq)
-            return default;
-
-        // Skip the root, which changes whenever an archiver updates its epoch marker.
-        var open = await volume.ListChangesAsync(first, committedSeq, cancellationToken)
-            .Where(change => change.Ino != InodeState.RootIno && !positions.IsDone(change.Ino, change.Seq))
-            .Take(MaxCounted)
-            .ToListAsync(cancellationToken);
-        return (open.Count, open.FirstOrDefault().Ino);
-    }
-
     // It was restored or accepted since the archiver's last attempt.
     private async Task<bool> IsUnmarkedAsync(ulong ino, CancellationToken cancellationToken) =>
-        await volume.PeekEachAsync([ino], (_, _) => Task.CompletedTask, cancellationToken) is [{ IsDamaged: false }];
+        await volume.PeekEachAsync([ino], null, cancellationToken) is [{ IsDamaged: false }];
 
     // Null when the file was deleted.
     private async Task<string?> FindPathAsync(ulong ino, CancellationToken cancellationToken)

@@ -56,7 +56,6 @@ internal static class ArchiveAccess
         if (await FindOwnerAsync(volume, cancellationToken) is not null
             && await OfflineCoverage.HasUnknownAsync(volume, cancellationToken))
             await store.Set.Damage.RecordAsync(life.Number, DamageLedger.LostFiles, cancellationToken);
-        await volume.SyncAsync(cancellationToken);
-        await life.MarkAsync((await volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
+        await life.MarkAsync(await volume.CommitAsync(cancellationToken), cancellationToken);
     }
 }

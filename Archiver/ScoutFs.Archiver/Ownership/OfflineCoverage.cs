@@ -38,16 +38,8 @@ internal static class OfflineCoverage
 
         return null;
 
-        async Task<bool> IsHeldAsync(CopyRecord copy)
-        {
-            foreach (var archive in archives)
-            {
-                if (await archive.IsThereAsync(copy, cancellationToken))
-                    return true;
-            }
-
-            return false;
-        }
+        async Task<bool> IsHeldAsync(CopyRecord copy) => await archives.ToAsyncEnumerable()
+            .AnyAsync(async (archive, end) => await archive.IsThereAsync(copy, end), cancellationToken);
     }
 
     /// <summary>Returns whether there is an offline file for which this archive knows no copy.</summary>
@@ -58,15 +50,14 @@ internal static class OfflineCoverage
     private static async IAsyncEnumerable<IEnumerable<InodeDescription>> ListOfflineAsync(
         IArchiveVolume volume, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await volume.SyncAsync(cancellationToken);
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong committed = await volume.CommitAsync(cancellationToken);
         var batches = volume.ListChangesAsync(0, ulong.MaxValue, cancellationToken)
             .Concat(volume.ListUncommittedAsync(committed, cancellationToken))
             .Select(change => change.Ino)
             .Chunk(VolumeQueries.BatchInodes);
         await foreach (ulong[] inos in batches)
         {
-            var files = await volume.PeekEachAsync(inos, (_, _) => Task.CompletedTask, cancellationToken);
+            var files = await volume.PeekEachAsync(inos, null, cancellationToken);
             yield return files.Where(file => file.Inode.OfflineBlocks > 0);
         }
     }

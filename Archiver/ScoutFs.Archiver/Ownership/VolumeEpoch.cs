@@ -198,7 +198,7 @@ internal sealed class VolumeEpoch
         // A new marker would hide a rollback of the store.
         if (await FindStoreRollbackAsync(cancellationToken) is not null)
             throw new StoreException($"The archive {_store.Name} was rolled back.");
-        var seqs = await ListReachedAsync(_store, Number, cancellationToken);
+        var seqs = await ListReachedAsync(cancellationToken);
         await ClaimAsync(cancellationToken);
         var mark = new EpochMarker(_life, committedSeq);
         await _store.WriteTextAsync(
@@ -217,7 +217,7 @@ internal sealed class VolumeEpoch
         // Read the volume first, because a marker is announced in the store before it is set on the volume.
         var mark = await _volume.FindMarkAsync(cancellationToken);
         if (mark.Life != _life || mark.Seq == 0
-            || (await ListReachedAsync(_store, Number, cancellationToken)).Any(seq => seq >= mark.Seq))
+            || (await ListReachedAsync(cancellationToken)).Any(seq => seq >= mark.Seq))
             return null;
         string? text = await _store.ReadTextAsync(ArchiveKeys.Announced(Number), cancellationToken);
         return ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong announced) && announced >= mark.Seq
@@ -232,25 +232,14 @@ internal sealed class VolumeEpoch
         _reached = Math.Max(_reached, seq);
     }
 
-    private static async Task<IReadOnlyList<ulong>> ListReachedAsync(
-        ArchiveView store, ulong number, CancellationToken cancellationToken)
-    {
-        string folder = ArchiveKeys.Reached(number);
-        var seqs = new List<ulong>();
-        await foreach (var found in store.ListAsync(folder, cancellationToken))
-        {
-            if (ulong.TryParse(found.Key.AsSpan(folder.Length), CultureInfo.InvariantCulture, out ulong seq))
-                seqs.Add(seq);
-        }
-
-        return seqs;
-    }
+    private Task<List<ulong>> ListReachedAsync(CancellationToken cancellationToken) =>
+        _store.ListNumbersAsync<ulong>(ArchiveKeys.Reached(Number), cancellationToken);
 
     // The store's greatest seq and the volume's marker; null: the number is not this volume's.
     private async Task<(ulong Reached, EpochMarker Mark)?> InspectAsync(CancellationToken cancellationToken)
     {
         // Read the store first, because other movers write the volume first.
-        var seqs = await ListReachedAsync(_store, Number, cancellationToken);
+        var seqs = await ListReachedAsync(cancellationToken);
         var stored = new EpochMarker(_life, seqs.DefaultIfEmpty().Max());
         var mark = await _volume.FindMarkAsync(cancellationToken);
         return mark.Life > _life || (seqs.Count > 0 && mark.IsBefore(stored))

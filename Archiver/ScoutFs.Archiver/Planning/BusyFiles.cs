@@ -6,18 +6,13 @@ namespace ScoutFs.Archiver.Planning;
 
 /// <summary>Finds inodes that are never quiet: those that are pending in two polls in a row.</summary>
 /// <remarks>Deterministic state machine. Not thread-safe.</remarks>
-internal sealed class BusyFiles
+/// <param name="maxDelay">Time until the first copy of such a file.</param>
+/// <param name="betweenCopies">Time between further ones.</param>
+internal sealed class BusyFiles(TimeSpan maxDelay, TimeSpan betweenCopies)
 {
-    private readonly TimeSpan _betweenPolls;
-    private readonly TimeSpan _betweenCopies;
+    private readonly TimeSpan _betweenPolls = maxDelay / 2;
     private Dictionary<ulong, TimeSpan> _dueAt = [];
     private TimeSpan _nextPoll;
-
-    /// <summary>Creates an empty tracker.</summary>
-    /// <param name="maxDelay">Time until the first copy of such a file.</param>
-    /// <param name="betweenCopies">Time between further ones.</param>
-    public BusyFiles(TimeSpan maxDelay, TimeSpan betweenCopies) =>
-        (_betweenPolls, _betweenCopies) = (maxDelay / 2, betweenCopies);
 
     /// <summary>Whether it is time for <see cref="Poll"/>.</summary>
     public bool IsPollDue(TimeSpan now) => now >= _nextPoll;
@@ -40,5 +35,5 @@ internal sealed class BusyFiles
     }
 
     /// <summary>Notes that an overdue file was copied.</summary>
-    public void Finish(ulong ino, TimeSpan now) => _dueAt[ino] = now + _betweenCopies - _betweenPolls;
+    public void Finish(ulong ino, TimeSpan now) => _dueAt[ino] = now + betweenCopies - _betweenPolls;
 }

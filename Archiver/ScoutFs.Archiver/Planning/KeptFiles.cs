@@ -22,11 +22,8 @@ internal static class KeptFiles
         {
             var directories = await volume.PeekEachAsync(
                 level,
-                (ino, exception) =>
-                {
-                    keeping[ino] = $"The pin of the directory with inode {ino} cannot be read: {exception.Message}";
-                    return Task.CompletedTask;
-                },
+                VolumeQueries.Noting((ino, exception) =>
+                    keeping[ino] = $"The pin of the directory with inode {ino} cannot be read: {exception.Message}"),
                 cancellationToken);
             foreach (var directory in directories)
             {

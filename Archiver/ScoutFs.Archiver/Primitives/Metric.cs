@@ -22,6 +22,9 @@ internal sealed class Metric(string name, string description, bool isCounter)
     /// <summary>Its current value.</summary>
     public long Value => Volatile.Read(ref _value);
 
+    /// <summary>Creates a counter.</summary>
+    public static Metric Counter(string name, string description) => new(name, description, isCounter: true);
+
     /// <summary>Adds to it.</summary>
     public void Add(long amount) => Interlocked.Add(ref _value, amount);
 

@@ -27,6 +27,10 @@ internal abstract class ReadOnlyStream : Stream
         set => throw new NotSupportedException();
     }
 
+    /// <summary>A stream with a given read function. Disposing it disposes the source.</summary>
+    public static Stream Of(IDisposable? source, Func<Memory<byte>, CancellationToken, ValueTask<int>> read) =>
+        new Delegating(source, read);
+
     /// <inheritdoc/>
     public abstract override ValueTask<int> ReadAsync(
         Memory<byte> buffer, CancellationToken cancellationToken = default);
@@ -53,4 +57,18 @@ internal abstract class ReadOnlyStream : Stream
 
     /// <inheritdoc/>
     public sealed override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    private sealed class Delegating(IDisposable? source, Func<Memory<byte>, CancellationToken, ValueTask<int>> read)
+        : ReadOnlyStream
+    {
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            read(buffer, cancellationToken);
+
+        protected override void Dispose(bool disposing)
+        {
+            if (disposing)
+                source?.Dispose();
+            base.Dispose(disposing);
+        }
+    }
 }

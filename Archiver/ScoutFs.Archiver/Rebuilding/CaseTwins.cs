@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
 
@@ -75,15 +76,14 @@ internal sealed class CaseTwins(IArchiveVolume volume)
         {
             if (twin.Notice is { } notice)
                 report(twin.Link, notice);
-            try
-            {
-                if (!twin.IsReplaced)
-                    _placed[twin.Record.Ino] = await CreateAsync(made, twin.Name, twin.Record, cancellationToken);
-            }
-            catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
-            {
-                // The caller tries again when it gets to this inode, and reports the failure then.
-            }
+            if (twin.IsReplaced)
+                continue;
+
+            // After a failure the caller tries again when it gets to this inode, and reports it then.
+            _ = await Attempt.CatchAsync(
+                async () =>
+                    _placed[twin.Record.Ino] = await CreateAsync(made, twin.Name, twin.Record, cancellationToken),
+                VolumeCallException.IsOfInode);
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class CaseTwins(IArchiveVolume volume)
     {
         if (!_placed.TryGetValue(record.Ino, out var placed))
             return await volume.CreateAsync(directory, name, record, cancellationToken);
-        if (!new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory)
+        if (!record.ToState().IsDirectory)
             await volume.LinkAsync(placed.Ino, directory, name, cancellationToken);
         return placed;
     }

@@ -27,7 +27,7 @@ internal sealed class InodeRebuild(
     /// <summary>Creates or completes an inode. Only the failure of a directory or of the mount is thrown.</summary>
     public async Task TryMakeAsync(InodeRecord record, CancellationToken cancellationToken)
     {
-        if (RebuildTree.IsDirectory(record))
+        if (record.ToState().IsDirectory)
         {
             _ = await tree.MakeDirectoryAsync(record.Ino, cancellationToken);
             return;
@@ -57,7 +57,7 @@ internal sealed class InodeRebuild(
         var progress = isNew ? RestoreProgress.Created : await _restorer.ResumeAsync(ino, record, cancellationToken);
         if (progress == RestoreProgress.Foreign)
             throw new VolumeCallException(VolumeFault.Changed, "Another file has this name, and stays as it is.");
-        if (record.Copy is null && record.Size > 0 && new InodeState { Ino = ino, Mode = record.Mode }.IsFile)
+        if (record.Copy is null && record.Size > 0 && record.ToState().IsFile)
         {
             result.CountEmpty();
             report($"{Path()} has no copy, so it is restored empty.");

@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Security.Cryptography;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
@@ -34,7 +35,7 @@ internal sealed class RebuildPlan(ulong fsid, long sliceInodes) : IDisposable
             _slices.Add(new RebuildSlice(record.Ino, record.Ino, 0, 0));
         }
 
-        int directories = RebuildTree.IsDirectory(record) ? 1 : 0;
+        int directories = record.ToState().IsDirectory ? 1 : 0;
         _slices[^1] = _slices[^1].Join(new RebuildSlice(record.Ino, record.Ino, 1 - directories, directories));
         ReadOnlySpan<ulong> fields = [fsid, (ulong)sliceInodes, record.Ino, record.Seq, record.Copy?.Version ?? 0];
         Span<byte> bytes = stackalloc byte[fields.Length * sizeof(ulong)];

@@ -42,10 +42,6 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
     /// <summary>Creates the inodes.</summary>
     public CaseTwins Twins { get; } = new(volume);
 
-    /// <summary>Whether a record is that of a directory.</summary>
-    public static bool IsDirectory(InodeRecord record) =>
-        new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
-
     /// <summary>Reads the state of all inodes, in up to three passes.</summary>
     /// <param name="states">One record of each inode, ascending.</param>
     /// <param name="see">Receives each of them once.</param>
@@ -60,7 +56,7 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
             see(record);
             foreach (var link in record.Links)
                 hashes.Add(NameConflictResolver.FoldedHashOf(link), sizeof(ulong));
-            if (IsDirectory(record))
+            if (record.ToState().IsDirectory)
                 Directories.Add(record);
         }
 
@@ -94,32 +90,25 @@ internal sealed class RebuildTree(IArchiveVolume volume, RebuildResult result, A
     {
         if (_recent.TryGetValue(ino, out ulong known))
             return known;
-        await _mutex.WaitAsync(cancellationToken);
-        try
+        using var held = await _mutex.HoldAsync(cancellationToken);
+        foreach (var next in ListMissing(ino))
         {
-            foreach (var next in ListMissing(ino))
-            {
-                var (parent, name) = next.Links is [var link, ..] && Names.Holds(next, link)
-                    && FindMade(link.Directory) is { } above
-                        ? (above, RecordText.Decode(link.Name))
-                        : await FindLostPlaceAsync(next, cancellationToken);
-                var (made, isNew) = await CreateDirectoryAsync(parent, name, next, cancellationToken);
-                Directories.SetMade(next.Ino, made);
-                await PlaceTwinsInAsync(next.Ino, made, cancellationToken);
-                if (isNew)
-                    result.Make(0);
-                else
-                    result.Find();
-            }
+            var (parent, name) = next.Links is [var link, ..] && Names.Holds(next, link)
+                && FindMade(link.Directory) is { } above
+                    ? (above, RecordText.Decode(link.Name))
+                    : await FindLostPlaceAsync(next, cancellationToken);
+            var (made, isNew) = await CreateDirectoryAsync(parent, name, next, cancellationToken);
+            Directories.SetMade(next.Ino, made);
+            await PlaceTwinsInAsync(next.Ino, made, cancellationToken);
+            if (isNew)
+                result.Make(0);
+            else
+                result.Find();
+        }
 
-            if (++_missCount % MaxRecent == 0)
-                _recent.Clear();
-            return FindMade(ino) is { } found ? _recent[ino] = found : null;
-        }
-        finally
-        {
-            _ = _mutex.Release();
-        }
+        if (++_missCount % MaxRecent == 0)
+            _recent.Clear();
+        return FindMade(ino) is { } found ? _recent[ino] = found : null;
     }
 
     /// <summary>The new directory and the name for a link that an inode holds.</summary>

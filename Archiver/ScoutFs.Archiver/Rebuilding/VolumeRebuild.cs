@@ -74,7 +74,7 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
 
         // A file without names was open when it was deleted.
         var states = ReadAsync().Select(records => InodeHistory.At(records, time)).OfType<InodeRecord>()
-            .Where(record => record.Links.Count > 0 || RebuildTree.IsDirectory(record));
+            .Where(record => record.Links.Count > 0 || record.ToState().IsDirectory);
         bool isRepeatable = await CreateAsync(fsid, number, states, parallelCount, cancellationToken);
         if (IsJoining)
             return;

@@ -22,7 +22,6 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     private const int ParallelWindows = 4;
     private const ulong BlockBytes = 4096;
 
-    private readonly RecallSources _sources = new(stores);
     private readonly KeyedLock<(ulong Ino, ulong Window)> _windows = new();
     private readonly MapCache _maps = new();
 
@@ -39,7 +38,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     public IArchiveVolume Volume => volume;
 
     /// <summary>The stores that it reads.</summary>
-    public RecallSources Sources => _sources;
+    public RecallSources Sources { get; } = new(stores);
 
     /// <summary>Recalls the offline blocks in a range of a file.</summary>
     /// <param name="ino">The file.</param>
@@ -209,7 +208,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
                 // Each window may come from another store, so damage in all of them need not be a loss.
                 var (start, end) = (WindowOf(parts[0].Offset), ending.Token);
                 await Task.Run(
-                    () => _sources.ReadAsync(
+                    () => Sources.ReadAsync(
                         inode.Ino, copy, from => FillAsync(inode.Ino, copy, from, start, buffer.Memory, end), end),
                     end);
                 await previous;
@@ -260,9 +259,9 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
         ulong ino, CopyRecord copy, ContentsArchive from, CancellationToken cancellationToken)
     {
         if (copy.Bytes < SegmentedStore.MinResumableBytes)
-            return await _sources.ReadMapAsync(ino, copy, from, cancellationToken);
+            return await Sources.ReadMapAsync(ino, copy, from, cancellationToken);
         var locating = LocateAsync();
-        var reading = _sources.ReadMapAsync(ino, copy, from, cancellationToken);
+        var reading = Sources.ReadMapAsync(ino, copy, from, cancellationToken);
         await locating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await reading;
 

@@ -75,7 +75,7 @@ internal sealed class RecallServer : IDisposable
         _longSteps = new SemaphoreSlim(half);
         _readahead = new RecallReadahead(_recall, half, (ino, bytes) =>
         {
-            report.Prefetch(bytes);
+            report.BytesRecalled.Add((long)bytes);
             Space.AddRecalled(ino);
         });
     }
@@ -316,7 +316,12 @@ internal sealed class RecallServer : IDisposable
 
             try
             {
-                isStepDone = await TryStepAsync(request, offset, offline, attempt++, cancellationToken);
+                // The recall of a whole large file may take hours, so it leaves its slot to others.
+                bool isLong = offline * BlockBytes > ContentsPiece.MaxBytes;
+                if (isLong)
+                    Detach(request);
+                using (isLong ? await _longSteps.HoldAsync(cancellationToken) : null)
+                    isStepDone = await TryRecallAsync(ino, offset, StepBytes, attempt++, null, cancellationToken);
                 if (!isStepDone)
                     await Task.Delay(Pause, _time, cancellationToken);
             }
@@ -334,24 +339,6 @@ internal sealed class RecallServer : IDisposable
         }
 
         return true;
-    }
-
-    // The recall of a whole large file may take hours, so it leaves its slot to others.
-    private async Task<bool> TryStepAsync(
-        RecallRequest request, ulong offset, ulong offlineBlocks, int attempt, CancellationToken cancellationToken)
-    {
-        if (offlineBlocks * BlockBytes <= ContentsPiece.MaxBytes)
-            return await TryRecallAsync(request.Ino, offset, StepBytes, attempt, null, cancellationToken);
-        Detach(request);
-        await _longSteps.WaitAsync(cancellationToken);
-        try
-        {
-            return await TryRecallAsync(request.Ino, offset, StepBytes, attempt, null, cancellationToken);
-        }
-        finally
-        {
-            _ = _longSteps.Release();
-        }
     }
 
     private void Detach(RecallRequest request)
@@ -424,7 +411,12 @@ internal sealed class RecallServer : IDisposable
         catch (Exception exception) when (ArchiveReader.IsLoss(exception))
         {
             _report.Warn($"Inode {ino} cannot be recalled: {exception.Message} Waiting processes get EIO.");
-            await FailAsync(ino, cancellationToken);
+            _failures.Add(1);
+            _recall.Damage.Note(DamageLedger.LostFiles);
+            var failure = await Attempt.CatchAsync(
+                () => _volume.FailWaitingAsync(ino, Eio, cancellationToken), cause => cause is VolumeCallException);
+            if (failure is not null)
+                _report.Warn(failure.Message);
             return true;
         }
         catch (StoreException exception) when (exception.IsCold)
@@ -458,19 +450,5 @@ internal sealed class RecallServer : IDisposable
         else if (!_explained.TryRemove(ino, out _))
             return;
         await _volume.ExplainWaitingAsync(ino, reason, cancellationToken);
-    }
-
-    private async Task FailAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        _failures.Add(1);
-        _recall.Damage.Note(DamageLedger.LostFiles);
-        try
-        {
-            await _volume.FailWaitingAsync(ino, Eio, cancellationToken);
-        }
-        catch (VolumeCallException exception)
-        {
-            _report.Warn(exception.Message);
-        }
     }
 }

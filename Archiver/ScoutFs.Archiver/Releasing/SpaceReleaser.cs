@@ -121,14 +121,14 @@ internal sealed class SpaceReleaser(
     /// <summary>Whether a file that changed at or after a seq may be released once it has been archived.</summary>
     public async Task<bool> HasFutureCandidateAsync(ulong firstSeq, CancellationToken cancellationToken)
     {
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);
         if (firstSeq > committed)
             return false;
         ulong minSize = _settings.Loosest().MinSize;
         var changed = volume.ListChangesAsync(firstSeq, committed, cancellationToken).Select(change => change.Ino);
         await foreach (ulong[] batch in changed.Chunk(VolumeQueries.BatchInodes).WithCancellation(cancellationToken))
         {
-            var files = await volume.PeekEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
+            var files = await volume.PeekEachAsync(batch, null, cancellationToken);
             var online = files.Where(file => file is { Inode: { IsFile: true } inode, HasReleasableData: true }
                 && inode.Size >= minSize && !IsHeld(inode.Ino)).ToList();
             if ((await KeptFiles.FindAsync(volume, online, cancellationToken)).Count < online.Count)

@@ -31,17 +31,14 @@ internal sealed class CopyCheck
     private readonly ConcurrentDictionary<(ArchiveStore, string), Task> _repairs = new();
 
     private CopyCheck(
-        ContentsArchive contents,
-        StoreSet stores,
-        BandwidthLimit? limit,
-        ConcurrentDictionary<ArchiveStore, string> unavailable) =>
-        (_contents, Stores, _limit, _unavailable) = (contents, stores, limit, unavailable);
+        ContentsArchive contents, BandwidthLimit? limit, ConcurrentDictionary<ArchiveStore, string> away) =>
+        (_contents, _limit, _unavailable) = (contents, limit, away);
 
     /// <summary>Copies that a read would warm are checked only by their length, too.</summary>
     public bool SparesCold { get; init; }
 
     /// <summary>All stores.</summary>
-    public StoreSet Stores { get; }
+    public StoreSet Stores => _contents.Store.Set;
 
     /// <summary>The stores that are left out, with the reason.</summary>
     public IReadOnlyDictionary<ArchiveStore, string> Unavailable => _unavailable;
@@ -56,7 +53,7 @@ internal sealed class CopyCheck
     public static async Task<CopyCheck> BeginAsync(
         ContentsArchive contents, BandwidthLimit? limit, CancellationToken cancellationToken)
     {
-        var check = new CopyCheck(contents, contents.Store.Set, limit, new());
+        var check = new CopyCheck(contents, limit, new());
         await Task.WhenAll(check.Stores.All.Skip(1).Select(async store =>
         {
             if (await store.CheckAsync(cancellationToken) is { } fault)
@@ -66,10 +63,10 @@ internal sealed class CopyCheck
     }
 
     /// <summary>The same check without what it has read: within a round each container is read only once.</summary>
-    public CopyCheck NewRound() => new(_contents, Stores, _limit, _unavailable) { SparesCold = SparesCold };
+    public CopyCheck NewRound() => new(_contents, _limit, _unavailable) { SparesCold = SparesCold };
 
     /// <summary>A new round that <see cref="SparesCold"/>.</summary>
-    public CopyCheck SparingCold() => new(_contents, Stores, _limit, _unavailable) { SparesCold = true };
+    public CopyCheck SparingCold() => new(_contents, _limit, _unavailable) { SparesCold = true };
 
     /// <summary>Stops using a store.</summary>
     public void Omit(ArchiveStore store, string reason) => _unavailable[store] = reason;
@@ -132,7 +129,7 @@ internal sealed class CopyCheck
         {
             if (await WasVerifiedAsync(store, copy, cancellationToken))
                 return new CopyFinding(store, CopyState.Good);
-            found = await new CopyCheck(_contents, Stores, _limit, _unavailable)
+            found = await new CopyCheck(_contents, _limit, _unavailable)
                 .InspectAsync(store, copy, isQuick: false, cancellationToken);
             if (found.State != CopyState.Cold)
                 store.Restores.Remove(copy.Key);

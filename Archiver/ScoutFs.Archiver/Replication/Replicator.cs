@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
@@ -24,7 +25,13 @@ namespace ScoutFs.Archiver.Replication;
 /// and is copied back. That fills a new, replaced or rolled-back store alike.</para>
 /// <para>Deletions are repeated in a store only when it has everything that replaces what they delete.</para>
 /// </remarks>
-internal sealed class Replicator : IDisposable
+internal sealed class Replicator(
+    IArchiveVolume volume,
+    ulong ownFsid,
+    ContentsArchive contents,
+    ArchiveSettings settings,
+    Action<string> report,
+    TimeProvider time) : IDisposable
 {
     // A merge can replace a part while it is being copied.
     private const int MaxAttempts = 4;
@@ -32,30 +39,16 @@ internal sealed class Replicator : IDisposable
     // After this many failed parts the target is probed, in case the rest would fail too.
     private const int MaxFailures = 5;
 
-    private readonly StoreSet _stores;
-    private readonly ulong _fsid;
-    private readonly PartTransfer _parts;
-    private readonly TimeProvider _time;
+    private readonly StoreSet _stores = contents.Store.Set;
+    private readonly ulong _fsid = ownFsid;
+    private readonly PartTransfer _parts = new(volume, ownFsid, contents, settings, report);
 
     // One writer for each store.
-    private readonly Dictionary<ArchiveStore, SemaphoreSlim> _writers;
+    private readonly Dictionary<ArchiveStore, SemaphoreSlim> _writers =
+        contents.Store.Set.All.ToDictionary(store => store, _ => new SemaphoreSlim(1));
 
     // The tombstones that each store needs no longer.
     private readonly ConcurrentDictionary<(ArchiveStore, ulong), HashSet<string>> _applied = new();
-
-    /// <summary>Creates a replicator for a volume, its number in the archive, and the first store.</summary>
-    public Replicator(
-        IArchiveVolume volume,
-        ulong fsid,
-        ContentsArchive contents,
-        ArchiveSettings settings,
-        Action<string> report,
-        TimeProvider time)
-    {
-        (_stores, _fsid, _time) = (contents.Store.Set, fsid, time);
-        _parts = new PartTransfer(volume, fsid, contents, settings, report);
-        _writers = _stores.All.ToDictionary(store => store, _ => new SemaphoreSlim(1));
-    }
 
     /// <summary>Data objects that were copied.</summary>
     public long ObjectCount => _parts.ObjectCount;
@@ -194,49 +187,43 @@ internal sealed class Replicator : IDisposable
         var pullFailure = await Attempt.CatchAsync(
             async () => isPulled = await PullAsync(replica, fsid, cancellationToken), IsFailure);
 
-        await _writers[replica].WaitAsync(cancellationToken);
-        try
+        using var held = await _writers[replica].HoldAsync(cancellationToken);
+
+        // Tombstones first: what replaces a part exists before its tombstone.
+        var deleted = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
+        var ours = await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken);
+
+        // A listing is not atomic, and may miss both a part and the one that replaces it.
+        var later = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
+        bool isStable = later.Where(Tombstones.IsPart).All(deleted.Contains);
+        var theirs = await CatalogueReplicas.ListAsync(replica, fsid, cancellationToken);
+        await StoreNotes.CopyAsync(_stores.First, replica, fsid, cancellationToken);
+        return await TryUnlessChangedAsync(replica, fsid, ours, theirs, PushAsync, cancellationToken);
+
+        async Task<bool> PushAsync()
         {
-            // Tombstones first: what replaces a part exists before its tombstone.
-            var deleted = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
-            var ours = await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken);
-
-            // A listing is not atomic, and may miss both a part and the one that replaces it.
-            var later = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
-            bool isStable = later.Where(Tombstones.IsPart).All(deleted.Contains);
-            var theirs = await CatalogueReplicas.ListAsync(replica, fsid, cancellationToken);
-            await StoreNotes.CopyAsync(_stores.First, replica, fsid, cancellationToken);
-            return await TryUnlessChangedAsync(replica, fsid, ours, theirs, PushAsync, cancellationToken);
-
-            async Task<bool> PushAsync()
+            bool isPushed;
+            try
             {
-                bool isPushed;
-                try
-                {
-                    isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
-                }
-                catch (StoreException exception) when (exception.IsFull && isPulled && isStable)
-                {
-                    await _stores.Damage.RecordAsync(
-                        fsid, DamageLedger.FullOf(replica), cancellationToken, Describe(replica, exception.Message));
-                    await new ReplicaCleaner(replica, fsid, _stores.Time).MakeRoomAsync(deleted, cancellationToken);
-                    isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
-                }
-
-                if (pullFailure is not null)
-                    throw new StoreException(pullFailure.Message, inner: pullFailure);
-                if (!isPulled || !isPushed || !isStable)
-                    return false;
-                string[] current = [.. ours.Keys.Except(deleted)];
-                await CatalogueReplicas.CopyProofAsync(replica, fsid, current, cancellationToken);
-                await DeleteAsync(replica, fsid, deleted, current, theirs, cancellationToken);
-                await _stores.Damage.ClearAsync(fsid, DamageLedger.FullOf(replica), cancellationToken);
-                return true;
+                isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
             }
-        }
-        finally
-        {
-            _ = _writers[replica].Release();
+            catch (StoreException exception) when (exception.IsFull && isPulled && isStable)
+            {
+                await _stores.Damage.RecordAsync(
+                    fsid, DamageLedger.FullOf(replica), cancellationToken, Describe(replica, exception.Message));
+                await new ReplicaCleaner(replica, fsid, _stores.Time).MakeRoomAsync(deleted, cancellationToken);
+                isPushed = await CopyPartsAsync(ours, replica, theirs, deleted, cancellationToken);
+            }
+
+            if (pullFailure is not null)
+                throw new StoreException(pullFailure.Message, inner: pullFailure);
+            if (!isPulled || !isPushed || !isStable)
+                return false;
+            string[] current = [.. ours.Keys.Except(deleted)];
+            await CatalogueReplicas.CopyProofAsync(replica, fsid, current, cancellationToken);
+            await DeleteAsync(replica, fsid, deleted, current, theirs, cancellationToken);
+            await _stores.Damage.ClearAsync(fsid, DamageLedger.FullOf(replica), cancellationToken);
+            return true;
         }
     }
 
@@ -247,20 +234,14 @@ internal sealed class Replicator : IDisposable
         await StoreNotes.CopyAsync(replica, _stores.First, fsid, cancellationToken);
         if (!theirs.Except(await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken)).Any())
             return true;
-        await _writers[_stores.First].WaitAsync(cancellationToken);
-        try
-        {
-            // Tombstones last: a part gets its tombstone before it is deleted.
-            var ours = await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken);
-            var deleted = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
-            return await TryUnlessChangedAsync(replica, fsid, ours, theirs, CopyBackAsync, cancellationToken);
+        using var held = await _writers[_stores.First].HoldAsync(cancellationToken);
 
-            Task<bool> CopyBackAsync() => CopyPartsAsync(theirs, _stores.First, ours, deleted, cancellationToken);
-        }
-        finally
-        {
-            _ = _writers[_stores.First].Release();
-        }
+        // Tombstones last: a part gets its tombstone before it is deleted.
+        var ours = await CatalogueReplicas.ListAsync(_stores.First, fsid, cancellationToken);
+        var deleted = await Tombstones.ListAsync(_stores.First, fsid, cancellationToken);
+        return await TryUnlessChangedAsync(replica, fsid, ours, theirs, CopyBackAsync, cancellationToken);
+
+        Task<bool> CopyBackAsync() => CopyPartsAsync(theirs, _stores.First, ours, deleted, cancellationToken);
     }
 
     // False instead of a failure that may be due to a cleaner or another replicator, which delete parts in both
@@ -336,7 +317,7 @@ internal sealed class Replicator : IDisposable
             .ToHashSet();
         if (applied.Count < deleted.Count)
         {
-            applied.UnionWith(await new ReplicaCleaner(replica, fsid, _time).ApplyAsync(
+            applied.UnionWith(await new ReplicaCleaner(replica, fsid, time).ApplyAsync(
                 [.. deleted.Except(applied)], parts, cancellationToken));
         }
 

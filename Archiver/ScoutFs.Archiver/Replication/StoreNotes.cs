@@ -56,18 +56,12 @@ internal static class StoreNotes
         ArchiveStore source, ArchiveStore target, ulong fsid, CancellationToken cancellationToken)
     {
         string folder = ArchiveKeys.Reached(fsid);
-        ulong reached = (await ListAsync(source)).DefaultIfEmpty().Max();
-        var old = await ListAsync(target);
+        ulong reached = (await source.ListNumbersAsync<ulong>(folder, cancellationToken)).DefaultIfEmpty().Max();
+        var old = await target.ListNumbersAsync<ulong>(folder, cancellationToken);
         if (reached <= old.DefaultIfEmpty().Max() + 1)
             return;
-        await target.WriteTextAsync(KeyOf(reached - 1), "The volume has come so far.\n", cancellationToken);
+        await target.WriteTextAsync($"{folder}{reached - 1}", "The volume has come so far.\n", cancellationToken);
         foreach (ulong seq in old)
-            await target.DiscardAsync(KeyOf(seq), cancellationToken);
-
-        string KeyOf(ulong seq) => folder + seq.ToString(CultureInfo.InvariantCulture);
-
-        ValueTask<List<ulong>> ListAsync(ArchiveView store) => store.ListAsync(folder, cancellationToken)
-            .Select(found => ulong.TryParse(found.Key.AsSpan(folder.Length), provider: null, out ulong seq) ? seq : 0)
-            .ToListAsync(cancellationToken);
+            await target.DiscardAsync($"{folder}{seq}", cancellationToken);
     }
 }

@@ -17,9 +17,8 @@ namespace ScoutFs.Archiver.Replication;
 
 /// <summary>Makes the configured stores the stores of one archive, for "init". Not thread-safe.</summary>
 internal sealed class StoreSetup(
-    IReadOnlyList<StoreSettings> settings, Func<StoreSettings, IObjectStore> open, TimeProvider time) : IDisposable
+    IReadOnlyList<StoreSettings> configured, Func<StoreSettings, IObjectStore> open, TimeProvider time) : IDisposable
 {
-    private readonly IReadOnlyList<StoreSettings> _settings = settings;
     private readonly List<Found> _found = [];
     private readonly List<string> _unavailable = [];
 
@@ -34,12 +33,12 @@ internal sealed class StoreSetup(
     public bool IsNewArchive { get; private set; }
 
     /// <summary>The first store can be set up.</summary>
-    public bool HasFirst => _found[0].Settings == _settings[0];
+    public bool HasFirst => _found[0].Settings == configured[0];
 
     /// <summary>Names of the stores that the labels list and the configuration no longer has. A store that is
     /// configured under another name is still there.</summary>
     public IEnumerable<string> Removed => _found.SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
-        .Except(_settings.Select(store => _found.Find(one => one.Settings == store)?.Label?.Name ?? store.Name));
+        .Except(configured.Select(store => _found.Find(one => one.Settings == store)?.Label?.Name ?? store.Name));
 
     /// <summary>Reads all stores, and changes nothing.</summary>
     /// <param name="replaced">Names of stores that may be empty although they have been in use.</param>
@@ -47,9 +46,9 @@ internal sealed class StoreSetup(
     /// <exception cref="NodeException">The stores cannot form one archive.</exception>
     public async Task InspectAsync(IReadOnlyCollection<string> replaced, CancellationToken cancellationToken)
     {
-        if (replaced.Except(_settings.Select(store => store.Name)).FirstOrDefault() is { } unknown)
+        if (replaced.Except(configured.Select(store => store.Name)).FirstOrDefault() is { } unknown)
             throw new NodeException($"The configuration has no store \"{unknown}\".", ExitCodes.Usage);
-        foreach (var settings in _settings)
+        foreach (var settings in configured)
         {
             IObjectStore? store = null;
             try
@@ -61,7 +60,7 @@ internal sealed class StoreSetup(
             catch (StoreException exception)
             {
                 store?.Dispose();
-                if (_settings.Count == 1)
+                if (configured.Count == 1)
                     throw;
                 _unavailable.Add($"The store \"{settings.Name}\" is unavailable: {exception.Message}");
             }
@@ -139,7 +138,7 @@ internal sealed class StoreSetup(
     public async Task<IReadOnlyList<(string Location, bool IsNew)>> ApplyAsync(CancellationToken cancellationToken)
     {
         await RequireDistinctAsync(cancellationToken);
-        string[] names = [.. _settings.Select(store => store.Name)];
+        string[] names = [.. configured.Select(store => store.Name)];
         foreach (var (settings, store, mark, label) in _found)
         {
             store.Protect();

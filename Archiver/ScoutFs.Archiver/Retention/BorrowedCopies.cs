@@ -65,9 +65,8 @@ internal sealed class BorrowedCopies(IArchiveVolume volume, ArchiveView store, u
 
     private async Task ScanAsync(ulong seq, CancellationToken cancellationToken)
     {
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
-        var changes = volume.ListChangesAsync(seq + 1, committed, cancellationToken)
-            .Concat(volume.ListUncommittedAsync(committed, cancellationToken));
+        ulong committed = await volume.GetCommittedSeqAsync(cancellationToken);
+        var changes = volume.ListChangesFromAsync(seq + 1, committed, cancellationToken);
         await foreach (ulong[] inos in changes.Select(change => change.Ino).Chunk(VolumeQueries.BatchInodes))
         {
             var files = await volume.PeekEachAsync(

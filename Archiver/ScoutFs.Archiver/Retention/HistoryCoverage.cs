@@ -76,9 +76,5 @@ internal sealed class HistoryCoverage(ArchiveView store, ulong number)
         return Math.Max(0, cleaned - (long)period.TotalSeconds);
     }
 
-    private async Task<List<long>> ListAsync(CancellationToken cancellationToken) =>
-    [
-        .. (await store.ListNamesAsync(_folder, cancellationToken))
-            .Select(name => long.TryParse(name, out long time) ? time : -1).Where(time => time >= 0),
-    ];
+    private Task<List<long>> ListAsync(CancellationToken end) => store.ListNumbersAsync<long>(_folder, end);
 }

@@ -29,7 +29,7 @@ internal sealed class RestoreGuard(
     /// <summary>Runs a restore. The records that it reads keep their copies while files borrow them.</summary>
     public async Task RunAsync(Func<Task> restore, CancellationToken cancellationToken)
     {
-        ulong seq = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong seq = await volume.GetCommittedSeqAsync(cancellationToken);
         var lease = new RestoreLease($"{ArchiveKeys.Restores(source)}{UniqueIds.New():n}", number, seq, 0);
         using var end = new CancellationTokenSource();
         var renewing = Task.CompletedTask;

@@ -45,7 +45,7 @@ internal sealed class CatalogueUpkeep(
         if (retention != _retention && retention.FindNotice(settings) is { } notice)
             report.Warn(notice);
         _retention = retention;
-        ulong seq = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong seq = await volume.GetCommittedSeqAsync(cancellationToken);
         var now = new ClockLog.Entry(time.GetUtcNow().ToUnixTimeSeconds(), seq);
         if (await ClockLog.NoteAsync(store, epoch.Number, now, retention.Period, cancellationToken) is { } jump)
             report.Warn(jump);

@@ -252,9 +252,8 @@ internal sealed class Mover : IDisposable
     private async Task<List<ChangedInode>> ListPendingAsync(ulong seq, CancellationToken cancellationToken)
     {
         var shares = _shares;
-        ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
-        return await _volume.ListChangesAsync(seq + 1, committed, cancellationToken)
-            .Concat(_volume.ListUncommittedAsync(committed, cancellationToken))
+        ulong committed = await _volume.GetCommittedSeqAsync(cancellationToken);
+        return await _volume.ListChangesFromAsync(seq + 1, committed, cancellationToken)
             .Where(change => change.Ino != InodeState.RootIno && shares.Contains(ShardAssignment.ShardOf(change.Ino)))
             .TakeLast(MaxPending)
             .ToListAsync(cancellationToken);
@@ -262,16 +261,8 @@ internal sealed class Mover : IDisposable
 
     private async Task MarkAsync(CancellationToken cancellationToken)
     {
-        await _marking.WaitAsync(cancellationToken);
-        try
-        {
-            await _volume.SyncAsync(cancellationToken);
-            await _life!.MarkAsync((await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
-        }
-        finally
-        {
-            _ = _marking.Release();
-        }
+        using var held = await _marking.HoldAsync(cancellationToken);
+        await _life!.MarkAsync(await _volume.CommitAsync(cancellationToken), cancellationToken);
     }
 
     private async Task ShareWorkAsync(CancellationTokenSource mount)
@@ -353,14 +344,11 @@ internal sealed class Mover : IDisposable
         if (_group is null)
             return;
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
-        try
-        {
-            await _group.LeaveAsync(_positions, timeout.Token);
-        }
-        catch (Exception exception) when (exception is StoreException or OperationCanceledException)
-        {
-            // The other movers take over after the heartbeat timeout.
-        }
+
+        // If this fails, the other movers take over after the heartbeat timeout.
+        _ = await Attempt.CatchAsync(
+            () => _group.LeaveAsync(_positions, timeout.Token),
+            exception => exception is StoreException or OperationCanceledException);
     }
 
     private async Task BeatAsync(CancellationToken cancellationToken)
@@ -439,8 +427,7 @@ internal sealed class Mover : IDisposable
         ChangeArchiver archiver, ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
     {
         ulong reached;
-        await _marking.WaitAsync(cancellationToken);
-        try
+        using (await _marking.HoldAsync(cancellationToken))
         {
             if (await _life!.FindStoreRollbackAsync(cancellationToken) is { } markSeq)
             {
@@ -451,10 +438,6 @@ internal sealed class Mover : IDisposable
 
             reached = await _life.ReachAsync(lastSeq, committedSeq, cancellationToken);
             await archiver.RecordRootAsync(_life, _shares, cancellationToken);
-        }
-        finally
-        {
-            _ = _marking.Release();
         }
 
         return (await archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken), reached);
@@ -577,18 +560,10 @@ internal sealed class Mover : IDisposable
         }
     }
 
-    private async Task<bool> HasMountEndedAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            _ = await _volume.GetSpaceAsync(cancellationToken);
-            return false;
-        }
-        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Lost)
-        {
-            return true;
-        }
-    }
+    private async Task<bool> HasMountEndedAsync(CancellationToken cancellationToken) =>
+        await Attempt.CatchAsync(
+            () => _volume.GetSpaceAsync(cancellationToken),
+            exception => exception is VolumeCallException { Fault: VolumeFault.Lost }) is not null;
 
     private async Task RepeatAsync(
         Func<CancellationToken, Task> work, bool endsWhenDone, CancellationToken cancellationToken)
@@ -615,14 +590,7 @@ internal sealed class Mover : IDisposable
 
             // Reset the backoff if the task ran for a while before it failed.
             delay = _time.GetElapsedTime(start) > MaxBackoff ? Pause : delay;
-            try
-            {
-                await Task.Delay(delay, _time, cancellationToken);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
+            await Task.Delay(delay, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             delay = delay * 2 > MaxBackoff ? MaxBackoff : delay * 2;
         }

@@ -100,9 +100,42 @@ internal sealed class StoreMaintenance(
     }
 
     /// <summary>Replicates until it is canceled. A slow store does not hold up the others.</summary>
-    public Task ReplicateAsync(
-        ArchiveStore replica, Func<bool> isLeader, Func<IReadOnlySet<int>> shards, CancellationToken cancellation) =>
-        ReplicateAsync(_joined!, replica, isLeader, shards, cancellation);
+    public async Task ReplicateAsync(
+        ArchiveStore replica, Func<bool> isLeader, Func<IReadOnlySet<int>> shards, CancellationToken cancellationToken)
+    {
+        var joined = _joined!;
+        SortedDictionary<string, long>? copied = null;
+        long compared = 0;
+        long comparedAll = 0;
+        for (var delay = PollInterval; ; await Task.Delay(delay, time, cancellationToken))
+        {
+            var parts = await CatalogueReplicas.ListAsync(_stores.First, joined.Fsid, cancellationToken);
+            if (copied?.SequenceEqual(parts) == true && time.GetElapsedTime(compared) < CompareInterval)
+                continue;
+            bool isOwnOnly = copied is not null && time.GetElapsedTime(comparedAll) < AllVolumesInterval;
+
+            // The leader copies whatever is left after its own share, and only it deletes.
+            string? fault = shards().Count < ShardAssignment.Count
+                ? await joined.Replicator.HelpAsync(replica, shards(), cancellationToken)
+                : null;
+            bool leads = isLeader();
+            if (leads)
+                fault = await joined.Replicator.SyncAsync(replica, isOwnOnly, cancellationToken);
+            compared = time.GetTimestamp();
+            comparedAll = isOwnOnly || !leads ? comparedAll : compared;
+            copied = fault is null ? parts : null;
+
+            // An unavailable store is cheap to poll, and the health check reports it.
+            if (fault is null || replica.Fault is not null)
+            {
+                delay = PollInterval;
+                continue;
+            }
+
+            report.Warn(Replicator.Describe(replica, fault));
+            delay = delay * 2 < MaxBackoff ? delay * 2 : MaxBackoff;
+        }
+    }
 
     /// <summary>Scrubs whenever that is due, until it is canceled.</summary>
     public async Task ScrubAsync(Func<bool> isLeader, CancellationToken cancellationToken)
@@ -152,46 +185,6 @@ internal sealed class StoreMaintenance(
         foreach (var (store, fault) in faults)
             report.Warn(Replicator.Describe(store, fault));
         return faults.Count == 0;
-    }
-
-    private async Task ReplicateAsync(
-        Joined joined,
-        ArchiveStore replica,
-        Func<bool> isLeader,
-        Func<IReadOnlySet<int>> shards,
-        CancellationToken cancellationToken)
-    {
-        SortedDictionary<string, long>? copied = null;
-        long compared = 0;
-        long comparedAll = 0;
-        for (var delay = PollInterval; ; await Task.Delay(delay, time, cancellationToken))
-        {
-            var parts = await CatalogueReplicas.ListAsync(_stores.First, joined.Fsid, cancellationToken);
-            if (copied?.SequenceEqual(parts) == true && time.GetElapsedTime(compared) < CompareInterval)
-                continue;
-            bool isOwnOnly = copied is not null && time.GetElapsedTime(comparedAll) < AllVolumesInterval;
-
-            // The leader copies whatever is left after its own share, and only it deletes.
-            string? fault = shards().Count < ShardAssignment.Count
-                ? await joined.Replicator.HelpAsync(replica, shards(), cancellationToken)
-                : null;
-            bool leads = isLeader();
-            if (leads)
-                fault = await joined.Replicator.SyncAsync(replica, isOwnOnly, cancellationToken);
-            compared = time.GetTimestamp();
-            comparedAll = isOwnOnly || !leads ? comparedAll : compared;
-            copied = fault is null ? parts : null;
-
-            // An unavailable store is cheap to poll, and the health check reports it.
-            if (fault is null || replica.Fault is not null)
-            {
-                delay = PollInterval;
-                continue;
-            }
-
-            report.Warn(Replicator.Describe(replica, fault));
-            delay = delay * 2 < MaxBackoff ? delay * 2 : MaxBackoff;
-        }
     }
 
     private sealed record Joined(ulong Fsid, Replicator Replicator, Scrubber Scrubber);

@@ -98,13 +98,8 @@ internal sealed class ArchiverSession(
         ArchiveAccess.RequireAsync(Volume, Store, cancellationToken);
 
     /// <summary>Creates a replicator for the volume's number in the archive.</summary>
-    public Replicator MakeReplicator(ulong number, Action<string> report) => new(
-        Volume,
-        number,
-        new ContentsArchive(Volume, Store, Settings.Archive.ReadsBack),
-        Settings.Archive,
-        report,
-        Time);
+    public Replicator MakeReplicator(ulong number, Action<string> report) =>
+        new(Volume, number, new(Volume, Store, Settings.Archive.ReadsBack), Settings.Archive, report, Time);
 
     /// <summary>Copies back what the first store has lost. Until then that data would look unused.</summary>
     /// <exception cref="StoreException">An available store still has records that the first one lacks.</exception>

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Sharing;
@@ -82,6 +83,12 @@ internal sealed class ChangePositions
         lock (_mutex)
             return seq <= _done[ShardAssignment.ShardOf(ino)];
     }
+
+    /// <summary>The unprocessed changes of a volume up to a seq.</summary>
+    public IAsyncEnumerable<ChangedInode> ListOpenAsync(IArchiveVolume volume, ulong lastSeq, CancellationToken end) =>
+        FirstOpen() is var first && first <= lastSeq
+            ? volume.ListChangesAsync(first, lastSeq, end).Where(change => !IsDone(change.Ino, change.Seq))
+            : AsyncEnumerable.Empty<ChangedInode>();
 
     /// <summary>Notes that changes up to a position are done, and will be durable once the volume has committed a
     /// seq.</summary>
@@ -211,10 +218,10 @@ internal sealed class ChangePositions
         }
     }
 
-    /// <summary>The first seq that is unprocessed in any of the given shards.</summary>
-    public ulong FirstOpen(IReadOnlyCollection<int> shards)
+    /// <summary>The first seq that is unprocessed in any of the given shards, by default of all.</summary>
+    public ulong FirstOpen(IReadOnlyCollection<int>? shards = null)
     {
         lock (_mutex)
-            return shards.Count == 0 ? ulong.MaxValue : shards.Min(shard => _done[shard]) + 1;
+            return shards?.Count == 0 ? ulong.MaxValue : (shards?.Min(shard => _done[shard]) ?? _done.Min()) + 1;
     }
 }

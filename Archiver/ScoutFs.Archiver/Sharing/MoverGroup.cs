@@ -26,10 +26,8 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     /// <summary>Failed files that a record names. It is rewritten at each beat.</summary>
     public const int MaxListedFailures = 100;
 
-    private readonly ArchiveView _store = store;
     private readonly string _folder = StoreKeys.Movers(fsid);
     private readonly string _name = name;
-    private readonly TimeProvider _time = time;
     private readonly Dictionary<string, (ulong Beat, long Since)> _others = new(StringComparer.Ordinal);
     private ulong _beat = (ulong)time.GetUtcNow().ToUnixTimeMilliseconds();
     private long _archivedUntil;
@@ -74,7 +72,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
         var dead = new List<string>();
         var helpers = new List<string>();
         bool leadsReplication = true;
-        foreach (var (name, record) in await ListAsync(_store, _folder, cancellationToken))
+        foreach (var (name, record) in await ListAsync(store, _folder, cancellationToken))
         {
             positions.Learn(record.Positions);
             if (!_hasJoined)
@@ -86,13 +84,13 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
                 continue;
             }
 
-            long now = _time.GetTimestamp();
+            long now = time.GetTimestamp();
             bool isNew = !_others.TryGetValue(name, out var seen) || seen.Beat != record.Beat;
             if (isNew)
                 _others[name] = (record.Beat, now);
             bool isOld = IsBrief
-                && Math.Abs(_time.GetUtcNow().ToUnixTimeSeconds() - record.Time) > Timeout.TotalSeconds;
-            if (!record.HasEnded && !isOld && (isNew || _time.GetElapsedTime(seen.Since, now) < Timeout))
+                && Math.Abs(time.GetUtcNow().ToUnixTimeSeconds() - record.Time) > Timeout.TotalSeconds;
+            if (!record.HasEnded && !isOld && (isNew || time.GetElapsedTime(seen.Since, now) < Timeout))
             {
                 alive.Add(name);
                 if (record.Format >= StoreMark.MergeFormat)
@@ -110,7 +108,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
 
         // Their positions and failures are now in this mover's own record.
         foreach (string key in dead)
-            await _store.DiscardAsync(key, cancellationToken);
+            await store.DiscardAsync(key, cancellationToken);
         LeadsReplication = leadsReplication;
         Helpers = helpers;
         Alive = [.. alive.Order(StringComparer.Ordinal)];
@@ -168,7 +166,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     public async Task LeaveAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
         await WriteAsync(positions, hasEnded: true, cancellationToken);
-        await _store.FlushAsync(cancellationToken);
+        await store.FlushAsync(cancellationToken);
     }
 
     private static async Task<SortedDictionary<string, MoverRecord>> ListAsync(
@@ -201,17 +199,17 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             HasEnded = hasEnded,
             Replicates = true,
             Format = StoreMark.CurrentFormat,
-            Time = _time.GetUtcNow().ToUnixTimeSeconds(),
-            Host = _store.Set.Process.Host,
+            Time = time.GetUtcNow().ToUnixTimeSeconds(),
+            Host = store.Set.Process.Host,
             MountId = MountId,
             Exclude = Exclude,
             KeepDays = KeepDays,
-            ProcessId = _store.Set.Process.Id,
+            ProcessId = store.Set.Process.Id,
             ArchivedUntil = ArchivedUntil,
             FailedCount = failed.Count,
             Failed = [.. failed.Take(MaxListedFailures)],
-            Hang = _store.Set.First.Hang,
+            Hang = store.Set.First.Hang,
         };
-        await _store.WriteJsonAsync(KeyOf(_name), record, CatalogueJson.Default.MoverRecord, cancellationToken);
+        await store.WriteJsonAsync(KeyOf(_name), record, CatalogueJson.Default.MoverRecord, cancellationToken);
     }
 }

@@ -80,8 +80,8 @@ internal sealed class SharedPass
     {
         var plan = new PassPlan(time.GetUtcNow().ToUnixTimeMilliseconds(), work.Subject, work.First, work.Ends);
         var pass = new SharedPass(store, FolderOf(fsid, kind), UniqueIds.New().ToString("n"), plan, time);
-        string text = JsonSerializer.Serialize(plan, PassJson.Default.PassPlan);
-        await store.WriteTextAsync(pass._folder + pass.Id + PlanEnding, text, cancellationToken);
+        await store.WriteJsonAsync(
+            pass._folder + pass.Id + PlanEnding, plan, PassJson.Default.PassPlan, cancellationToken);
         return pass;
     }
 

@@ -16,21 +16,14 @@ internal static class ArchiveReader
         exception is DamagedCopyException or StoreException { IsLoss: true };
 
     /// <summary>Reads from any store of a set, and returns whether one has delivered.</summary>
-    public static async Task<bool> TryReadAsync(StoreSet set, Func<ArchiveStore, Task> read)
-    {
-        try
-        {
-            return await ReadAsync(set.InReadOrder, async store =>
+    public static Task<bool> TryReadAsync(StoreSet set, Func<ArchiveStore, Task> read) =>
+        Attempt.OrDefaultAsync(
+            () => ReadAsync(set.InReadOrder, async store =>
             {
                 await read(store);
                 return true;
-            });
-        }
-        catch (Exception exception) when (exception is DamagedCopyException or StoreException or IOException)
-        {
-            return false;
-        }
-    }
+            }),
+            exception => exception is DamagedCopyException or StoreException or IOException);
 
     /// <summary>Tries the stores in their order.</summary>
     /// <param name="stores">At least one. The failure of an only store is passed on unchanged.</param>

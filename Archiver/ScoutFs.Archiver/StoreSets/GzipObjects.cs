@@ -7,6 +7,7 @@ using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.StoreSets;
@@ -66,29 +67,24 @@ internal static class GzipObjects
         IObjectStore source, IObjectStore target, string key, byte[] hash, CancellationToken cancellationToken)
     {
         using var copied = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
-        try
+        using var buffer = BufferPool.Shared.Rent(BufferBytes);
+        await using var writer = target.Create(key, 0);
+        await using (var stream = await source.OpenAsync(key, 0, null, cancellationToken))
         {
-            await using var stream = await source.OpenAsync(key, 0, null, cancellationToken);
-            await using var writer = target.Create(key, 0);
-            for (int count; (count = await stream.ReadAsync(buffer, cancellationToken)) > 0;)
+            for (int count; (count = await stream.ReadAsync(buffer.Memory, cancellationToken)) > 0;)
             {
-                copied.AppendData(buffer, 0, count);
-                await writer.WriteAsync(buffer.AsMemory(0, count), cancellationToken);
+                copied.AppendData(buffer.Array, 0, count);
+                await writer.WriteAsync(buffer.Memory[..count], cancellationToken);
             }
-
-            if (!copied.GetHashAndReset().AsSpan().SequenceEqual(hash))
-                throw new StoreException($"Two reads of {key} in {source.Name} returned different data.");
-
-            // A part that arrives after another replicator has removed its tombstone would be copied back as lost.
-            if (await source.FindLengthAsync(key, cancellationToken) is null)
-                throw new StoreException($"{key} was deleted in {source.Name} while it was copied.", isMissing: true);
-            await writer.CompleteAsync(cancellationToken);
         }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+
+        if (!copied.GetHashAndReset().AsSpan().SequenceEqual(hash))
+            throw new StoreException($"Two reads of {key} in {source.Name} returned different data.");
+
+        // A part that arrives after another replicator has removed its tombstone would be copied back as lost.
+        if (await source.FindLengthAsync(key, cancellationToken) is null)
+            throw new StoreException($"{key} was deleted in {source.Name} while it was copied.", isMissing: true);
+        await writer.CompleteAsync(cancellationToken);
 
         await target.FlushAsync(cancellationToken);
         if (!await IsIntactAsync(target, key, cancellationToken))
@@ -105,18 +101,11 @@ internal static class GzipObjects
         await using var stream = await store.OpenAsync(key, 0, null, cancellationToken);
         await using var hashed = new CryptoStream(stream, sha256, CryptoStreamMode.Read, leaveOpen: true);
         await using var gzip = new GZipStream(hashed, CompressionMode.Decompress, leaveOpen: true);
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
-        try
-        {
-            long bytes = 0;
-            for (int count; (count = await gzip.ReadAsync(buffer, cancellationToken)) > 0;)
-                bytes += count;
-            await hashed.CopyToAsync(Stream.Null, cancellationToken);
-            return (sha256.Hash!, bytes);
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+        using var buffer = BufferPool.Shared.Rent(BufferBytes);
+        long bytes = 0;
+        for (int count; (count = await gzip.ReadAsync(buffer.Memory, cancellationToken)) > 0;)
+            bytes += count;
+        await hashed.CopyToAsync(Stream.Null, cancellationToken);
+        return (sha256.Hash!, bytes);
     }
 }

@@ -20,7 +20,13 @@ internal sealed class ThrottledStore(StoreSet set, IObjectStore inner, Bandwidth
         string key, long offset, long? length, CancellationToken cancellationToken)
     {
         var stream = await inner.OpenAsync(key, offset, length, cancellationToken);
-        return StoreKeys.IsOfContents(key) ? new Reader(stream, limit, isUrgent) : stream;
+        return !StoreKeys.IsOfContents(key) ? stream : ReadOnlyStream.Of(stream, async (buffer, end) =>
+        {
+            int count = await stream.ReadAsync(buffer[..Math.Min(buffer.Length, limit.StepBytes)], end);
+            if (count > 0)
+                await limit.PayAsync(count, isUrgent, end);
+            return count;
+        });
     }
 
     /// <inheritdoc/>
@@ -38,25 +44,6 @@ internal sealed class ThrottledStore(StoreSet set, IObjectStore inner, Bandwidth
                 await limit.PayAsync(count, isUrgent, cancellationToken);
             await writer.WriteAsync(bytes[..count], cancellationToken);
             bytes = bytes[count..];
-        }
-    }
-
-    private sealed class Reader(Stream inner, BandwidthLimit limit, bool isUrgent) : ReadOnlyStream
-    {
-        public override async ValueTask<int> ReadAsync(
-            Memory<byte> buffer, CancellationToken cancellationToken = default)
-        {
-            int count = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, limit.StepBytes)], cancellationToken);
-            if (count > 0)
-                await limit.PayAsync(count, isUrgent, cancellationToken);
-            return count;
-        }
-
-        protected override void Dispose(bool disposing)
-        {
-            if (disposing)
-                inner.Dispose();
-            base.Dispose(disposing);
         }
     }
 }

@@ -69,19 +69,9 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : ArchiveVi
         (await Task.WhenAll(stores.Select(store => store.FindLengthAsync(key, cancellationToken)))).Max();
 
     /// <inheritdoc/>
-    public override async IAsyncEnumerable<StoredObject> ListAsync(
-        string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var store in stores)
-        {
-            await foreach (var found in store.ListAsync(folder, cancellationToken))
-            {
-                if (seen.Add(found.Key))
-                    yield return found;
-            }
-        }
-    }
+    public override IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken cancellationToken) =>
+        stores.ToAsyncEnumerable().SelectMany(store => store.ListAsync(folder, cancellationToken))
+            .DistinctBy(found => found.Key);
 
     /// <inheritdoc/>
     public override Task DeleteAsync(string key, CancellationToken cancellationToken) =>

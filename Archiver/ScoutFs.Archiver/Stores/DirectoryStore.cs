@@ -70,7 +70,19 @@ internal sealed class DirectoryStore : IObjectStore
         cancellationToken.ThrowIfCancellationRequested();
         RequireMark();
         var file = Call("read", key, () => new UncachedFile(PathOf(key), offset, length));
-        return Task.FromResult<Stream>(new Reader(this, key, file));
+
+        // One failure may be that of a path or a server, which has recovered since.
+        return Task.FromResult(ReadOnlyStream.Of(file, async (buffer, end) => await StoreRetry.OnceAsync(async () =>
+        {
+            try
+            {
+                return await file.ReadAsync(buffer, end);
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                throw Failure("read", key, exception);
+            }
+        })));
     }
 
     /// <inheritdoc/>
@@ -305,32 +317,7 @@ internal sealed class DirectoryStore : IObjectStore
         _known[directory] = true;
     }
 
-    private sealed class Reader(DirectoryStore store, string key, UncachedFile file) : ReadOnlyStream
-    {
-        // One failure may be that of a path or a server, which has recovered since.
-        public override async ValueTask<int> ReadAsync(
-            Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-            await StoreRetry.OnceAsync(async () =>
-            {
-                try
-                {
-                    return await file.ReadAsync(buffer, cancellationToken);
-                }
-                catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-                {
-                    throw store.Failure("read", key, exception);
-                }
-            });
-
-        protected override void Dispose(bool disposing)
-        {
-            if (disposing)
-                file.Dispose();
-            base.Dispose(disposing);
-        }
-    }
-
-    private sealed class Writer : IObjectWriter
+    private sealed class Writer(DirectoryStore store, string path) : IObjectWriter
     {
         // A large file is flushed periodically, which shortens the final flush.
         private const long FlushEveryBytes = 64 << 20;
@@ -338,19 +325,10 @@ internal sealed class DirectoryStore : IObjectStore
         // ERROR_FILE_TOO_LARGE as an HRESULT.
         private const int FileTooLarge = unchecked((int)0x800700df);
 
-        private readonly DirectoryStore _store;
-        private readonly string _path;
-        private readonly string _unfinished;
+        private readonly string _unfinished = $"{path}.{UniqueIds.New():n}{Unfinished}";
         private FileStream? _file;
         private Task _flushing = Task.CompletedTask;
         private long _unflushedBytes;
-
-        public Writer(DirectoryStore store, string path)
-        {
-            _store = store;
-            _path = path;
-            _unfinished = $"{path}.{UniqueIds.New():n}{Unfinished}";
-        }
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
         {
@@ -371,14 +349,14 @@ internal sealed class DirectoryStore : IObjectStore
                 when (exception is ArgumentOutOfRangeException or IOException { HResult: FileTooLarge })
             {
                 // .NET reports EFBIG as an argument that is out of range.
-                throw new StoreException($"Cannot write {_path}: it exceeds the file size limit.", inner: exception)
+                throw new StoreException($"Cannot write {path}: it exceeds the file size limit.", inner: exception)
                 {
                     IsTooLarge = true,
                 };
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                throw _store.Failure("write", _path, exception);
+                throw store.Failure("write", path, exception);
             }
         }
 
@@ -415,23 +393,23 @@ internal sealed class DirectoryStore : IObjectStore
                 await Task.Run(() => DurableFiles.Flush(file.SafeFileHandle), cancellationToken);
                 await file.DisposeAsync();
                 if (mayReplace)
-                    DurableFiles.Rename(_unfinished, _path);
-                bool isPublished = mayReplace || DurableFiles.TryRenameNew(_unfinished, _path);
+                    DurableFiles.Rename(_unfinished, path);
+                bool isPublished = mayReplace || DurableFiles.TryRenameNew(_unfinished, path);
 
                 // The caller may use an existing object, whose writer died before it flushed the directory.
-                _store._written[Path.GetDirectoryName(_path)!] = true;
+                store._written[Path.GetDirectoryName(path)!] = true;
                 if (!isPublished)
                     return false;
                 _file = null;
 
                 // An upgrade replaces the mark.
-                if (_path == _store.PathOf(StoreMark.Key))
-                    _store._mark = _store.ReadMark();
+                if (path == store.PathOf(StoreMark.Key))
+                    store._mark = store.ReadMark();
                 return true;
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                throw _store.Failure("write", _path, exception);
+                throw store.Failure("write", path, exception);
             }
         }
 
@@ -439,8 +417,8 @@ internal sealed class DirectoryStore : IObjectStore
         {
             if (_file is not null)
                 return _file;
-            _store.RequireMark();
-            _store.MakeDirectory(Path.GetDirectoryName(_path)!);
+            store.RequireMark();
+            store.MakeDirectory(Path.GetDirectoryName(path)!);
             try
             {
                 return _file = Make();
@@ -448,8 +426,8 @@ internal sealed class DirectoryStore : IObjectStore
             catch (DirectoryNotFoundException)
             {
                 // The directory was deleted after it was created.
-                _store._known.Clear();
-                _store.MakeDirectory(Path.GetDirectoryName(_path)!);
+                store._known.Clear();
+                store.MakeDirectory(Path.GetDirectoryName(path)!);
                 return _file = Make();
             }
         }

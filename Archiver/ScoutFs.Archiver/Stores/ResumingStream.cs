@@ -10,24 +10,20 @@ namespace ScoutFs.Archiver.Stores;
 
 /// <summary>A download that requests the remainder when its response stalls or is truncated. Not thread-safe.</summary>
 /// <remarks>Failures are <see cref="StoreException"/>: they say nothing about the object.</remarks>
-internal sealed class ResumingStream : ReadOnlyStream
+/// <param name="first">The body.</param>
+/// <param name="resume">Requests what follows a number of bytes.</param>
+/// <param name="name">The object, for messages.</param>
+/// <param name="stallTimeout">How long one read may wait.</param>
+internal sealed class ResumingStream(
+    Stream first,
+    Func<long, CancellationToken, Task<Stream>> resume,
+    string name,
+    TimeSpan stallTimeout) : ReadOnlyStream
 {
     private const int MaxAttempts = 3;
 
-    private readonly Func<long, CancellationToken, Task<Stream>> _resume;
-    private readonly string _name;
-    private readonly TimeSpan _stallTimeout;
-    private Stream _inner;
+    private Stream _inner = first;
     private long _done;
-
-    /// <summary>Takes over the body of a response.</summary>
-    /// <param name="first">The body.</param>
-    /// <param name="resume">Requests what follows a number of bytes.</param>
-    /// <param name="name">The object, for messages.</param>
-    /// <param name="stallTimeout">How long one read may wait.</param>
-    public ResumingStream(
-        Stream first, Func<long, CancellationToken, Task<Stream>> resume, string name, TimeSpan stallTimeout) =>
-        (_inner, _resume, _name, _stallTimeout) = (first, resume, name, stallTimeout);
 
     /// <inheritdoc/>
     public override async ValueTask<int> ReadAsync(
@@ -36,7 +32,7 @@ internal sealed class ResumingStream : ReadOnlyStream
         for (int attempt = 1; ; attempt++)
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            end.CancelAfter(_stallTimeout);
+            end.CancelAfter(stallTimeout);
             try
             {
                 int count = await _inner.ReadAsync(buffer, end.Token);
@@ -52,12 +48,12 @@ internal sealed class ResumingStream : ReadOnlyStream
                     || (!hasProgressed && RetryBudget.Current?.TrySpend() == false))
                 {
                     string reason = end.IsCancellationRequested ? "The response has stalled." : exception.Message;
-                    throw new StoreException($"Cannot read {_name}: {reason}", inner: exception);
+                    throw new StoreException($"Cannot read {name}: {reason}", inner: exception);
                 }
             }
 
             await _inner.DisposeAsync();
-            _inner = await _resume(_done, cancellationToken);
+            _inner = await resume(_done, cancellationToken);
         }
     }
 

@@ -226,10 +226,57 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
 
-    /// <summary>Makes a request within the usual time limit, and converts its failures.</summary>
-    public Task<T> CallAsync<T>(
-        string action, string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken) =>
-        CallAsync(action, key, call, RequestTimeout, cancellationToken);
+    /// <summary>Makes a request within a time limit, and converts its failures.</summary>
+    public async Task<T> CallAsync<T>(
+        string action,
+        string key,
+        Func<CancellationToken, Task<T>> call,
+        CancellationToken cancellationToken,
+        TimeSpan? timeout = null)
+    {
+        // The SDK's own timeout ends with the headers, and it reads some bodies without the token.
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        end.CancelAfter(timeout ?? RequestTimeout);
+        try
+        {
+            return await call(end.Token).WaitAsync(end.Token);
+        }
+        catch (AmazonS3Exception exception)
+        {
+            string reason = exception.ErrorCode switch
+            {
+                "NoSuchBucket" => $"there is no bucket {_place.Bucket}",
+                "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "the service rejects the credentials",
+                "AccessDenied" => "the credentials lack the permission",
+                "InvalidObjectState" => "it is in a cold storage class",
+                "PermanentRedirect" or "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException"
+                    or "MovedPermanently" or "Moved" =>
+                    $"the bucket is not in the region {_place.Region}. Give its region to \"init\" with --region, or "
+                    + $"as s3.region in the configuration. The service says: {exception.Message}",
+                _ => exception.Message,
+            };
+            string code = exception.ErrorCode ?? exception.StatusCode.ToString();
+            throw new StoreException(
+                $"Cannot {action} {key} in {Name}: {reason} ({code}).", code == "NoSuchKey", exception)
+            {
+                IsCold = code == "InvalidObjectState",
+                IsDenied = code == "AccessDenied",
+                IsFull = exception.StatusCode == HttpStatusCode.InsufficientStorage
+                    || code.Contains("Quota", StringComparison.Ordinal),
+                IsTooLarge = code == "EntityTooLarge" || exception.StatusCode == HttpStatusCode.RequestEntityTooLarge,
+            };
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // The SDK passes on whatever its parsers throw at a response that is not from S3.
+            cancellationToken.ThrowIfCancellationRequested();
+            string place = _place.Endpoint?.ToString() ?? $"Amazon S3 in {_place.Region}";
+            throw new StoreException(
+                $"Cannot {action} {key} in {Name}: no valid response from {place}: "
+                + (end.IsCancellationRequested ? "The request timed out." : exception.GetBaseException().Message),
+                inner: exception);
+        }
+    }
 
     private static HttpStatusCode? StatusOf(StoreException exception) =>
         (exception.InnerException as AmazonS3Exception)?.StatusCode;
@@ -288,7 +335,7 @@ internal sealed class S3Store : IObjectStore
         {
             var timeout = _isSlow && StoreKeys.IsOfContents(key) ? UploadTimeout : RequestTimeout;
             var response = await CallAsync(
-                "read", key, end => _client.GetObjectAsync(request, end), timeout, cancellationToken);
+                "read", key, end => _client.GetObjectAsync(request, end), cancellationToken, timeout);
             if (range is not { Start: > 0 } || response.HttpStatusCode == HttpStatusCode.PartialContent)
                 return response;
             response.Dispose();
@@ -328,99 +375,39 @@ internal sealed class S3Store : IObjectStore
         string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
         where T : AmazonWebServiceResponse
     {
-        var response = await CallAsync("write", key, call, UploadTimeout, cancellationToken);
+        var response = await CallAsync("write", key, call, cancellationToken, UploadTimeout);
         return response.ContentLength <= 0
             ? response
             : throw new StoreException($"Cannot write {key} in {Name}: the response is not from an S3 service.");
     }
 
-    private async Task<T> CallAsync<T>(
-        string action,
-        string key,
-        Func<CancellationToken, Task<T>> call,
-        TimeSpan timeout,
-        CancellationToken cancellationToken)
-    {
-        // The SDK's own timeout ends with the headers, and it reads some bodies without the token.
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        end.CancelAfter(timeout);
-        try
-        {
-            return await call(end.Token).WaitAsync(end.Token);
-        }
-        catch (AmazonS3Exception exception)
-        {
-            string reason = exception.ErrorCode switch
-            {
-                "NoSuchBucket" => $"there is no bucket {_place.Bucket}",
-                "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "the service rejects the credentials",
-                "AccessDenied" => "the credentials lack the permission",
-                "InvalidObjectState" => "it is in a cold storage class",
-                "PermanentRedirect" or "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException"
-                    or "MovedPermanently" or "Moved" =>
-                    $"the bucket is not in the region {_place.Region}. Give its region to \"init\" with --region, or "
-                    + $"as s3.region in the configuration. The service says: {exception.Message}",
-                _ => exception.Message,
-            };
-            string code = exception.ErrorCode ?? exception.StatusCode.ToString();
-            throw new StoreException(
-                $"Cannot {action} {key} in {Name}: {reason} ({code}).", code == "NoSuchKey", exception)
-            {
-                IsCold = code == "InvalidObjectState",
-                IsDenied = code == "AccessDenied",
-                IsFull = exception.StatusCode == HttpStatusCode.InsufficientStorage
-                    || code.Contains("Quota", StringComparison.Ordinal),
-                IsTooLarge = code == "EntityTooLarge" || exception.StatusCode == HttpStatusCode.RequestEntityTooLarge,
-            };
-        }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
-        {
-            // The SDK passes on whatever its parsers throw at a response that is not from S3.
-            cancellationToken.ThrowIfCancellationRequested();
-            string place = _place.Endpoint?.ToString() ?? $"Amazon S3 in {_place.Region}";
-            throw new StoreException(
-                $"Cannot {action} {key} in {Name}: no valid response from {place}: "
-                + (end.IsCancellationRequested ? "The request timed out." : exception.GetBaseException().Message),
-                inner: exception);
-        }
-    }
-
-    private sealed class Writer : IObjectWriter
+    private sealed class Writer(S3Store store, string key, int partBytes, long expectedBytes) : IObjectWriter
     {
         // How many parts may be in flight while the next one is filled.
         private const int MaxSending = 3;
 
-        private readonly S3Store _store;
-        private readonly string _key;
-        private readonly int _partBytes;
+        private readonly string _bucket = store._place.Bucket;
+        private readonly string _fullKey = store._place.Prefix + key;
         private readonly CancellationTokenSource _ending = new();
         private readonly Queue<Task<PartETag>> _sending = new();
         private readonly List<PartETag> _sent = [];
         private string? _uploadId;
 
         // The part that is being filled. One that is being sent belongs to its upload.
-        private UploadBuffer? _part;
-
-        public Writer(S3Store store, string key, int partBytes, long expectedBytes)
-        {
-            _store = store;
-            _key = key;
-            _partBytes = partBytes;
-            _part = new UploadBuffer(BufferPool.Shared.Rent((int)Math.Clamp(expectedBytes, 0, partBytes)));
-        }
+        private UploadBuffer? _part = new(BufferPool.Shared.Rent((int)Math.Clamp(expectedBytes, 0, partBytes)));
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
         {
             while (bytes.Length > 0)
             {
                 // Send a full part only when more data follows, so that a small object takes one request.
-                if (_part!.Length == _partBytes)
+                if (_part!.Length == partBytes)
                 {
                     await BeginPartAsync(cancellationToken);
                     _part = new UploadBuffer(await RentAsync(cancellationToken));
                 }
 
-                bytes = bytes[_part.Append(bytes.Span, _partBytes)..];
+                bytes = bytes[_part.Append(bytes.Span, partBytes)..];
             }
         }
 
@@ -433,8 +420,8 @@ internal sealed class S3Store : IObjectStore
         public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
         {
             await EndPartsAsync(cancellationToken);
-            return await _store.TryCreateAsync(
-                _key, condition => PublishAsync(condition, cancellationToken), cancellationToken);
+            return await store.TryCreateAsync(
+                key, condition => PublishAsync(condition, cancellationToken), cancellationToken);
         }
 
         public async ValueTask DisposeAsync()
@@ -449,7 +436,7 @@ internal sealed class S3Store : IObjectStore
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
 
             // If this fails, cleaning aborts the upload later.
-            await ((Task)_store.AbortAsync(_store._place.Prefix + _key, _uploadId, timeout.Token))
+            await ((Task)store.AbortAsync(_fullKey, _uploadId, timeout.Token))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -459,12 +446,12 @@ internal sealed class S3Store : IObjectStore
             {
                 // Upload the first part alone: some services date an upload only by its parts.
                 if (_sent.Count > 0 && _sending.Count <= MaxSending
-                    && BufferPool.Shared.TryRent(_partBytes) is { } more)
+                    && BufferPool.Shared.TryRent(partBytes) is { } more)
                     return more;
                 await EndPartAsync(cancellationToken);
             }
 
-            return BufferPool.Shared.Rent(_partBytes);
+            return BufferPool.Shared.Rent(partBytes);
         }
 
         private async Task EndPartsAsync(CancellationToken cancellationToken)
@@ -478,14 +465,12 @@ internal sealed class S3Store : IObjectStore
 
         private async Task PublishAsync(string? ifNoneMatch, CancellationToken cancellationToken)
         {
-            string bucket = _store._place.Bucket;
-            string key = _store._place.Prefix + _key;
             if (_uploadId is null)
             {
                 var whole = new PutObjectRequest
                 {
-                    BucketName = bucket,
-                    Key = key,
+                    BucketName = _bucket,
+                    Key = _fullKey,
                     AutoCloseStream = false,
                     ContentType = "application/octet-stream",
                     UseChunkEncoding = false,
@@ -494,38 +479,36 @@ internal sealed class S3Store : IObjectStore
                 _ = await _part!.SendAsync((body, md5) =>
                 {
                     (whole.InputStream, whole.MD5Digest) = (body, md5);
-                    return _store.UploadAsync(
-                        _key, end => _store._client.PutObjectAsync(whole, end), cancellationToken);
+                    return store.UploadAsync(
+                        key, end => store._client.PutObjectAsync(whole, end), cancellationToken);
                 });
                 return;
             }
 
             var request = new CompleteMultipartUploadRequest
             {
-                BucketName = bucket,
-                Key = key,
+                BucketName = _bucket,
+                Key = _fullKey,
                 UploadId = _uploadId,
                 PartETags = _sent,
                 IfNoneMatch = ifNoneMatch,
             };
-            _ = await _store.CallAsync(
+            _ = await store.CallAsync(
                 "complete",
-                _key,
-                end => _store._client.CompleteMultipartUploadAsync(request, end),
-                UploadTimeout,
-                cancellationToken);
+                key,
+                end => store._client.CompleteMultipartUploadAsync(request, end),
+                cancellationToken,
+                UploadTimeout);
             _uploadId = null;
         }
 
         private async Task BeginPartAsync(CancellationToken cancellationToken)
         {
-            string bucket = _store._place.Bucket;
-            string key = _store._place.Prefix + _key;
             if (_uploadId is null)
             {
-                var begin = new InitiateMultipartUploadRequest { BucketName = bucket, Key = key };
-                var begun = await _store.CallAsync(
-                    "begin", _key, end => _store._client.InitiateMultipartUploadAsync(begin, end), cancellationToken);
+                var begin = new InitiateMultipartUploadRequest { BucketName = _bucket, Key = _fullKey };
+                var begun = await store.CallAsync(
+                    "begin", key, end => store._client.InitiateMultipartUploadAsync(begin, end), cancellationToken);
                 _uploadId = begun.UploadId;
             }
 
@@ -543,8 +526,8 @@ internal sealed class S3Store : IObjectStore
             {
                 var request = new UploadPartRequest
                 {
-                    BucketName = bucket,
-                    Key = key,
+                    BucketName = _bucket,
+                    Key = _fullKey,
                     UploadId = _uploadId,
                     PartNumber = number,
                     PartSize = part.Length,
@@ -552,8 +535,8 @@ internal sealed class S3Store : IObjectStore
                     MD5Digest = md5,
                     UseChunkEncoding = false,
                 };
-                var response = await _store.UploadAsync(
-                    _key, end => _store._client.UploadPartAsync(request, end), _ending.Token);
+                var response = await store.UploadAsync(
+                    key, end => store._client.UploadPartAsync(request, end), _ending.Token);
                 return new PartETag(number, response.ETag);
             }
         }

@@ -3,6 +3,7 @@ using System.Buffers;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Numerics;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -116,6 +117,13 @@ internal static class StoreCalls
         this IObjectStore store, string folder, CancellationToken cancellationToken) =>
         store.ListAsync(folder, cancellationToken).Select(
             found => found.Key[folder.Length..]).ToListAsync(cancellationToken);
+
+    /// <summary>Those of them that are decimal numbers.</summary>
+    public static async Task<List<T>> ListNumbersAsync<T>(this IObjectStore store, string folder, CancellationToken end)
+        where T : struct, INumber<T> =>
+        [.. (await store.ListNamesAsync(folder, end))
+            .Select(name => T.TryParse(name, null, out var number) && number >= T.Zero ? number : default(T?))
+            .OfType<T>()];
 
     /// <summary>Deletes an object that does no harm if it stays.</summary>
     /// <returns>False: the credentials may not delete it.</returns>

@@ -3,17 +3,14 @@ using System;
 namespace ScoutFs.Archiver.Stores;
 
 /// <summary>A store operation failed. The message names the operation and the cause.</summary>
-internal sealed class StoreException : Exception
+/// <param name="message">Full sentences.</param>
+/// <param name="isMissing">The object does not exist, so a retry will not help.</param>
+/// <param name="inner">What the store's library threw.</param>
+internal sealed class StoreException(string message, bool isMissing = false, Exception? inner = null)
+    : Exception(message, inner)
 {
-    /// <summary>Creates the exception with a message for the user.</summary>
-    /// <param name="message">Full sentences.</param>
-    /// <param name="isMissing">The object does not exist, so a retry will not help.</param>
-    /// <param name="inner">What the store's library threw.</param>
-    public StoreException(string message, bool isMissing = false, Exception? inner = null)
-        : base(message, inner) => IsMissing = isMissing;
-
     /// <summary>The object does not exist.</summary>
-    public bool IsMissing { get; }
+    public bool IsMissing { get; } = isMissing;
 
     /// <summary>The object is in a storage class that cannot be read without a restore.</summary>
     public bool IsCold { get; init; }

@@ -103,23 +103,6 @@ internal sealed record StoreMark
             StoreCalls.TryParse(Encoding.UTF8.GetString(json), StoreMarkJson.Default.StoreMark);
     }
 
-    /// <summary>Writes a new mark unless the store has one.</summary>
-    /// <returns>False if the store already was an archive.</returns>
-    public static async Task<bool> MakeAsync(IObjectStore store, CancellationToken cancellationToken)
-    {
-        try
-        {
-            _ = await ReadAsync(store, cancellationToken);
-            return false;
-        }
-        catch (StoreException exception) when (exception.IsMissing)
-        {
-            var mark = new StoreMark { Format = CurrentFormat, Id = UniqueIds.New().ToString("n") };
-            await mark.WriteAsync(store, cancellationToken);
-            return true;
-        }
-    }
-
     /// <summary>Writes this mark to a store and flushes it.</summary>
     public Task WriteAsync(IObjectStore store, CancellationToken cancellationToken) =>
         store.WriteDurablyAsync(

@@ -155,8 +155,7 @@ internal sealed class CatalogueRepair(
     {
         await new VolumeRefill(volume, store, fsid, time).RunAsync(gaps, cancellationToken);
 
-        await volume.SyncAsync(cancellationToken);
-        ulong seq = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong seq = await volume.CommitAsync(cancellationToken);
         long now = time.GetUtcNow().ToUnixTimeSeconds();
         var records = new List<InodeRecord>();
         await using (var catalogue = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken))
@@ -242,7 +241,6 @@ internal sealed class CatalogueRepair(
         _ = await store.WriteAsync(
             StoreKeys.DamagedOf(part)!, bytes.Length, bytes.ReadChunks(), mayReplace: true, cancellationToken);
         await CatalogueProof.WriteReceiptAsync(store, part, [], cancellationToken);
-        await store.FlushAsync(cancellationToken);
         await DeletionExecutor.DeleteReplacedAsync(store, [part], cancellationToken);
     }
 }

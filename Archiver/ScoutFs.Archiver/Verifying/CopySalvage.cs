@@ -244,8 +244,7 @@ internal sealed class CopySalvage(ArchiveView store, ulong fsid, CatalogueSnapsh
                 : ContentsPiece.TryParse(map.TrimEnd('\n').Split('\n')[^1], 0)?.End;
             if (size is null or 0 || (map is null && bytes > ContentsPiece.MaxBytes))
                 throw new DamagedCopyException("It is empty, or its map is missing or damaged.");
-            await using var stream = await store.OpenAsync(copy.Key, 0, null, cancellationToken);
-            string sha256 = Convert.ToHexStringLower(await SHA256.HashDataAsync(stream, cancellationToken));
+            string sha256 = Convert.ToHexStringLower(await store.ReadHashedAsync(copy.Key, null, cancellationToken));
             return copy with { Size = size.Value, Bytes = bytes, Sha256 = sha256, IsMapped = map is not null };
         }
         catch (Exception exception) when (exception is StoreException or DamagedCopyException or IOException)

@@ -31,7 +31,7 @@ internal sealed class SalvagedPaths(IEnumerable<string> paths)
     /// <summary>Notes the names that an inode has had, if it is a directory.</summary>
     public void See(IReadOnlyList<InodeRecord> records)
     {
-        foreach (var record in records.Where(one => new InodeState { Ino = one.Ino, Mode = one.Mode }.IsDirectory))
+        foreach (var record in records.Where(one => one.ToState().IsDirectory))
         {
             foreach (var link in record.Links)
             {

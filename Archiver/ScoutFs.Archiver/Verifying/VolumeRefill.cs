@@ -23,8 +23,7 @@ internal sealed class VolumeRefill(IArchiveVolume volume, ArchiveView store, ulo
     /// <summary>Compares the inodes in the ranges of some gaps with the catalogue.</summary>
     public async Task RunAsync(IReadOnlyList<CatalogueGap> gaps, CancellationToken cancellationToken)
     {
-        await volume.SyncAsync(cancellationToken);
-        ulong committedSeq = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        ulong committedSeq = await volume.CommitAsync(cancellationToken);
         await using var snapshot = await CatalogueSnapshot.TakeAsync(store, fsid, cancellationToken);
         await using var catalogue = snapshot.ReadInodesAsync(_ => { }, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
@@ -36,7 +35,7 @@ internal sealed class VolumeRefill(IArchiveVolume volume, ArchiveView store, ulo
                 continue;
 
             // An inode that cannot be described is among the failures of the archiver.
-            var files = await volume.DescribeEachAsync(inos, (_, _) => Task.CompletedTask, cancellationToken);
+            var files = await volume.DescribeEachAsync(inos, null, cancellationToken);
             foreach (var file in files.OrderBy(file => file.Inode.Ino))
             {
                 while (hasMore && catalogue.Current[0].Ino < file.Inode.Ino)

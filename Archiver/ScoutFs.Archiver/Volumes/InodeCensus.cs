@@ -25,7 +25,8 @@ internal sealed class InodeCensus(IArchiveVolume volume, KeyRanges wanted)
             var allocated = await volume.ListInodesAsync(ino / InodesOfGroup * InodesOfGroup, cancellationToken);
             allocated = [.. allocated.Where(wanted.Contains)];
             (_group, _inodes) = (ino / InodesOfGroup, allocated.ToDictionary(one => one, _ => InodePresence.Unlinked));
-            foreach (var file in await volume.PeekEachAsync(allocated, KeepAsync, cancellationToken))
+            var keep = VolumeQueries.Noting((refused, _) => _inodes[refused] = InodePresence.Linked);
+            foreach (var file in await volume.PeekEachAsync(allocated, keep, cancellationToken))
             {
                 if (file.Links.Count > 0 || file.Inode.Ino == InodeState.RootIno)
                     _inodes[file.Inode.Ino] = InodePresence.Linked;
@@ -33,11 +34,5 @@ internal sealed class InodeCensus(IArchiveVolume volume, KeyRanges wanted)
         }
 
         return _inodes.GetValueOrDefault(ino, InodePresence.Absent);
-    }
-
-    private Task KeepAsync(ulong ino, Exception refusal)
-    {
-        _inodes[ino] = InodePresence.Linked;
-        return Task.CompletedTask;
     }
 }

@@ -19,14 +19,11 @@ internal enum VolumeFault
 }
 
 /// <summary>A call to the volume failed.</summary>
-internal sealed class VolumeCallException : Exception
+internal sealed class VolumeCallException(VolumeFault fault, string message, Exception? inner = null)
+    : Exception(message, inner)
 {
-    /// <summary>Creates the exception with a message for the user.</summary>
-    public VolumeCallException(VolumeFault fault, string message, Exception? inner = null)
-        : base(message, inner) => Fault = fault;
-
     /// <summary>What kind of failure it is.</summary>
-    public VolumeFault Fault { get; }
+    public VolumeFault Fault { get; } = fault;
 
     /// <summary>The call was refused because the volume is full.</summary>
     public bool IsNoSpace { get; init; }

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Volumes;
@@ -14,19 +15,45 @@ internal static class VolumeQueries
     /// <summary>How many inodes are described with one call.</summary>
     public const int BatchInodes = 200;
 
+    /// <summary>The seq up to which changes are durable.</summary>
+    public static async Task<ulong> GetCommittedSeqAsync(this IArchiveVolume volume, CancellationToken end) =>
+        (await volume.GetSpaceAsync(end)).CommittedSeq;
+
+    /// <summary>The same after making the changes of this mount durable.</summary>
+    public static async Task<ulong> CommitAsync(this IArchiveVolume volume, CancellationToken cancellationToken)
+    {
+        await volume.SyncAsync(cancellationToken);
+        return await volume.GetCommittedSeqAsync(cancellationToken);
+    }
+
+    /// <summary>The changes from a seq up to a recently committed one, and then the uncommitted ones.</summary>
+    public static IAsyncEnumerable<ChangedInode> ListChangesFromAsync(
+        this IArchiveVolume volume, ulong first, ulong committed, CancellationToken end) =>
+        volume.ListChangesAsync(first, committed, end).Concat(volume.ListUncommittedAsync(committed, end));
+
+    /// <summary>The inode number and type that a record has.</summary>
+    public static InodeState ToState(this InodeRecord record) => new() { Ino = record.Ino, Mode = record.Mode };
+
     /// <summary>Describes inodes. Those that the volume refuses to describe go to <paramref name="fail"/>.</summary>
     public static Task<IReadOnlyList<InodeDescription>> DescribeEachAsync(
         this IArchiveVolume volume,
         IReadOnlyCollection<ulong> inos,
-        Func<ulong, Exception, Task> fail,
+        Func<ulong, Exception, Task>? fail,
         CancellationToken cancellationToken) => QueryEachAsync(volume.DescribeAsync, inos, fail, cancellationToken);
 
     /// <summary>The same with <see cref="IArchiveVolume.PeekAsync"/>.</summary>
     public static Task<IReadOnlyList<InodeDescription>> PeekEachAsync(
         this IArchiveVolume volume,
         IReadOnlyCollection<ulong> inos,
-        Func<ulong, Exception, Task> fail,
+        Func<ulong, Exception, Task>? fail,
         CancellationToken cancellationToken) => QueryEachAsync(volume.PeekAsync, inos, fail, cancellationToken);
+
+    /// <summary>Adapts a synchronous receiver of the inodes that cannot be described.</summary>
+    public static Func<ulong, Exception, Task> Noting(Action<ulong, Exception> note) => (ino, exception) =>
+    {
+        note(ino, exception);
+        return Task.CompletedTask;
+    };
 
     /// <summary>The numbers of all inodes, ascending, in batches.</summary>
     /// <param name="volume">The volume.</param>
@@ -86,7 +113,7 @@ internal static class VolumeQueries
     private static async Task<IReadOnlyList<InodeDescription>> QueryEachAsync(
         Func<IReadOnlyCollection<ulong>, CancellationToken, Task<IReadOnlyList<InodeDescription>>> query,
         IReadOnlyCollection<ulong> inos,
-        Func<ulong, Exception, Task> fail,
+        Func<ulong, Exception, Task>? fail,
         CancellationToken cancellationToken)
     {
         try
@@ -107,7 +134,7 @@ internal static class VolumeQueries
             }
             catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
             {
-                await fail(ino, exception);
+                await (fail?.Invoke(ino, exception) ?? Task.CompletedTask);
             }
         }
 

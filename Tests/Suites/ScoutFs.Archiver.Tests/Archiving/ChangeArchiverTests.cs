@@ -346,7 +346,7 @@ internal sealed class ChangeArchiverTests
         async Task<string> ReadAsync()
         {
             var parts = await CatalogueReader.ListAsync(archive.Store, SimulatedVolume.Fsid, CancellationToken.None);
-            var records = CatalogueReader.ReadAsync(archive.Store, parts, CancellationToken.None);
+            var records = CatalogueReader.ReadAsync(archive.Store, parts, null, CancellationToken.None);
             return string.Join("\n", await records.Select(record => $"{record.Ino} {record.Seq}").ToListAsync());
         }
     }
@@ -364,7 +364,7 @@ internal sealed class ChangeArchiverTests
         archive.Volume.Write(10, "file", Bytes(3, 100));
         await archive.ArchiveAsync();
         var parts = await CatalogueReader.ListAsync(archive.Store, SimulatedVolume.Fsid, CancellationToken.None);
-        var last = await CatalogueReader.ReadAsync(archive.Store, parts, CancellationToken.None).LastAsync();
+        var last = await CatalogueReader.ReadAsync(archive.Store, parts, null, CancellationToken.None).LastAsync();
         Assert.That(archive.Store.Objects[last.Copy!.Key], Is.EqualTo(Bytes(3, 100)));
     }
 
@@ -382,7 +382,7 @@ internal sealed class ChangeArchiverTests
         _ = await archiver.ArchiveAsync(
             space.Fsid, archive.Positions, SimulatedArchive.AllShares, space.CommittedSeq, CancellationToken.None);
         var parts = await CatalogueReader.ListAsync(archive.Store, SimulatedVolume.Fsid, CancellationToken.None);
-        var records = CatalogueReader.ReadAsync(archive.Store, parts, CancellationToken.None);
+        var records = CatalogueReader.ReadAsync(archive.Store, parts, null, CancellationToken.None);
         Assert.That(await records.Select(record => record.Ino).ToListAsync(), Is.EqualTo([1UL, 10UL]));
     }
 

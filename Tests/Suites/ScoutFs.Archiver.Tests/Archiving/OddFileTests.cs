@@ -25,7 +25,7 @@ internal sealed class OddFileTests
     {
         using var store = await MakeCatalogueAsync(
             """{"ino":2,"seq":1,"time":1,"copy":{"key":"k","version":1,"size":9,"sha256":"","mapped":true}}""");
-        var record = await CatalogueReader.ReadAsync(store, [Part], CancellationToken.None).SingleAsync();
+        var record = await CatalogueReader.ReadAsync(store, [Part], null, CancellationToken.None).SingleAsync();
         byte[] written = new FileTag { Copy = record.Copy }.ToBytes();
         Assert.That(Encoding.UTF8.GetString(written), Does.Contain("\"bytes\":0"));
     }
@@ -40,7 +40,7 @@ internal sealed class OddFileTests
         Assert.That(records.Select(record => record.Ino), Is.EqualTo([2UL, 4UL]));
         Assert.That(said.Single().Message, Does.StartWith(Part).And.Contain("Line 2 "));
         _ = await Assert.ThrowsAsync<StoreException>(
-            async () => await CatalogueReader.ReadAsync(store, [Part], CancellationToken.None).ToListAsync());
+            async () => await CatalogueReader.ReadAsync(store, [Part], null, CancellationToken.None).ToListAsync());
     }
 
     [Test]

@@ -26,7 +26,7 @@ internal sealed class OverlapTests
     {
         var archive = new SimulatedArchive();
         archive.Archive = archive.Archive with { ParallelCount = 4, SmallFileSize = 4096 };
-        _ = await StoreMark.MakeAsync(archive.Store, None);
+        await archive.Store.EnsureMarkAsync();
         for (ulong ino = FirstIno; ino < FirstIno + FileCount; ino++)
             archive.Volume.Write(ino, $"file{ino}", BitConverter.GetBytes(ino));
         int parts = 0;

@@ -91,7 +91,7 @@ internal sealed class IndexedPartTests
         using var store = new SyntheticCatalogue();
         var random = new Random(1);
         ulong[] inos = [.. Enumerable.Range(0, 12_000).Select(_ => 2 * (ulong)random.Next(1, 1 << 20)).Distinct()];
-        _ = await StoreMark.MakeAsync(store, default);
+        await store.EnsureMarkAsync();
         await CatalogueWriter.AppendAsync(
             store, Fsid, [.. inos.Select(ino => SampleRecords.File(ino, 1))], default, default);
         await using var catalogue = await CatalogueSnapshot.TakeAsync(store, Fsid, KeyRanges.None, default);
@@ -117,7 +117,7 @@ internal sealed class IndexedPartTests
 
     private static async Task<string> FillAsync(ArchiveView store)
     {
-        _ = await StoreMark.MakeAsync(store, default);
+        await store.EnsureMarkAsync();
         await CatalogueWriter.AppendAsync(store, Fsid, Records.Value, default, default);
         return (await CatalogueReader.ListAsync(store, Fsid, default))[0];
     }

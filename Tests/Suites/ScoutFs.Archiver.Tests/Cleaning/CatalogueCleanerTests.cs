@@ -160,6 +160,6 @@ internal sealed class CatalogueCleanerTests
     private static async Task<InodeRecord?> FindLastAsync(SimulatedArchive archive)
     {
         var parts = await CatalogueReader.ListAsync(archive.Store, SimulatedVolume.Fsid, CancellationToken.None);
-        return await CatalogueReader.ReadAsync(archive.Store, parts, CancellationToken.None).LastOrDefaultAsync();
+        return await CatalogueReader.ReadAsync(archive.Store, parts, null, CancellationToken.None).LastOrDefaultAsync();
     }
 }

@@ -357,7 +357,7 @@ internal sealed class ContainerTests
     {
         var archive = new SimulatedArchive();
         archive.Archive = archive.Archive with { SmallFileSize = 8192 };
-        _ = await StoreMark.MakeAsync(archive.Store, None);
+        await archive.Store.EnsureMarkAsync();
         for (ulong ino = First; ino < First + (ulong)count; ino++)
             archive.Volume.Write(ino, $"file{ino}", DataOf(ino));
         return archive;

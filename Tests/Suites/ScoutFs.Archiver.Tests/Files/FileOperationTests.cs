@@ -62,7 +62,7 @@ internal sealed class FileOperationTests
         Assert.That(await RunAsync(await MakeArchivingAsync()), Is.EqualTo(FileResult.Unchanged));
         await _archive.ArchiveAsync();
         int records = await CatalogueReader
-            .ReadAsync(_archive.Store, _archive.KeysIn("catalogue"), CancellationToken.None)
+            .ReadAsync(_archive.Store, _archive.KeysIn("catalogue"), null, CancellationToken.None)
             .CountAsync(record => record.Ino == Ino);
         Assert.That(records, Is.EqualTo(1));
         Assert.That(await _archive.VerifyAsync(), Is.EqualTo((0L, 0L)));
@@ -72,7 +72,7 @@ internal sealed class FileOperationTests
     public async Task Archive_WhileAMoverPacksTheSameFile_LeavesNoFault()
     {
         _archive.Archive = _archive.Archive with { SmallFileSize = 8192 };
-        _ = await StoreMark.MakeAsync(_archive.Store, CancellationToken.None);
+        await _archive.Store.EnsureMarkAsync();
         _archive.Volume.Write(Ino + 1, "neighbor", Data);
         await _archive.ArchiveAsync();
 

@@ -44,7 +44,7 @@ internal sealed class CopyRecordTests
         foreach (var one in new[] { record, record with { Copy = Plain with { Key = "twin" } }, record })
             await CatalogueWriter.AppendAsync(store, 1, [one], default, default);
         var parts = await CatalogueReader.ListAsync(store, 1, default);
-        var records = await CatalogueReader.ReadAsync(store, parts, default).ToListAsync();
+        var records = await CatalogueReader.ReadAsync(store, parts, null, default).ToListAsync();
         Assert.That(
             InodeHistory.Of(records, new RetentionLimit(200, ulong.MaxValue)).Kept.Select(kept => kept.Copy!.Key),
             Is.EquivalentTo(new[] { Plain.Key, "twin" }));

@@ -244,5 +244,6 @@ internal sealed class CloneTests
     }
 
     private async Task<List<InodeRecord>> ReadAsync(ulong number) =>
-        await CatalogueReader.ReadAsync(Disk, await CatalogueReader.ListAsync(Disk, number, None), None).ToListAsync();
+        await CatalogueReader.ReadAsync(
+            Disk, await CatalogueReader.ListAsync(Disk, number, None), null, None).ToListAsync();
 }

@@ -33,7 +33,7 @@ internal sealed class SliceRebuildTests
     public async Task MakeVolumes()
     {
         (_lost, Volume, _created, _events) = (new SimulatedArchive(), new SimulatedVolume(), [], []);
-        _ = await StoreMark.MakeAsync(_lost.Store, None);
+        await _lost.Store.EnsureMarkAsync();
         _lost.Archive = _lost.Archive with { Exclude = ["file10"] };
         _lost.Volume.TouchRoot();
         for (int i = 0; i < Names.Length; i++)

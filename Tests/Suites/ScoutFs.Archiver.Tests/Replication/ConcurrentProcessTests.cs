@@ -368,7 +368,7 @@ internal sealed class ConcurrentProcessTests
         }.CleanAsync(Fsid, isDry: false, null, None);
 
     private async Task<InodeRecord[]> ReadAsync() => await CatalogueReader
-        .ReadAsync(_site.Disks['a'], await CatalogueReader.ListAsync(_site.Disks['a'], Fsid, None), None)
+        .ReadAsync(_site.Disks['a'], await CatalogueReader.ListAsync(_site.Disks['a'], Fsid, None), null, None)
         .ToArrayAsync();
 
     private async Task<SimulatedVolume> RebuildAsync(long time)

@@ -59,7 +59,8 @@ internal sealed class CopyTransferTests
         site.Volume.SetTag(10, tag with { Copy = tag.Copy! with { Key = tag.Copy.Key + "0" } });
         _ = await site.RunOnceAsync();
         var parts = await CatalogueReader.ListAsync(site.Disks['a'], SimulatedVolume.Fsid, default);
-        var last = await CatalogueReader.ReadAsync(site.Disks['a'], parts, default).LastAsync(one => one.Ino == 10);
+        var last = await CatalogueReader.ReadAsync(
+            site.Disks['a'], parts, null, default).LastAsync(one => one.Ino == 10);
         await CatalogueWriter.AppendAsync(
             site.Disks['a'],
             SimulatedVolume.Fsid,

@@ -211,7 +211,7 @@ internal sealed class LostCopyTests
     }
 
     private static async Task<InodeRecord[]> ReadAsync(SimulatedStore disk, ulong ino) =>
-        await CatalogueReader.ReadAsync(disk, await CatalogueReader.ListAsync(disk, Fsid, None), None)
+        await CatalogueReader.ReadAsync(disk, await CatalogueReader.ListAsync(disk, Fsid, None), null, None)
             .Where(record => record.Ino == ino)
             .ToArrayAsync();
 }

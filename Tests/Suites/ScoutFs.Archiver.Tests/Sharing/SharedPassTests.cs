@@ -83,7 +83,7 @@ internal sealed class SharedPassTests
     public async Task Slices_OfAFewLargeFiles_FollowTheirData()
     {
         using var store = new SimulatedStore();
-        _ = await StoreMark.MakeAsync(store, default);
+        await store.EnsureMarkAsync();
         var files = Enumerable.Range(101, 48).Select(ino => SampleRecords.File((ulong)ino, 1))
             .Select(file => file with { Copy = file.Copy! with { Bytes = 1 << 30 } });
         await CatalogueWriter.AppendAsync(store, Fsid, [.. files], default, default);

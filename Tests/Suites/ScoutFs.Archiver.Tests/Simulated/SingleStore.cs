@@ -16,6 +16,14 @@ internal static class SingleStore
     /// <summary>The same without segments, for a test that has its own.</summary>
     public static ArchiveView AsPlainView(this IObjectStore store) => new Plain(store);
 
+    /// <summary>Writes a new mark unless the store has one.</summary>
+    public static async Task EnsureMarkAsync(this IObjectStore store)
+    {
+        var mark = new StoreMark { Format = StoreMark.CurrentFormat, Id = Guid.NewGuid().ToString("n") };
+        if (await StoreMark.FindAsync(store, CancellationToken.None) is null)
+            await mark.WriteAsync(store, CancellationToken.None);
+    }
+
     private sealed class Plain(IObjectStore store) : ArchiveView(store.AsArchive().Set)
     {
         public override string Name => store.Name;

@@ -47,7 +47,7 @@ internal sealed class SyntheticCatalogue : ForwardingStore
     /// </summary>
     public async Task FillAsync(ulong files, IReadOnlyCollection<InodeRecord> records, DateTimeOffset time)
     {
-        _ = await StoreMark.MakeAsync(_store, default);
+        await _store.EnsureMarkAsync();
         List<InodeRecord> lines = [.. records.OrderBy(record => record.Place), .. IndexEntries.Of(Fsid, records)];
         for (ulong count = files; count >= RecordsOfBlock * 5; count /= MergePolicy.Ratio + 10, lines = [])
             await AddRunAsync(files, count, lines, PartName.NewRun(time, isIndexed: true));

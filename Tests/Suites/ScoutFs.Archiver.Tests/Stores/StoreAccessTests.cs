@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using Amazon.Runtime;
 using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Platform.Files;
 
 namespace ScoutFs.Archiver.Tests.Stores;
@@ -108,7 +109,7 @@ internal sealed class StoreAccessTests
         try
         {
             using var store = new DirectoryStore(disk);
-            _ = await StoreMark.MakeAsync(store, CancellationToken.None);
+            await store.EnsureMarkAsync();
             await WriteAsync(store, "volumes/a");
             Directory.Move(disk, elsewhere);
             _ = Directory.CreateDirectory(disk);

@@ -403,7 +403,7 @@ internal sealed class CatalogueRepairTests
     private async Task<string[]> ListAsync() => [.. await CatalogueReader.ListAsync(Disk, Fsid, None)];
 
     private async Task<string> FindPartAsync(ulong ino) => await (await ListAsync()).ToAsyncEnumerable().SingleAsync(
-        (part, end) => CatalogueReader.ReadAsync(Disk, [part], end).AnyAsync(record => record.Ino == ino, end));
+        (part, end) => CatalogueReader.ReadAsync(Disk, [part], null, end).AnyAsync(record => record.Ino == ino, end));
 
     private async Task HarmAsync(string part, Harm harm, SimulatedStore? disk = null)
     {
