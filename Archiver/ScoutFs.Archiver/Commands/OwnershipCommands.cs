@@ -7,7 +7,6 @@ using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 

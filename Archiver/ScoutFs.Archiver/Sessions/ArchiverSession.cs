@@ -3,7 +3,6 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Replication;

@@ -5,7 +5,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 

@@ -214,3 +214,78 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Fails the operations that wait for a file with a Linux errno.</summary>
     Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken);
 }
+
+/// <summary>What the daemon knows of its mount.</summary>
+/// <param name="Disks">The disks that it has mounted.</param>
+/// <param name="Problems">Why files may be unreadable.</param>
+internal sealed record NodeState(DiskIdentity Disks, IReadOnlyList<string> Problems);
+
+/// <summary>An entry of the release index.</summary>
+/// <param name="SizeClass">The file's size class.</param>
+/// <param name="Used">When it was last used, in seconds since 1970.</param>
+/// <param name="Ino">The file.</param>
+internal readonly record struct IndexedFile(int SizeClass, ulong Used, ulong Ino);
+
+/// <summary>A range of a file that contains data.</summary>
+/// <param name="Offset">First byte.</param>
+/// <param name="Length">Bytes.</param>
+/// <param name="IsOffline">Whether the range is offline.</param>
+internal readonly record struct FileExtent(ulong Offset, ulong Length, bool IsOffline)
+{
+    /// <summary>The offset of the first byte past the extent.</summary>
+    public ulong End => Offset + Length;
+}
+
+/// <summary>A file whose blocks are to be freed.</summary>
+/// <param name="Inode">The file's state when it was checked. The release fails if its data has changed since.</param>
+/// <param name="Copy">The copy that the data can be recalled from.</param>
+/// <param name="Earlier">The copy in the file's existing release note, or null.</param>
+/// <param name="Indexed">The file's xattr in the release index.</param>
+/// <param name="KeptBlocks">How many 4 KiB blocks at the start of the file are not released.</param>
+internal sealed record FileRelease(
+    InodeState Inode, CopyRecord Copy, CopyRecord? Earlier, string Indexed, ulong KeptBlocks = 0)
+{
+    /// <summary>The blocks that become free; more if the kept range has holes.</summary>
+    public ulong FreedBlocks => Inode.OnlineBlocks - KeptBlocks;
+}
+
+/// <summary>An update of a file's tag and release index entry.</summary>
+/// <param name="Ino">The file.</param>
+/// <param name="Tag">The new tag, as <see cref="IArchiveVolume.FindTagAsync"/> will return it.</param>
+/// <param name="Indexed">The release index xattr to set, or null.</param>
+/// <param name="Unindexed">The release index xattr to remove if present, or null.</param>
+internal sealed record TagChange(ulong Ino, FileTag Tag, string? Indexed, string? Unindexed);
+
+/// <summary>The identity, committed seq and free space of a mounted volume.</summary>
+/// <param name="Fsid">Its FSID.</param>
+/// <param name="CommittedSeq">Changes up to this seq are durable.</param>
+/// <param name="TotalBlocks">The size of the data device in 4 KiB blocks.</param>
+/// <param name="FreeBlocks">The number of free blocks.</param>
+internal sealed record VolumeSpace(ulong Fsid, ulong CommittedSeq, ulong TotalBlocks, ulong FreeBlocks)
+{
+    /// <summary>Used part of the data device, 0..100.</summary>
+    public double UsedPercent => TotalBlocks == 0 ? 0 : 100.0 * (TotalBlocks - FreeBlocks) / TotalBlocks;
+}
+
+/// <summary>A mount of the volume on which operations wait for offline data.</summary>
+/// <param name="MountId">Its rid.</param>
+/// <param name="Address">The address of its node; null: it is this mount.</param>
+/// <param name="Since">When the oldest wait began, by that node's clock.</param>
+internal sealed record WaitingMount(ulong MountId, string? Address, DateTimeOffset Since);
+
+/// <summary>A process that waits for a recall.</summary>
+/// <param name="Ino">The file's inode number.</param>
+/// <param name="Offset">First byte that it needs.</param>
+/// <param name="Program">Its name; empty when it is not known.</param>
+/// <param name="SinceMs">When the wait began, in milliseconds since 1970.</param>
+internal readonly record struct WaitingProgram(ulong Ino, ulong Offset, string Program, long SinceMs)
+{
+    /// <summary>It writes, and needs the whole file online at once.</summary>
+    public bool IsWrite { get; init; }
+
+    /// <summary>It truncates or extends the file, and needs all data that remains online at once.</summary>
+    public bool IsResize { get; init; }
+
+    /// <summary>It needs more than the data at its offset.</summary>
+    public bool IsChange => IsWrite || IsResize;
+}

@@ -11,7 +11,6 @@ using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
-using ScoutFs.Archiver.Volumes;
 using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Archiving;

@@ -8,7 +8,6 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;

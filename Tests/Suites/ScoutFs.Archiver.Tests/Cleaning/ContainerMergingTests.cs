@@ -11,7 +11,6 @@ using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Verifying;
 using ScoutFs.Testing.Sizes;

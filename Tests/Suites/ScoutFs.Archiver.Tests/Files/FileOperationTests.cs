@@ -15,7 +15,6 @@ using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
 

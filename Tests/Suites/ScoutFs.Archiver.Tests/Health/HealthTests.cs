@@ -12,7 +12,6 @@ using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Testing.Time;

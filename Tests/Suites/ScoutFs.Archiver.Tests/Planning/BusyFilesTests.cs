@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using NUnit.Framework;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
-using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Planning;
 

@@ -5,7 +5,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
