@@ -100,7 +100,7 @@ internal sealed class ChangeArchiver(
         {
             await foreach (var change in volume.ListChangesAsync(first, lastSeq, cancellationToken))
             {
-                report.See(1);
+                report.Seen.Add(1);
                 if (!shards.Contains(ShardAssignment.ShardOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
                     continue;
 
@@ -238,7 +238,7 @@ internal sealed class ChangeArchiver(
         if (!shards.Contains(ShardAssignment.ShardOf(InodeState.RootIno))
             || await DescribeDirectoriesAsync([InodeState.RootIno], cancellationToken) is not [var root])
             return;
-        var record = await DescribeAsync(root, null, cancellationToken);
+        var record = await InodeRecords.MakeAsync(volume, root, null, time, cancellationToken);
         string digest = InodeRecords.DigestOf(fsid, record);
         var listed = await volume.ListQuotaRulesAsync(cancellationToken);
         string rules = string.Concat(listed.Select(rule => rule + "\n"));
@@ -251,8 +251,7 @@ internal sealed class ChangeArchiver(
         _quotaRules ??= await store.ReadTextAsync(ArchiveKeys.Quota(fsid), cancellationToken) ?? "";
         if (rules == _quotaRules)
             return;
-        await store.WriteTextAsync(ArchiveKeys.Quota(fsid), rules, cancellationToken);
-        await store.FlushAsync(cancellationToken);
+        await store.WriteDurablyAsync(ArchiveKeys.Quota(fsid), rules, cancellationToken);
         _quotaRules = rules;
     }
 
@@ -307,18 +306,6 @@ internal sealed class ChangeArchiver(
                 return positions.ListFailed()[ino];
             }
         }
-    }
-
-    /// <summary>Determines what archiving would do with an inode.</summary>
-    /// <returns>Null if the inode was deleted.</returns>
-    public async Task<(InodeState Inode, FileTag? Tag, FilePlan Plan, bool IsExcluded)?> PlanAsync(
-        ulong ino, CancellationToken cancellationToken)
-    {
-        if (await volume.DescribeAsync([ino], cancellationToken) is not [var found])
-            return null;
-        var plan = await _excluded.PlanAsync(volume, found, cancellationToken);
-        bool isExcluded = await _excluded.CoversAsync(volume, found, cancellationToken);
-        return (found.Inode, InodeRecords.TagOf(found), plan, isExcluded);
     }
 
     /// <summary>Forgets which directories the catalogue has, because the store has lost records.</summary>
@@ -477,15 +464,10 @@ internal sealed class ChangeArchiver(
         var small = new List<InodeDescription>();
         foreach (var file in batch.Files.Where(file => batch.IsUnchanged(file) && _packer.Takes(file.Inode)))
         {
-            try
-            {
-                if ((await _excluded.PlanAsync(volume, file, cancellationToken)).Step == FileStep.Copy)
-                    small.Add(file);
-            }
-            catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
-            {
-                // It is left out.
-            }
+            var plan = await Attempt.OrDefaultAsync(
+                () => _excluded.PlanAsync(volume, file, cancellationToken), VolumeCallException.IsOfInode);
+            if (plan?.Step == FileStep.Copy)
+                small.Add(file);
         }
 
         return await _packer.PackAsync(fsid, small, cancellationToken);
@@ -529,14 +511,14 @@ internal sealed class ChangeArchiver(
 
         // Its seq is that of the transaction which is open after all tags were written.
         var last = await volume.FindInodeAsync(tags[^1].Ino, cancellation);
-        return last?.MetaSeq ?? (await volume.GetSpaceAsync(cancellation)).CommittedSeq + 1;
+        return last?.MetaSeq ?? await volume.GetCommittedSeqAsync(cancellation) + 1;
 
         async Task ArchiveOneAsync(InodeDescription file, Action uploaded, CancellationToken cancellationToken)
         {
             try
             {
                 var member = packed.GetValueOrDefault(file.Inode.Ino);
-                var progress = new CopyProgress(report.Copy, uploaded);
+                var progress = new CopyProgress(bytes => report.BytesCopied.Add(bytes), uploaded);
                 var result = await StoreRetry.OnceAsync(
                     () => ArchiveInodeAsync(fsid, file, member, busy, progress, cancellationToken));
                 if (result is not var (record, tag))
@@ -562,7 +544,7 @@ internal sealed class ChangeArchiver(
             catch (StoreException exception)
             {
                 // If the probe fails too, the store is down and the batch ends. Otherwise only this file fails.
-                await store.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
+                await store.ProbeAsync(fsid, cancellationToken);
                 await fail(file.Inode.Ino, exception);
             }
         }
@@ -593,18 +575,16 @@ internal sealed class ChangeArchiver(
             _directoriesSince = time.GetTimestamp();
         }
 
-        _directories.UnionWith(records.Where(record => IsDirectory(record.Mode)).Select(record => record.Ino));
+        _directories.UnionWith(records.Where(record => record.ToState().IsDirectory).Select(record => record.Ino));
         var links = records.SelectMany(record => record.Links);
         while (links.Select(link => link.Directory).Where(_directories.Add).ToList() is { Count: > 0 } above)
         {
             var found = await DescribeDirectoriesAsync(above, cancellationToken);
             foreach (var directory in found)
-                records.Add(await DescribeAsync(directory, null, cancellationToken));
+                records.Add(await InodeRecords.MakeAsync(volume, directory, null, time, cancellationToken));
             links = found.SelectMany(directory => directory.Links);
         }
     }
-
-    private static bool IsDirectory(uint mode) => new InodeState { Ino = 0, Mode = mode }.IsDirectory;
 
     // Null: the inode has changed again.
     private async Task<(InodeRecord? Record, TagChange? Tag)?> ArchiveInodeAsync(
@@ -664,7 +644,7 @@ internal sealed class ChangeArchiver(
         switch (plan.Step)
         {
             case FileStep.Copy or FileStep.RecallAndCopy:
-                report.Copy((long)(member?.Bytes ?? 0));
+                report.BytesCopied.Add((long)(member?.Bytes ?? 0));
                 copy = member ?? await contents.CopyAsync(fsid, inode, progress, cancellationToken);
                 isMixed = copy is null;
                 if (isMixed && busy is not null)
@@ -672,7 +652,7 @@ internal sealed class ChangeArchiver(
                 if (copy is null)
                     return null;
                 busy?.Copied.Add(ino);
-                report.FinishCopy();
+                report.Copied.Add(1);
                 break;
             case FileStep.Leave:
                 report.Warn($"Inode {ino}: {plan.Reason} It is skipped.");
@@ -685,7 +665,7 @@ internal sealed class ChangeArchiver(
         }
 
         file = file with { Inode = inode };
-        var record = await DescribeAsync(file, copy, cancellationToken);
+        var record = await InodeRecords.MakeAsync(volume, file, copy, time, cancellationToken);
 
         // A later state of the same transaction must come after it.
         if (busy is not null)
@@ -743,10 +723,6 @@ internal sealed class ChangeArchiver(
             _ = Interlocked.Add(ref ReservedBlocks.Value, -blocks);
         }
     }
-
-    private Task<InodeRecord> DescribeAsync(
-        InodeDescription file, CopyRecord? copy, CancellationToken cancellationToken) =>
-        InodeRecords.MakeAsync(volume, file, copy, time, cancellationToken);
 
     private sealed record Batch(
         IReadOnlyList<InodeDescription> Files,

@@ -105,14 +105,9 @@ internal sealed class ContainerPacker(
 
     private async Task<string?> FindFolderAsync(ulong ino, CancellationToken cancellationToken)
     {
-        try
-        {
-            return await volume.ListPathsAsync(ino, cancellationToken) is [var path, ..] ? path.Trim('/') + "/" : null;
-        }
-        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
-        {
-            return null;
-        }
+        var paths = await Attempt.OrDefaultAsync(
+            () => volume.ListPathsAsync(ino, cancellationToken), VolumeCallException.IsOfInode);
+        return paths is [var path, ..] ? path.Trim('/') + "/" : null;
     }
 
     private async Task<IEnumerable<(ulong Ino, CopyRecord Copy)>> WriteAsync(
@@ -134,7 +129,7 @@ internal sealed class ContainerPacker(
         catch (StoreException)
         {
             // A store that takes nothing ends the batch here.
-            await store.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
+            await store.ProbeAsync(fsid, cancellationToken);
             await DeletionExecutor.DiscardUnpublishedAsync(store, [key, ContainerKey.IndexOf(key)], cancellationToken);
             return [];
         }

@@ -31,7 +31,7 @@ internal static class InodeRecords
     {
         if (InodeHistory.ListReplaced(records, inUse: null).Count == 0)
             return [];
-        var files = await volume.PeekEachAsync([records[0].Ino], (_, _) => Task.CompletedTask, cancellationToken);
+        var files = await volume.PeekEachAsync([records[0].Ino], null, cancellationToken);
         return InodeHistory.ListReplaced(records, files is [var file] ? TagOf(file)?.Copy : null);
     }
 

@@ -55,7 +55,7 @@ internal static class CompareCommand
         {
             Reading = (bytes, _) =>
             {
-                output.Report.Copy(bytes);
+                output.Report.BytesCopied.Add(bytes);
                 return Task.CompletedTask;
             },
         };

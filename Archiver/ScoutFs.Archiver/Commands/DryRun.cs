@@ -2,7 +2,6 @@ using System;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
@@ -26,7 +25,7 @@ internal static class DryRun
         var (volume, store, settings) = (session.Volume, session.Store, session.Settings);
         var contents = new ContentsArchive(volume, store, readsBack: false);
         var report = new MoverReport(session.Time, Console.Error.WriteLine);
-        var archiver = new ChangeArchiver(volume, store, settings.Archive, contents, report, session.Time);
+        var excluded = new ExcludedPaths(settings.Archive.Exclude);
         var space = await volume.GetSpaceAsync(cancellationToken);
         ulong number = await session.FindNumberAsync(cancellationToken);
         var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
@@ -34,7 +33,7 @@ internal static class DryRun
         ulong bytes = 0;
         await foreach (var change in positions.ListOpenAsync(volume, space.CommittedSeq, cancellationToken))
         {
-            if (await archiver.PlanAsync(change.Ino, cancellationToken) is not var (inode, _, plan, _)
+            if (await excluded.PlanAsync(volume, change.Ino, cancellationToken) is not var (inode, _, plan, _)
                 || plan.Step == FileStep.Record)
                 continue;
             await PrintAsync(Describe(plan.Step), change.Ino, plan.Reason);
@@ -61,7 +60,8 @@ internal static class DryRun
                 if (used <= target)
                     break;
                 var now = session.Time.GetUtcNow();
-                if (await archiver.PlanAsync(file.Ino, cancellationToken) is not var (inode, tag, _, isExcluded))
+                if (await excluded.PlanAsync(
+                    volume, file.Ino, cancellationToken) is not var (inode, tag, _, isExcluded))
                     continue;
                 var policy = await settings.Release.ForFileAsync(volume, file.Ino, cancellationToken);
                 if (FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now) is not null)

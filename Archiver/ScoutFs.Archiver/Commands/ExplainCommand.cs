@@ -4,11 +4,9 @@ using System.CommandLine;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Archiving;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
-using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -40,15 +38,15 @@ internal static class ExplainCommand
     {
         await session.WarnOfPathsAsync(cancellationToken);
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
-        var report = new MoverReport(session.Time, Console.Error.WriteLine);
-        var archiver = new ChangeArchiver(
-            session.Volume, session.Store, session.Settings.Archive, contents, report, session.Time);
+        var excluded = new ExcludedPaths(session.Settings.Archive.Exclude);
         int exitCode = ExitCodes.Success;
         foreach (string path in paths)
         {
             Console.WriteLine(NameText.Escape(path));
             ulong ino = await session.Volume.FindPathAsync(path, cancellationToken);
-            if (ino == 0 || await archiver.PlanAsync(ino, cancellationToken) is not var (inode, tag, plan, isExcluded))
+            if (ino == 0
+                || await excluded.PlanAsync(
+                    session.Volume, ino, cancellationToken) is not var (inode, tag, plan, isExcluded))
             {
                 Console.WriteLine("  There is no such file on the volume.");
                 exitCode = ExitCodes.Failed;

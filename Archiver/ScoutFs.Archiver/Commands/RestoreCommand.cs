@@ -212,7 +212,7 @@ internal sealed class RestoreCommand(
             IsResuming = isResuming,
             Report = output.Report.Warn,
         };
-        var type = new InodeState { Ino = record.Ino, Mode = record.Mode };
+        var type = record.ToState();
         output.Phase = "creating files";
         guard.HasBorrowed = true;
         if (type.IsDirectory)

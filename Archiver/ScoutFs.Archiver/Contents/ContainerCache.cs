@@ -62,7 +62,7 @@ internal sealed class ContainerCache(ContainerStore containers, ContainerWindows
         {
             int at = (int)(offset % WindowBytes);
             return (at + buffer.Length <= WindowBytes && Use(key, offset - at) is { } window
-                    && await containers.GuardAsync(key, () => window.TryFillAsync(at, buffer, cancellationToken)))
+                    && await window.TryFillAsync(at, buffer, cancellationToken))
                 || await containers.FillAsync(key, offset, buffer, cancellationToken);
         });
 

@@ -70,36 +70,36 @@ internal sealed class ContainerCursor : IAsyncDisposable
         (_stream, _open) = (null, default);
     }
 
-    private Task<bool> FillAsync(string key, long offset, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        _containers.GuardAsync(key, async () =>
+    private async Task<bool> FillAsync(
+        string key, long offset, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        var (openKey, position, end) = _open;
+        long stop = offset + buffer.Length;
+
+        // After a failure or a short read, the next call opens the object again.
+        _open = default;
+        if (key != openKey || offset - position is < 0 or > MaxGapBytes || stop > end)
         {
-            var (openKey, position, end) = _open;
-            long stop = offset + buffer.Length;
+            await DisposeAsync();
+            (position, end) = (offset, key == _container && stop <= EndOffset ? EndOffset : null);
+            _stream = new BufferedStream(
+                await _containers.OpenAsync(key, offset, end - offset, cancellationToken), BufferBytes);
+        }
 
-            // After a failure or a short read, the next call opens the object again.
-            _open = default;
-            if (key != openKey || offset - position is < 0 or > MaxGapBytes || stop > end)
-            {
-                await DisposeAsync();
-                (position, end) = (offset, key == _container && stop <= EndOffset ? EndOffset : null);
-                _stream = new BufferedStream(
-                    await _containers.OpenAsync(key, offset, end - offset, cancellationToken), BufferBytes);
-            }
+        while (position < stop)
+        {
+            var into = position < offset
+                ? _skipped.AsMemory(0, (int)Math.Min(BufferBytes, offset - position))
+                : buffer[(int)(position - offset)..];
+            int count = await _stream!.ReadAsync(into, cancellationToken);
+            if (count == 0)
+                return false;
+            position += count;
+        }
 
-            while (position < stop)
-            {
-                var into = position < offset
-                    ? _skipped.AsMemory(0, (int)Math.Min(BufferBytes, offset - position))
-                    : buffer[(int)(position - offset)..];
-                int count = await _stream!.ReadAsync(into, cancellationToken);
-                if (count == 0)
-                    return false;
-                position += count;
-            }
-
-            _open = (key, position, end);
-            return true;
-        });
+        _open = (key, position, end);
+        return true;
+    }
 }
 
 /// <summary>The cursors of one container in several stores. Not thread-safe.</summary>

@@ -32,12 +32,11 @@ internal sealed class ContainerStore(ArchiveView store)
 
     /// <summary>Reads a range with one request.</summary>
     /// <returns>False if the object ends before the range does.</returns>
-    public Task<bool> FillAsync(string key, long offset, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        GuardAsync(key, async () =>
-        {
-            await using var stream = await OpenAsync(key, offset, buffer.Length, cancellationToken);
-            return await stream.ReadAtLeastAsync(buffer, buffer.Length, false, cancellationToken) == buffer.Length;
-        });
+    public async Task<bool> FillAsync(string key, long offset, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        await using var stream = await OpenAsync(key, offset, buffer.Length, cancellationToken);
+        return await stream.ReadAtLeastAsync(buffer, buffer.Length, false, cancellationToken) == buffer.Length;
+    }
 
     /// <summary>Opens a range, which is empty if it begins past the end of the object.</summary>
     public async Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
@@ -52,19 +51,6 @@ internal sealed class ContainerStore(ArchiveView store)
             if (await store.FindLengthAsync(key, cancellationToken) <= offset)
                 return Stream.Null;
             throw;
-        }
-    }
-
-    /// <summary>Reads an object, and reports a failure of its stream as one of the store.</summary>
-    public async Task<T> GuardAsync<T>(string key, Func<Task<T>> read)
-    {
-        try
-        {
-            return await read();
-        }
-        catch (IOException exception)
-        {
-            throw new StoreException($"{key} in {store.Name} cannot be read: {exception.Message}", inner: exception);
         }
     }
 
@@ -101,7 +87,7 @@ internal sealed class ContainerStore(ArchiveView store)
     {
         string key = ContainerKey.ForwardOf(container);
         return !ContainerKey.IsMerged(container)
-            && (await GuardAsync(key, () => store.ReadTextAsync(key, cancellationToken)))?.Trim() is { } merged
+            && (await store.ReadTextAsync(key, cancellationToken))?.Trim() is { } merged
             && StoreKeys.IsOfContents(merged) && ContainerKey.IsMerged(merged)
             && StoreKeys.FsidOf(merged) == StoreKeys.FsidOf(container)
                 ? ContainerKey.TryParse(merged)?.First

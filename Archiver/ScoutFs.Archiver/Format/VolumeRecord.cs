@@ -68,8 +68,7 @@ internal sealed record VolumeRecord
     {
         // Twice, so that the loss of one object does not let a cleaning delete the heir's only copies.
         foreach (string key in new[] { KeyOfHeir(fsid, heir) + Duplicate, KeyOfHeir(fsid, heir) })
-            await store.WriteTextAsync(key, "Its files are in copies of this volume.\n", cancellationToken);
-        await store.FlushAsync(cancellationToken);
+            await store.WriteDurablyAsync(key, "Its files are in copies of this volume.\n", cancellationToken);
     }
 
     /// <summary>The same, unless the store has that record already.</summary>

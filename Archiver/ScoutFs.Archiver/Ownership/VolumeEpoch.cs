@@ -130,8 +130,7 @@ internal sealed class VolumeEpoch
     {
         if (Earlier is not null)
         {
-            await _volume.SyncAsync(cancellationToken);
-            await MarkAsync((await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
+            await MarkAsync(await _volume.CommitAsync(cancellationToken), cancellationToken);
         }
 
         await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
@@ -201,9 +200,8 @@ internal sealed class VolumeEpoch
         var seqs = await ListReachedAsync(cancellationToken);
         await ClaimAsync(cancellationToken);
         var mark = new EpochMarker(_life, committedSeq);
-        await _store.WriteTextAsync(
+        await _store.WriteDurablyAsync(
             ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
-        await _store.FlushAsync(cancellationToken);
         await _volume.SetMarkAsync(mark, cancellationToken);
         await ConfirmAsync(mark.Seq, cancellationToken);
         foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))

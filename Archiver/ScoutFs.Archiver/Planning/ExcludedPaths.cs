@@ -56,4 +56,16 @@ internal sealed class ExcludedPaths(IReadOnlyList<string> patterns)
             ? FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: true)
             : plan;
     }
+
+    /// <summary>Determines what archiving would do with an inode.</summary>
+    /// <returns>Null if the inode was deleted.</returns>
+    public async Task<(InodeState Inode, FileTag? Tag, FilePlan Plan, bool IsExcluded)?> PlanAsync(
+        IArchiveVolume volume, ulong ino, CancellationToken cancellationToken)
+    {
+        if (await volume.DescribeAsync([ino], cancellationToken) is not [var found])
+            return null;
+        var plan = await PlanAsync(volume, found, cancellationToken);
+        bool isExcluded = await CoversAsync(volume, found, cancellationToken);
+        return (found.Inode, InodeRecords.TagOf(found), plan, isExcluded);
+    }
 }

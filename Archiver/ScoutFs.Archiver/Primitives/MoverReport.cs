@@ -57,18 +57,6 @@ internal sealed class MoverReport(TimeProvider time, Action<string> warn, Action
     public Metric Gauge(string name, string description) =>
         _metrics.GetOrAdd(name, static (key, text) => new Metric(key, text, isCounter: false), description);
 
-    /// <summary>Counts changes that were read.</summary>
-    public void See(int count) => Seen.Add(count);
-
-    /// <summary>Counts bytes as they are copied.</summary>
-    public void Copy(int bytes) => BytesCopied.Add(bytes);
-
-    /// <summary>The same for a whole copy.</summary>
-    public void Copy(long bytes) => BytesCopied.Add(bytes);
-
-    /// <summary>Counts a file that was copied.</summary>
-    public void FinishCopy() => Copied.Add(1);
-
     /// <summary>Counts a file that was released.</summary>
     public void Release(ulong bytes)
     {

@@ -472,7 +472,7 @@ internal sealed class Mover : IDisposable
             IsQuick = true,
         };
         await check.RunAsync(new ChangePositions(), cancellationToken);
-        await check.NoteTimeAsync(cancellationToken);
+        await check.NoteTimeAsync(check.Totals, cancellationToken);
     }
 
     private async Task AwaitEpochCheckAsync(CancellationToken cancellationToken)

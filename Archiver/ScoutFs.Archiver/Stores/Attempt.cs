@@ -20,7 +20,7 @@ internal static class Attempt
         }
     }
 
-    /// <summary>Returns the result, or null or false after an expected exception.</summary>
+    /// <summary>Returns the result, or the default value after an expected exception.</summary>
     public static async Task<T?> OrDefaultAsync<T>(Func<Task<T>> work, Func<Exception, bool> isExpected)
     {
         T? result = default;

@@ -159,15 +159,8 @@ internal sealed class DirectoryStore : IObjectStore
     /// <inheritdoc/>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
-        await _flushing.WaitAsync(cancellationToken);
-        try
-        {
-            await Task.Run(Flush, cancellationToken);
-        }
-        finally
-        {
-            _ = _flushing.Release();
-        }
+        using var held = await _flushing.HoldAsync(cancellationToken);
+        await Task.Run(Flush, cancellationToken);
     }
 
     /// <summary>On Windows, gives the copies that exist already the ACL that new ones get.</summary>

@@ -22,18 +22,17 @@ namespace ScoutFs.Archiver.Verifying;
 /// <summary>Compares volume, catalogue and store, and repairs the archive from the volume. For one run.</summary>
 /// <remarks>Volume and catalogue are both read in the order of inode numbers, a batch at a time. Changes that no mover
 /// has reached yet are not faults. Movers may run at the same time.</remarks>
-internal sealed class ArchiveCheck
+internal sealed class ArchiveCheck(
+    IArchiveVolume volume,
+    ArchiveView store,
+    ulong fsid,
+    ArchiveSettings settings,
+    Action<string> report,
+    TimeProvider time)
 {
-    private readonly IArchiveVolume _volume;
-    private readonly ArchiveView _store;
-    private readonly ulong _fsid;
-    private readonly ContentsArchive _contents;
-    private readonly CopyRepair _repair;
-    private readonly InheritedCopies _inherited;
-    private readonly ExcludedPaths _excluded;
-    private readonly int _countParallel;
-    private readonly Action<string> _report;
-    private readonly TimeProvider _time;
+    private readonly ContentsArchive _contents = new(volume, store, settings.ReadsBack);
+    private readonly InheritedCopies _inherited = new(store, fsid);
+    private readonly ExcludedPaths _excluded = new(settings.Exclude);
     private readonly HashSet<string> _gaps = [];
 
     // Bad copies of deleted files and earlier versions. They are repaired last.
@@ -61,23 +60,6 @@ internal sealed class ArchiveCheck
     private bool _hasLostFiles;
     private bool _isIncomplete;
 
-    /// <summary>Creates a check for a volume and its number in the archive.</summary>
-    public ArchiveCheck(
-        IArchiveVolume volume,
-        ArchiveView store,
-        ulong fsid,
-        ArchiveSettings settings,
-        Action<string> report,
-        TimeProvider time)
-    {
-        (_volume, _store, _fsid, _report, _time) = (volume, store, fsid, report, time);
-        _contents = new ContentsArchive(volume, store, settings.ReadsBack);
-        _repair = new CopyRepair(volume, fsid, _contents);
-        _inherited = new InheritedCopies(store, fsid);
-        _excluded = new ExcludedPaths(settings.Exclude);
-        _countParallel = settings.ParallelCount;
-    }
-
     /// <summary>Copies are checked by their length only, and online data is not read.</summary>
     public bool IsQuick { get; init; }
 
@@ -96,20 +78,14 @@ internal sealed class ArchiveCheck
     /// <summary>Copies that were checked, counting each store.</summary>
     public long CountCopies => Volatile.Read(ref _copyCount);
 
-    /// <summary>Their bytes.</summary>
-    public long Bytes => Volatile.Read(ref _bytes);
-
     /// <summary>Faults that were found.</summary>
     public long FaultCount => Volatile.Read(ref _faultCount);
 
     /// <summary>Of these, repaired ones.</summary>
     public long RepairedCount => Volatile.Read(ref _countRepaired);
 
-    /// <summary>Online files that were compared with their checksums.</summary>
-    public long OnlineCount => Volatile.Read(ref _onlineCount);
-
     /// <summary>Everything that this process has found so far.</summary>
-    public CheckTotals Totals => new(CountCopies, Bytes, FaultCount, RepairedCount, OnlineCount)
+    public CheckTotals Totals => new(CountCopies, _bytes, FaultCount, RepairedCount, _onlineCount)
     {
         HasLostFiles = _hasLostFiles,
         IsIncomplete = _isIncomplete,
@@ -122,7 +98,7 @@ internal sealed class ArchiveCheck
     public async Task RunAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
         await BeginAsync(checksParts: true, cancellationToken);
-        await using var snapshot = await CatalogueSnapshot.TakeAsync(_store, _fsid, KeyRanges.None, cancellationToken);
+        await using var snapshot = await CatalogueSnapshot.TakeAsync(store, fsid, KeyRanges.None, cancellationToken);
         ulong low = 0;
         foreach (ulong high in await snapshot.SliceAsync(0, cancellationToken))
         {
@@ -142,12 +118,12 @@ internal sealed class ArchiveCheck
         if (Replicator is not null)
             _ = await Replicator.FillFirstAsync(cancellationToken);
         _copies = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
-        var faults = checksParts ? await CatalogueReplicas.RepairAsync(_copies, _fsid, cancellationToken) : [];
+        var faults = checksParts ? await CatalogueReplicas.RepairAsync(_copies, fsid, cancellationToken) : [];
         foreach (var (message, isRepaired) in faults)
             Report(message, isRepaired);
         if (checksParts)
-            await ForwardRepair.RunAsync(_store, _fsid, Report, cancellationToken);
-        _hasKnownLosses = (await DamageLedger.ListAsync(_store, _fsid, cancellationToken)).Count > 0;
+            await ForwardRepair.RunAsync(store, fsid, Report, cancellationToken);
+        _hasKnownLosses = (await DamageLedger.ListAsync(store, fsid, cancellationToken)).Count > 0;
     }
 
     /// <summary>Checks some inodes that exist.</summary>
@@ -181,8 +157,8 @@ internal sealed class ArchiveCheck
         await using var catalogue = snapshot.ReadInodesAsync(ReportOnce, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         bool hasMore = await catalogue.MoveNextAsync();
-        _groups ??= await _volume.ListGroupsAsync(_committedSeq, cancellationToken);
-        var batches = _volume.ListInodesOfAsync(_groups, low, high, ToleratesCorruption, cancellationToken);
+        _groups ??= await volume.ListGroupsAsync(_committedSeq, cancellationToken);
+        var batches = volume.ListInodesOfAsync(_groups, low, high, ToleratesCorruption, cancellationToken);
         await foreach (ulong[] inos in batches)
         {
             var files = await DescribeAsync(inos, cancellationToken);
@@ -205,7 +181,7 @@ internal sealed class ArchiveCheck
                 // The damage on record may be in any version, and only a check that has read it may clear it.
                 if (_hasKnownLosses)
                 {
-                    var replaced = await InodeRecords.ListReplacedAsync(_volume, catalogue.Current, cancellationToken);
+                    var replaced = await InodeRecords.ListReplacedAsync(volume, catalogue.Current, cancellationToken);
                     foreach (var old in catalogue.Current.Select(one => one.Copy).Except(
                         [null, last.Copy, .. replaced]))
                         await CheckEarlierAsync(last.Ino, old!, cancellationToken);
@@ -230,13 +206,10 @@ internal sealed class ArchiveCheck
             _ = await SyncAsync(cancellationToken);
     }
 
-    /// <summary>Records the time of a run that has examined every inode.</summary>
-    public Task NoteTimeAsync(CancellationToken cancellationToken) => NoteTimeAsync(Totals, cancellationToken);
-
-    /// <summary>The same for the work of several processes.</summary>
+    /// <summary>Records the time of a check, by one or more processes, that has examined every inode.</summary>
     public Task NoteTimeAsync(CheckTotals all, CancellationToken cancellationToken) => all.IsIncomplete
         ? Task.CompletedTask
-        : MaintenanceTimes.NoteCheckedAsync(_store, _fsid, !IsQuick && !all.OmitsStore, _time, cancellationToken);
+        : MaintenanceTimes.NoteCheckedAsync(store, fsid, !IsQuick && !all.OmitsStore, time, cancellationToken);
 
     /// <summary>Clears the known losses that a check of every inode has not found again. A quick check does not see
     /// damage, so it clears none.</summary>
@@ -245,14 +218,14 @@ internal sealed class ArchiveCheck
         if (all.IsIncomplete || IsQuick || !_hasKnownLosses)
             return;
         if (!all.HasLostFiles)
-            await _store.Set.Damage.ClearAsync(_fsid, DamageLedger.LostFiles, cancellationToken);
+            await store.Set.Damage.ClearAsync(fsid, DamageLedger.LostFiles, cancellationToken);
         if (!all.OmitsStore && all.Faults == all.Repaired)
-            await _store.Set.Damage.ClearAsync(_fsid, DamageLedger.BadCopies, cancellationToken);
+            await store.Set.Damage.ClearAsync(fsid, DamageLedger.BadCopies, cancellationToken);
     }
 
     private async Task SelectAsync(CatalogueSnapshot snapshot, KeyRanges inodes, CancellationToken cancellationToken)
     {
-        _committedSeq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        _committedSeq = await volume.GetCommittedSeqAsync(cancellationToken);
         await snapshot.RefreshAsync(inodes, cancellationToken);
         if (_replicated?.SequenceEqual(snapshot.Parts) == true)
             return;
@@ -266,7 +239,7 @@ internal sealed class ArchiveCheck
     private async Task<Dictionary<ulong, InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
     {
-        return (await _volume.DescribeEachAsync(inos, FailAsync, cancellationToken)).ToDictionary(one => one.Inode.Ino);
+        return (await volume.DescribeEachAsync(inos, FailAsync, cancellationToken)).ToDictionary(one => one.Inode.Ino);
 
         Task FailAsync(ulong ino, Exception exception)
         {
@@ -284,7 +257,7 @@ internal sealed class ArchiveCheck
     private async Task NoteLostFileAsync(CancellationToken cancellationToken)
     {
         if (!Interlocked.Exchange(ref _hasLostFiles, true))
-            await _store.Set.Damage.RecordAsync(_fsid, DamageLedger.LostFiles, cancellationToken);
+            await store.Set.Damage.RecordAsync(fsid, DamageLedger.LostFiles, cancellationToken);
     }
 
     private async Task CheckBatchAsync(
@@ -293,11 +266,11 @@ internal sealed class ArchiveCheck
         ChangePositions positions,
         CancellationToken cancellationToken)
     {
-        var comparer = new DataComparer(_volume, _contents);
+        var comparer = new DataComparer(volume, _contents);
         await comparer.PrefetchAsync(IsQuick ? [] : files, cancellationToken);
         var missing = new ConcurrentQueue<InodeRecord>();
         await Parallel.ForEachAsync(
-            files, Concurrency.Of(_countParallel, cancellationToken), async (file, cancellation) =>
+            files, Concurrency.Of(settings.ParallelCount, cancellationToken), async (file, cancellation) =>
         {
             var inode = file.Inode;
             try
@@ -317,7 +290,7 @@ internal sealed class ArchiveCheck
         });
         if (missing.IsEmpty)
             return;
-        await CatalogueWriter.AppendAsync(_store, _fsid, missing, _time.GetUtcNow(), cancellationToken);
+        await CatalogueWriter.AppendAsync(store, fsid, missing, time.GetUtcNow(), cancellationToken);
     }
 
     // Returns the record that the catalogue lacks.
@@ -326,7 +299,7 @@ internal sealed class ArchiveCheck
     {
         var inode = file.Inode;
         var tag = InodeRecords.TagOf(file);
-        var plan = await _excluded.PlanAsync(_volume, file, cancellationToken);
+        var plan = await _excluded.PlanAsync(volume, file, cancellationToken);
         var copy = inode.OfflineBlocks > 0 ? OfflineCopy.Of(file)
             : plan.Step == FileStep.Record && inode.IsFile && inode.Size > 0 ? tag?.Copy
             : null;
@@ -354,10 +327,10 @@ internal sealed class ArchiveCheck
             return null;
         }
 
-        var record = await InodeRecords.MakeAsync(_volume, file, copy, _time, cancellationToken);
+        var record = await InodeRecords.MakeAsync(volume, file, copy, time, cancellationToken);
         bool isDue = isDone
-            || (inode.IsFile ? tag?.Record == InodeRecords.DigestOf(_fsid, record) : inode.MetaSeq <= RecordedSeq);
-        bool isRecorded = last?.Copy == copy || (copy is not null && StoreKeys.FsidOf(copy.Key) != _fsid);
+            || (inode.IsFile ? tag?.Record == InodeRecords.DigestOf(fsid, record) : inode.MetaSeq <= RecordedSeq);
+        bool isRecorded = last?.Copy == copy || (copy is not null && StoreKeys.FsidOf(copy.Key) != fsid);
         bool isLost = false;
         if (copy is not null)
         {
@@ -371,7 +344,7 @@ internal sealed class ArchiveCheck
             await NoteLostFileAsync(cancellationToken);
         if (plan.Step == FileStep.Copy && isDone)
         {
-            _ = await _volume.SetTagsAsync([InodeRecords.Requeue(file)], cancellationToken);
+            _ = await volume.SetTagsAsync([InodeRecords.Requeue(file)], cancellationToken);
             await ReportAsync(inode.Ino, "It has no copy. The archiver makes one next.", cancellationToken);
         }
 
@@ -385,14 +358,14 @@ internal sealed class ArchiveCheck
         if (isTwin && isLost && hasOther)
         {
             var intact = tag! with { Copy = last!.Copy, Record = "" };
-            _ = await _volume.SetTagsAsync([new TagChange(inode.Ino, intact, null, null)], cancellationToken);
-            _report($"{await _volume.NameAsync(inode.Ino, cancellationToken)}: It now uses its other copy.");
+            _ = await volume.SetTagsAsync([new TagChange(inode.Ino, intact, null, null)], cancellationToken);
+            report($"{await volume.NameAsync(inode.Ino, cancellationToken)}: It now uses its other copy.");
             return null;
         }
 
         // A description is not atomic: its tag may be newer than its inode.
         if (!isTwin && inode.MetaSeq <= _committedSeq
-            && (await _volume.FindInodeAsync(inode.Ino, cancellationToken))?.MetaSeq == inode.MetaSeq)
+            && (await volume.FindInodeAsync(inode.Ino, cancellationToken))?.MetaSeq == inode.MetaSeq)
         {
             _ = Interlocked.Increment(ref _countRepaired);
             await ReportAsync(inode.Ino, "The catalogue lacks its state. It is recorded again.", cancellationToken);
@@ -472,9 +445,10 @@ internal sealed class ArchiveCheck
     private async Task<(CopyRecord Copy, bool IsLost)> RepairAsync(
         ulong ino, CopyRecord copy, IReadOnlyList<CopyFinding> findings, CancellationToken cancellationToken)
     {
-        var (faults, current) = await _repair.RepairAsync(_copies!, ino, copy, findings, cancellationToken);
+        var (faults, current) = await new CopyRepair(volume, fsid, _contents)
+            .RepairAsync(_copies!, ino, copy, findings, cancellationToken);
         foreach (var (message, isRepaired) in faults)
-            Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
+            Report($"{await volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
         return (current, faults.Any(fault => !fault.IsRepaired));
     }
 
@@ -482,12 +456,12 @@ internal sealed class ArchiveCheck
         Replicator is null ? new Dictionary<ArchiveStore, string>() : await Replicator.SyncAsync(cancellationToken);
 
     private async Task ReportAsync(ulong ino, string message, CancellationToken cancellationToken) =>
-        Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}");
+        Report($"{await volume.NameAsync(ino, cancellationToken)}: {message}");
 
     private void Report(string message, bool isRepaired = false)
     {
         _ = Interlocked.Add(ref _countRepaired, isRepaired ? 1 : 0);
         _ = Interlocked.Increment(ref _faultCount);
-        _report(message);
+        report(message);
     }
 }

@@ -52,7 +52,7 @@ internal sealed class SharedCheck(ArchiveView store, ulong fsid, ArchiveCheck ch
         if ((Pass ??= await TryBeginAsync(snapshot, cancellationToken)) is not { } pass)
         {
             await check.RunAsync(positions, cancellationToken);
-            await check.NoteTimeAsync(cancellationToken);
+            await check.NoteTimeAsync(check.Totals, cancellationToken);
             return check.Totals;
         }
 

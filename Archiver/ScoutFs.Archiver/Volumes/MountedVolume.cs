@@ -11,6 +11,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Client;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -60,7 +61,7 @@ internal sealed class MountedVolume : IArchiveVolume
 
     /// <summary>Finds the volume of a mount point.</summary>
     /// <param name="mountPoint">The mount point.</param>
-    /// <param name="archive">The archive's <see cref="Stores.StoreMark.Id"/>.</param>
+    /// <param name="archive">The archive's <see cref="StoreMark.Id"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NodeException">It is a metadump, whose xattrs may name the archive of the original.</exception>
     public static async Task<MountedVolume> OpenAsync(
@@ -185,17 +186,10 @@ internal sealed class MountedVolume : IArchiveVolume
             .SelectMany(changes => changes.Select(change => new ChangedInode(change.Seq, change.Ino)));
 
     /// <inheritdoc/>
-    public async Task<InodeState?> FindInodeAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return ToState(await RunAsync(_volume.GetFileAsync(ino, cancellationToken)));
-        }
-        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Gone)
-        {
-            return null;
-        }
-    }
+    public Task<InodeState?> FindInodeAsync(ulong ino, CancellationToken cancellationToken) =>
+        Attempt.OrDefaultAsync(
+            async () => ToState(await RunAsync(_volume.GetFileAsync(ino, cancellationToken))),
+            failure => failure is VolumeCallException { Fault: VolumeFault.Gone });
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<InodeDescription>> DescribeAsync(
@@ -217,17 +211,10 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public async Task<ulong> FindPathAsync(string path, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await RunAsync(_volume.FindFileAsync(path, cancellationToken));
-        }
-        catch (Exception failure) when (failure is ArgumentException or VolumeCallException { Fault: VolumeFault.Gone })
-        {
-            return 0;
-        }
-    }
+    public Task<ulong> FindPathAsync(string path, CancellationToken cancellationToken) =>
+        Attempt.OrDefaultAsync(
+            () => RunAsync(_volume.FindFileAsync(path, cancellationToken)),
+            failure => failure is ArgumentException or VolumeCallException { Fault: VolumeFault.Gone });
 
     /// <inheritdoc/>
     public async Task<FileTag?> FindTagAsync(ulong ino, CancellationToken cancellationToken) =>
@@ -608,13 +595,7 @@ internal sealed class MountedVolume : IArchiveVolume
             // The search has false positives. A file that cannot be described is not known to be one.
             var refused = new List<ulong>();
             var files = await this.PeekEachAsync(
-                inos,
-                (ino, _) =>
-                {
-                    refused.Add(ino);
-                    return Task.CompletedTask;
-                },
-                cancellationToken);
+                inos, VolumeQueries.Noting((ino, _) => refused.Add(ino)), cancellationToken);
             var marked = files.Where(file => file.IsDamaged).Select(file => file.Inode.Ino);
             foreach (ulong ino in marked.Concat(refused).Order())
                 yield return ino;
@@ -622,32 +603,17 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public async Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var file = await _volume.GlanceAtFilesAsync([ino], cancellationToken)
-                .FirstOrDefaultAsync(cancellationToken);
-            return file?.State.ChangeTime.Seconds;
-        }
-        catch (ScoutFsException)
-        {
-            return null;
-        }
-    }
+    public async Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken) =>
+        (await Attempt.OrDefaultAsync(
+            () => _volume.GlanceAtFilesAsync([ino], cancellationToken).FirstOrDefaultAsync(cancellationToken).AsTask(),
+            failure => failure is ScoutFsException))?.State.ChangeTime.Seconds;
 
     /// <inheritdoc/>
-    public async Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _volume.ExplainWaitingAsync(ino, NameText.Escape(reason), cancellationToken);
-        }
-        catch (ScoutFsException)
-        {
-            // The node is too old or has exited. The reason is also in the log.
-        }
-    }
+    public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken) =>
+        // The node may be too old or have exited. The reason is also in the log.
+        Attempt.CatchAsync(
+            () => _volume.ExplainWaitingAsync(ino, NameText.Escape(reason), cancellationToken),
+            failure => failure is ScoutFsException);
 
     /// <inheritdoc/>
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken) =>
