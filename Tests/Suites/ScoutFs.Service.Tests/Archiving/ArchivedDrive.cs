@@ -17,7 +17,6 @@ using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
