@@ -72,9 +72,11 @@ public static class CSharpRules
            select file.At(name, $"{name}: use DeviceGuard, or BlockDevices.OpenNewImage for a new file");
 
     /// <summary>Tests use <c>FakeTimeProvider</c> or a clock of <c>Tests/Libraries</c>, and declare none.</summary>
+    /// <remarks>The archiver's simulator has one for each process, whose timers stop with that process.</remarks>
     public static IEnumerable<Violation> TestClocks(SourceFile file)
         => from type in file.NodesWith<BaseTypeSyntax>("TimeProvider")
            where file.IsBelow("Tests/") && !file.IsBelow("Tests/Libraries/")
+           where file.Path != "Tests/Labs/ScoutFs.Archiver.Simulation/Scheduling/SimClock.cs"
            where type.Type.GetLastToken().Text is "TimeProvider" or "FakeTimeProvider"
            select file.At(type, "a clock of its own: use FakeTimeProvider, SimTime or a clock of ScoutFs.Testing.Time");
 
