@@ -78,7 +78,7 @@ internal static class GzipObjects
         }
 
         if (!copied.GetHashAndReset().AsSpan().SequenceEqual(hash))
-            throw new StoreException($"Two reads of {key} in {source.Name} returned different data.");
+            throw new DamagedCopyException($"Two reads of {key} in {source.Name} returned different data.");
 
         // A part that arrives after another replicator has removed its tombstone would be copied back as lost.
         if (await source.FindLengthAsync(key, cancellationToken) is null)
