@@ -139,11 +139,16 @@ internal sealed class StoreSetup(
     {
         await RequireDistinctAsync(cancellationToken);
         string[] names = [.. configured.Select(store => store.Name)];
-        foreach (var (settings, store, mark, label) in _found)
+        foreach (var (_, store, mark, _) in _found)
         {
             store.Protect();
             if (mark is null)
                 await Mark.WriteAsync(store, cancellationToken);
+        }
+
+        // Last, because an empty store that a label names counts as unmounted.
+        foreach (var (settings, store, _, label) in _found)
+        {
             var wanted = StoreLabel.Of(settings.Name, names);
             if (label != wanted && (label is not null || names.Length > 1))
                 await wanted.WriteAsync(store, cancellationToken);
