@@ -46,11 +46,10 @@ internal sealed class CatalogueWriter(ArchiveView store, ulong fsid, int level, 
         DateTimeOffset time,
         CancellationToken cancellationToken)
     {
+        // A power failure must not keep a record and lose its copy.
+        await store.FlushAsync(cancellationToken);
         if (records.Count == 0)
-        {
-            await store.FlushAsync(cancellationToken);
             return;
-        }
 
         int format = await StoreMark.ReadFormatAsync(store, cancellationToken);
         bool hasProof = format >= StoreMark.ProofFormat;
