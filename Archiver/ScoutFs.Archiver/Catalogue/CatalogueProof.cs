@@ -34,7 +34,7 @@ internal static class CatalogueProof
     }
 
     /// <summary>The same, but a lost head stands for one batch more than the parts have, because later ones may have
-    /// been lost with it.</summary>
+    /// been lost with it, unless another store has the head of these parts.</summary>
     public static async Task<ulong> ReadHeadAsync(ArchiveView store, ulong fsid, CancellationToken cancellationToken)
     {
         if (await FindHeadAsync(store, fsid, cancellationToken) is { } head)
@@ -42,7 +42,14 @@ internal static class CatalogueProof
 
         // The first head is written before the first part.
         ulong last = LastOf(await CatalogueReader.ListOnceAsync(store, fsid, cancellationToken));
-        return last == 0 ? 0 : await FindHeadAsync(store, fsid, cancellationToken) ?? last + 1;
+        return last == 0 ? 0 : await FindHeadAsync(store, fsid, cancellationToken)
+            ?? (await ArchiveReader.TryReadAsync(store.Set, ConfirmAsync) ? last : last + 1);
+
+        async Task ConfirmAsync(ArchiveStore other)
+        {
+            if (other == store || await FindHeadAsync(other, fsid, cancellationToken) != last)
+                throw new DamagedCopyException($"{other.Name} does not confirm the head.");
+        }
     }
 
     /// <summary>Records the number of a batch whose part is durable.</summary>
