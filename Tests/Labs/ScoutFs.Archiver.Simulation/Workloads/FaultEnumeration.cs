@@ -29,6 +29,7 @@ internal static class FaultEnumeration
 
     public static async Task RunAsync(World world, Request request, int call, Fault fault)
     {
+        string[] replicated = world.Site.Stores is [_, var second] ? [.. second.Objects.Keys] : [];
         var command = await ExecuteAsync(world, request, (call, fault));
         if (command.Suffered != fault)
             throw new ViolationException("the run is not deterministic", $"call {call} was not reached");
@@ -38,7 +39,7 @@ internal static class FaultEnumeration
         if (command.DamageMet.Count > 0)
             _ = await request.Node.Status().RunAsync(world);
         if (command.Job.ExitCode != 0 || command.IsService)
-            await RecoverAsync(world, command.IsService ? request.Node.RunOnce() : request);
+            await RecoverAsync(world, command.IsService ? request.Node.RunOnce() : request, replicated);
     }
 
     private static async Task<Invocation> ExecuteAsync(
@@ -55,7 +56,7 @@ internal static class FaultEnumeration
     }
 
     // After damage the command may keep failing, but then "status" must say so.
-    private static async Task RecoverAsync(World world, Request request)
+    private static async Task RecoverAsync(World world, Request request, string[] replicated)
     {
         var command = await RepeatAsync(world, request);
 
@@ -67,11 +68,15 @@ internal static class FaultEnumeration
         if (world.Damaged is [])
             throw new ViolationException($"{request.Args[0]} does not recover", $"{command}");
 
+        // The clock log has no checksum, so a changed digit passes for a wrong clock.
+        if (request.Args.Contains("--at") && world.Damaged[0].Key.EndsWith("/clock", StringComparison.Ordinal))
+            return;
+
         // The status of a rebuilt volume does not cover the catalogue of the lost one.
         if (request.Args[0] != "rebuild" && (await request.Node.Status().RunAsync(world)).Job.ExitCode == 0)
             throw new ViolationException($"status is healthy while {request.Args[0]} fails", $"{command}");
         _ = await request.Node.Verify().RunAsync(world);
-        if (world.Site.Stores.Count > 1 && !world.Guarantees.HasExcusedLoss
+        if (replicated.Contains(world.Damaged[0].Key) && !world.Guarantees.HasExcusedLoss
             && world.Damaged[0].Key.StartsWith("volumes/", StringComparison.Ordinal)
             && await RepeatAsync(world, request) is { Job.ExitCode: not 0 } last)
             throw new ViolationException($"{request.Args[0]} does not recover from the other store", $"{last}");
