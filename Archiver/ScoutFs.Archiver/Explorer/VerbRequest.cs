@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Explorer;
 

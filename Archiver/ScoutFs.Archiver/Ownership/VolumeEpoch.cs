@@ -136,6 +136,15 @@ internal sealed class VolumeEpoch
         await DeferredObjects.DeliverAsync(_volume, _store, cancellationToken);
     }
 
+    /// <summary>Makes sure that the archive protects this volume's offline files. If its disks prove nothing, it may be
+    /// an
+    /// idle clone, and only a claim then makes one of the two an heir.</summary>
+    public async Task ProtectAsync(CancellationToken cancellationToken)
+    {
+        if (await JudgeDisksAsync(cancellationToken) == DiskVerdict.Unknown)
+            await ClaimAsync(cancellationToken);
+    }
+
     /// <summary>Prepares for recording what no marker covers, such as deletions.</summary>
     /// <exception cref="StoreException">A clone has taken the number.</exception>
     public async Task ClaimAsync(CancellationToken cancellationToken)

@@ -145,7 +145,16 @@ internal sealed class Mover : IDisposable
         await _volume.SyncAsync(cancellationToken);
         await Copies.SyncAsync(cancellationToken);
         if (await IsUncheckedAsync(cancellationToken))
+        {
+            // Replication and the check replace inherited copies that have expired, and the new ones need records.
+            await _volume.SyncAsync(cancellationToken);
+            _ = await SettleAsync(archiver, cancellationToken);
             await CheckEpochAsync(cancellationToken);
+            await _volume.SyncAsync(cancellationToken);
+            _ = await SettleAsync(archiver, cancellationToken);
+            await Copies.SyncAsync(cancellationToken);
+        }
+
         if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
         {
             _ = await SettleAsync(archiver, cancellationToken);
@@ -308,6 +317,7 @@ internal sealed class Mover : IDisposable
         if (life.Notice is { } notice)
             _report.Warn(notice);
         await life.BeginAsync(cancellationToken);
+        await life.ProtectAsync(cancellationToken);
         if ((await _volume.GetNamesAsync(cancellationToken)).IsUnstored)
         {
             await _volume.SetXattrAsync(

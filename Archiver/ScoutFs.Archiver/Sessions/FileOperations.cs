@@ -57,9 +57,11 @@ internal static class FileOperations
         await session.RequireAccessAsync(cancellationToken);
         if (await LinuxReaders.WhyNotReleaseAsync(volume, settings.Release, cancellationToken) is { } refusal)
             throw new NodeException(refusal);
-        ulong number = (await session.BeginEpochAsync(cancellationToken)).Number;
+        var epoch = await session.BeginEpochAsync(cancellationToken);
+        await epoch.ProtectAsync(cancellationToken);
         var (exclude, time) = (settings.Archive.Exclude, session.Time);
-        var releaser = new SpaceReleaser(volume, number, settings.Release, exclude, ContentsOf(session), report, time);
+        var releaser = new SpaceReleaser(
+            volume, epoch.Number, settings.Release, exclude, ContentsOf(session), report, time);
         return new FileReleasing(volume, releaser, new ExcludedPaths(exclude), time);
     }
 }

@@ -107,6 +107,8 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
         await WriteAsync(positions, hasEnded: false, cancellationToken);
 
         // Their positions and failures are now in this mover's own record.
+        if (dead.Count > 0)
+            await store.FlushAsync(cancellationToken);
         foreach (string key in dead)
             await store.DiscardAsync(key, cancellationToken);
         LeadsReplication = leadsReplication;

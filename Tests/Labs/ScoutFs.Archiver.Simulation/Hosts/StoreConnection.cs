@@ -159,7 +159,9 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : IObj
         bool isPublished = mayReplace || store[key] is null;
         if (isPublished)
         {
-            store.Write(key, new SimObject(bytes, command.Node.Volume));
+
+            // An upgrade rewrites the catalogues of all volumes, and records no version of its own.
+            store.Write(key, new SimObject(bytes, command.Args[0] == "upgrade" ? -1 : command.Node.Volume));
             _ = Find(key, fault);
             if (store == World.Site.Stores[0] && key.Contains("/reached/", StringComparison.Ordinal))
                 World.Numbers[command.Node.Volume] = ManualRecovery.NumberOf(key);

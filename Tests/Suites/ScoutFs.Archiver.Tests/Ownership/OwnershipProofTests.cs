@@ -41,6 +41,16 @@ public sealed class OwnershipProofTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Clean_AfterAnIdleCloneOnUnknownDisksHasRun_KeepsItsCopies()
+    {
+        string[] shared = DataOf(Fsid);
+        await ExpectAsync(0, Copy("b-1", "b-2"), "run --once");
+        DeleteAll(_site.Volume);
+        await ExpectAsync(0, _site.Volume, "clean", "clean");
+        Assert.That(DataOf(Fsid), Is.EqualTo(shared));
+    }
+
+    [Test]
     public async Task Adopt_AfterAMove_GivesTheNumberToTheNewDisks([Values("a", "b")] string scope)
     {
         var moved = Copy($"{scope}-3", $"{scope}-4");

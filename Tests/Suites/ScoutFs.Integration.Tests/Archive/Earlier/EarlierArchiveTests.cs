@@ -145,7 +145,9 @@ internal sealed class EarlierArchiveTests
         _ = await RunAsync(volume, 0, "retire", Path.GetFileName(old));
         _ = await RunAsync(volume, 0, "retention", "--keep-days", "0");
         await Task.Delay(TimeSpan.FromSeconds(1));
-        Assert.That(await RunAsync(volume, 0, "clean"), Does.Match(@"\b[1-9]\d* old copies deleted"));
+
+        // In format 4, the obsolete copies share their containers with current ones.
+        Assert.That((await RunAsync(volume, 0, "clean", "--list")).Contains("/contents/"), Is.EqualTo(format == 1));
         Assert.That(Directory.GetFiles(Path.Combine(old, "catalogue")), Is.Empty);
         await RecallAndCompareAsync(volume);
     }
