@@ -51,7 +51,10 @@ internal sealed class TimeCorrection
     public string? FindDoubt(long time)
     {
         int next = _times.Count(trusted => trusted <= time);
-        if (time == long.MaxValue || !_disturbed.Contains(next))
+
+        // If this host's clock is behind, the entries that it distrusts are the right ones.
+        bool isDoubtful = _disturbed.Contains(next) || (_disturbed.Count > 0 && time > _now + Tolerance);
+        if (time == long.MaxValue || !isDoubtful)
             return null;
         string from = next > 0 ? $" after {ClockLog.TextOf(_times[next - 1])}" : "";
         string to = next < _times.Count ? $" before {ClockLog.TextOf(_times[next])}" : "";

@@ -25,6 +25,10 @@ internal sealed class WrongClockTests
     private long Now => _site.Time.GetUtcNow().ToUnixTimeSeconds();
 
     [Test]
+    public void Time_ThatAHostWhoseClockIsBehindSelects_IsDoubted() => Assert.That(
+        new TimeCorrection(new ClockLog([new(900_000, 1), new(1000, 2)]), now: 1001).FindDoubt(900_005), Is.Not.Null);
+
+    [Test]
     public async Task OldVersions_WhateverAClockSaid_ExpireOnlyAfterTheRetentionPeriod(
         [Values(-400, -45, 45, 400)] int days, [Values] bool isChangeWrong, [Values] bool hasContainers)
     {
