@@ -66,8 +66,10 @@ internal static class VerifyCommand
                     : "No verification of the last 7 days is unfinished, so a new one begins.");
             }
 
-            var repair = new CatalogueRepair(
-                volume, store, number, replicator, Warn, time) { Claim = epoch.ClaimAsync };
+            var repair = new CatalogueRepair(volume, store, number, replicator, Warn, time)
+            {
+                Claim = epoch.ClaimAsync,
+            };
             bool isIntact = await repair.RunAsync(
                 readsParts: paths.Length == 0 && shared.Pass is null, cancellationToken);
             progress = () => $"{Describe(check.Totals)}. {shared.Pass?.Describe()}";

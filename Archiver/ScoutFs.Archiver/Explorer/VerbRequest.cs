@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Explorer;
 

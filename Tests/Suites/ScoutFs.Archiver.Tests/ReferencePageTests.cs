@@ -3,10 +3,8 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using NUnit.Framework;
-using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Testing.Pages;
 using static ScoutFs.Testing.Pages.ReferencePage;
 

@@ -109,6 +109,10 @@ internal sealed class World
         int at = (int)offset + Choices.Below(Math.Max(1, span));
         Scheduler.Log($"{fault}", $"{store.Name} {key} at {at}");
         Damaged.Add((store, key));
+
+        // The ledger forgets what an entry said if the fault destroys that entry.
+        foreach (var command in Started.Where(_ => fault == Fault.Missing && key.Split('/') is [_, _, "problems", _]))
+            command.DamageMet.Clear();
         if (Running.Any(command => command.Opened.Contains(intact)))
             Guarantees.ExcuseRace(key, intact);
         Guarantees.Damage(

@@ -11,6 +11,9 @@ namespace ScoutFs.Archiver.Simulation.Oracles;
 /// unrecoverable at another moment was lost by the archiver.</remarks>
 internal sealed class Guarantees(Site site)
 {
+    // The versions that their own volumes had on record at the last review.
+    private HashSet<FileVersion> _recorded = [];
+
     /// <summary>The archive's retention is at least this.</summary>
     public TimeSpan Retention { get; set; }
 
@@ -101,7 +104,12 @@ internal sealed class Guarantees(Site site)
 
     public bool IsExcused(Content content) => Unprotected.Contains(content);
 
-    public bool CanRecall(SimInode file) => FindCopy(file) is { } copy && IsReadable(copy, file.Content!);
+    /// <remarks>A restored file gets its own copy in its tag, while its release note still names the borrowed one.
+    /// </remarks>
+    public bool CanRecall(SimInode file) =>
+        (FindCopy(file) is { } copy && IsReadable(copy, file.Content!))
+        || (file.Tag?.Copy is { } own && own.Version == file.State.DataVersion
+            && IsReadable(ManualRecovery.CopyOf(own), file.Content!));
 
     private static Copy? FindCopy(SimInode file) =>
         (file.FindReleaseNote(file.State.DataVersion) ?? file.Tag)?.Copy is { } copy
@@ -162,6 +170,7 @@ internal sealed class Guarantees(Site site)
     private void ReviewVersions(bool isExcused)
     {
         var restorable = new HashSet<(ulong, Content)>();
+        var recorded = new HashSet<FileVersion>();
         foreach (var store in site.Stores)
         {
             foreach (var (part, line) in ManualRecovery.ListRecords(store))
@@ -170,12 +179,17 @@ internal sealed class Guarantees(Site site)
                     continue;
                 _ = restorable.Add((line.Ino, content));
                 var version = new FileVersion(store[part]!.Volume, line.Ino, content);
+                _ = recorded.Add(version);
                 if (store == site.Stores[0] && store.IsDurable(part) && LastCurrent.ContainsKey(version)
                     && !Unannounced.Contains(version.Volume))
                     _ = Retained.Add(version);
             }
         }
 
+        // The record of a clone or a rebuild, which expires on its own, does not make up for one that damage destroys.
+        if (isExcused)
+            _ = Retained.RemoveWhere(version => _recorded.Contains(version) && !recorded.Contains(version));
+        _recorded = recorded;
         foreach (var version in Retained.Where(version => !restorable.Contains((version.Ino, version.Content))))
         {
             if (Retained.Remove(version) && !isExcused && !Unprotected.Contains(version.Content))

@@ -7,7 +7,6 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Cleaning;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 
 namespace ScoutFs.Archiver.Tests.Cleaning;
