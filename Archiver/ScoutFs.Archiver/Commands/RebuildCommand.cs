@@ -51,7 +51,8 @@ internal static class RebuildCommand
         await session.CombineStoresAsync(cancellationToken);
         var store = new DeferredObjects(
             session.Volume, session.Store, [.. session.Stores.All.Where(one => one.IsReadable)]);
-        ulong number = (await VolumeEpoch.FindAsync(session.Volume, store, cancellationToken)).Number;
+        var epoch = await VolumeEpoch.FindAsync(session.Volume, store, cancellationToken);
+        ulong number = epoch.Number;
         ulong fsid = await VolumeChoice.ChooseAsync(store, number, lost, cancellationToken);
         await LocationChecks.RequireRebuildTargetAsync(
             session.Volume, store, fsid, number, cancellationToken);
@@ -62,6 +63,7 @@ internal static class RebuildCommand
                 + "changed. Rebuild into a new volume.");
         }
 
+        await epoch.RecordDisksAsync(cancellationToken);
         VolumeRebuild? rebuild = null;
         var progress = new RebuildProgress(session.Time);
         await ProgressLine.RunAsync(

@@ -156,6 +156,12 @@ internal sealed class VolumeEpoch
         // A read-only snapshot fails before this, and so does not stop the cleaning of its original.
         if (Earlier is { } earlier)
             await VolumeRecord.EnsureHeirAsync(_store, earlier, Number, cancellationToken);
+        await RecordDisksAsync(cancellationToken);
+    }
+
+    /// <summary>Makes the mounted disks the owner, if the number has none. Later copies are then recognized.</summary>
+    public async Task RecordDisksAsync(CancellationToken cancellationToken)
+    {
         if (await JudgeDisksAsync(cancellationToken) == DiskVerdict.Unrecorded)
             await _disks.RecordAsync(cancellationToken);
     }

@@ -130,9 +130,10 @@ internal static class Requests
             && ManualRecovery.Locate(store, record.Line.Copy, file.Content!) is { } key && store.IsDurable(key))
         select $"{store.Name} lacks inode {file.Ino}, {file.Content}";
 
+    // An online file with a borrowed tag is a change that has yet to be archived.
     private static IEnumerable<string> ListBadCopies(Invocation command) =>
         from file in command.Volume.Files
-        let copy = file.Tag?.Copy
+        let copy = file is { Tag.IsBorrowed: true, Offline: 0 } ? null : file.Tag?.Copy
         where command.IsAlone && copy?.Version == file.State.DataVersion
             && !command.World.Guarantees.IsExcused(file.Content!)
         from store in command.World.Site.Stores

@@ -253,7 +253,8 @@ internal sealed partial class SeededRun
     {
         if (Choices.PickOrNull(_nodes.Where(other => other.Volume != node.Volume)) is not { } victim
             || !world.Numbers.TryGetValue(victim.Volume, out string? number)
-            || world.Numbers.Values.Count(other => other == number) > 1)
+            || world.Numbers.Values.Count(other => other == number) > 1
+            || _nodes.Any(other => !world.Numbers.ContainsKey(other.Volume) && $"{VolumeOf(other).Fsid:x16}" == number))
             return;
         Destroy(VolumeOf(victim));
         bool isImmediate = Choices.Percent(40);

@@ -41,6 +41,16 @@ public sealed class OwnershipProofTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Clone_OfARebuiltVolumeThatWasNeverArchived_GetsAnotherNumber()
+    {
+        var rebuilt = new SimulatedVolume { OwnFsid = 7 };
+        rebuilt.TouchRoot();
+        await ExpectAsync(0, rebuilt, "rebuild /new");
+        rebuilt.Node = Copy("a-3", "a-4").Node;
+        Assert.That(await NumberOfAsync(rebuilt), Is.EqualTo(8));
+    }
+
+    [Test]
     public async Task Clean_AfterAnIdleCloneOnUnknownDisksHasRun_KeepsItsCopies()
     {
         string[] shared = DataOf(Fsid);
