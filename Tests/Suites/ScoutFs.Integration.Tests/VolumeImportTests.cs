@@ -249,6 +249,8 @@ internal sealed class VolumeImportTests
     [TestCase("/sys/devices/system/cpu/possible")]
     public async Task Import_SizeIsNotWhatCanBeRead_CopiesWhatCanBeRead(string path)
     {
+        // Sysfs sets the mtime of a file when its xattrs are first listed, which the import would report as a change.
+        _ = Platform.Linux.ImportNative.ListLinkXattrs(Encoding.UTF8.GetBytes(path + '\0'), [], 0);
         string expected = await File.ReadAllTextAsync(path);
         _ = (await ImportAsync(path, "/copy")).Expect(0);
         Assert.That((await RunAsync("cat", "/copy")).Expect(0).Output, Is.EqualTo(expected).And.Not.Empty);
