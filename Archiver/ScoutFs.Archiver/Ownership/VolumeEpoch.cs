@@ -137,8 +137,7 @@ internal sealed class VolumeEpoch
     }
 
     /// <summary>Makes sure that the archive protects this volume's offline files. If its disks prove nothing, it may be
-    /// an
-    /// idle clone, and only a claim then makes one of the two an heir.</summary>
+    /// an idle clone, and only a claim then makes one of the two an heir.</summary>
     public async Task ProtectAsync(CancellationToken cancellationToken)
     {
         if (await JudgeDisksAsync(cancellationToken) == DiskVerdict.Unknown)

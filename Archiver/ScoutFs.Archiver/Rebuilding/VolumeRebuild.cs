@@ -24,8 +24,6 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// <param name="report">Prints a message.</param>
 internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Action<string> report)
 {
-    private const string Lost = RebuildTree.Lost;
-
     /// <summary>The clock of this host.</summary>
     public TimeProvider Time { get; init; } = store.Set.Time;
 
@@ -182,7 +180,8 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
             skip(gap);
         report(
             $"Without those records, files may be missing or outdated. {members.Count + objects.Count} records are "
-            + $"reconstructed from the copies, without xattrs. Files whose names are unknown go to {Lost}.");
+            + "reconstructed from the copies, without xattrs. "
+            + $"Files whose names are unknown go to {RebuildTree.Lost}.");
     }
 
     // Last, since a rule could refuse the files.

@@ -46,14 +46,11 @@ internal sealed class RestoreGuard(
 
             // The cleaners of another volume cannot see which files still borrow, so that lease is left to expire.
             if (!HasBorrowed)
-                await TryAsync(() => store.DeleteAsync(lease.Key, CancellationToken.None));
+                await Attempt.OnStoreAsync(() => store.DeleteAsync(lease.Key, CancellationToken.None));
             else if (source == number)
-                await TryAsync(() => lease.WriteAsync(store, CancellationToken.None));
+                await Attempt.OnStoreAsync(() => lease.WriteAsync(store, CancellationToken.None));
         }
     }
-
-    // After a failure, the stored lease stays valid until it expires.
-    private static Task<Exception?> TryAsync(Func<Task> change) => Attempt.OnStoreAsync(change);
 
     private Task RenewAsync(RestoreLease lease, CancellationToken cancellationToken) =>
         (lease with { Until = (time.GetUtcNow() + Duration).ToUnixTimeSeconds() }).WriteAsync(store, cancellationToken);
@@ -63,7 +60,9 @@ internal sealed class RestoreGuard(
         while (true)
         {
             await Task.Delay(BetweenRenewals, time, end);
-            await TryAsync(() => RenewAsync(lease, end));
+
+            // After a failure, the stored lease stays valid until it expires.
+            await Attempt.OnStoreAsync(() => RenewAsync(lease, end));
         }
     }
 }

@@ -15,8 +15,7 @@ namespace ScoutFs.Archiver.Sharing;
 /// <summary>Long work on a range of keys, in slices that any number of processes take through the store. Not
 /// thread-safe, except for <see cref="Describe"/> and the calls of its slices.</summary>
 /// <remarks>An assignment only avoids duplicate work. Two workers may do the same slice, so that must be harmless. A
-/// record
-/// that is lost or damaged counts as work that was not done.</remarks>
+/// record that is lost or damaged counts as work that was not done.</remarks>
 internal sealed class SharedPass
 {
     private const string PlanEnding = ".plan";
