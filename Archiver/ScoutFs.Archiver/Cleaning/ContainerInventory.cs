@@ -84,38 +84,3 @@ internal sealed class ContainerInventory(ArchiveView store, Action<string> damag
         }
     }
 }
-
-/// <summary>What a store has of one container.</summary>
-/// <param name="First">The key that records and tags name.</param>
-/// <param name="Written">When it was first written.</param>
-internal sealed record StoredContainer(string First, DateTimeOffset Written)
-{
-    /// <summary>The generations with a tar file or an index.</summary>
-    public SortedSet<int> Generations { get; } = [];
-
-    /// <summary>The length of each tar file, by generation.</summary>
-    public Dictionary<int, long> Lengths { get; } = [];
-
-    /// <summary>Whether cleaning may change it, given the space of the members that records name.</summary>
-    public bool IsWorthExamining(long namedBytes) =>
-        Generations.Count > 1 || namedBytes == 0 || namedBytes * 2 < Lengths.Values.Sum();
-}
-
-/// <summary>A container that a cleaning examines.</summary>
-/// <param name="Stored">What the store has of it.</param>
-/// <param name="Key">The generation that readers get.</param>
-/// <param name="Members">The index of that generation.</param>
-internal sealed record ContainerCandidate(StoredContainer Stored, string Key, IReadOnlyList<MemberRecord> Members)
-{
-    /// <summary>The members that must stay.</summary>
-    public HashSet<MemberRecord> Live { get; } = [];
-
-    /// <summary>The same in their order.</summary>
-    public IEnumerable<MemberRecord> LiveMembers => Members.Where(Live.Contains);
-
-    /// <summary>More than half of its space is dead.</summary>
-    public bool IsMostlyDead => ContainerImage.SpaceOf(Live) * 2 < ContainerImage.SpaceOf(Members);
-
-    /// <summary>The container that records name for a member.</summary>
-    public string OriginOf(MemberRecord member) => member.Origin ?? Stored.First;
-}

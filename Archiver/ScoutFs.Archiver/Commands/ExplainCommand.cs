@@ -1,16 +1,12 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Sessions;
-using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -117,41 +113,4 @@ internal static class ExplainCommand
         FileStep.Leave => "leave alone",
         _ => "nothing to copy",
     };
-}
-
-/// <summary>The lines of "explain" about a copy.</summary>
-internal static class CopyText
-{
-    /// <summary>Says which stores have it, by its length, and which of them a release requires.</summary>
-    public static async Task<IReadOnlyList<string>> DescribeAsync(
-        ContentsArchive contents, CopyRecord copy, ReleaseSettings policy, CancellationToken cancellationToken)
-    {
-        var stores = contents.Store.Set.All;
-        if (stores.Count == 1)
-        {
-            bool isThere = await contents.IsThereAsync(copy, cancellationToken);
-            string key = (await contents.FindKeysAsync(copy, cancellationToken))[0];
-            return [$"copy     {key}{(isThere ? "" : " IS MISSING: run verify")}"];
-        }
-
-        string[] states = await Task.WhenAll(stores.Select(async store =>
-            $"store    {store.Label.Name} ({store.Name}): {await FindStateAsync(store)}"));
-        string named = policy.Stores.Count == 0 ? "" : $", including {string.Join(", ", policy.Stores)}";
-        return [$"copy     {copy.Key}", .. states, $"needs    {policy.Copies} of {stores.Count} copies{named}"];
-
-        async Task<string> FindStateAsync(ArchiveStore store)
-        {
-            try
-            {
-                return await store.CheckAsync(cancellationToken) is { } fault ? $"unavailable: {fault}"
-                    : await contents.ForStore(store).IsThereAsync(copy, cancellationToken) ? "present"
-                    : store.IsFirst ? "IS MISSING: run verify"
-                    : "not replicated yet, or missing";
-            }
-            catch (StoreException exception)
-            {
-                return $"unavailable: {exception.Message}";
-            }
-        }
-    }
 }

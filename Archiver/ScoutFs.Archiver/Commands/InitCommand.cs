@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.CommandLine;
 using System.IO;
 using System.Linq;
@@ -9,7 +8,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
@@ -240,43 +238,4 @@ internal static class InitCommand
             s3["region"] = region;
         return new JsonObject { ["s3"] = s3 };
     }
-}
-
-/// <summary>Has the volume's daemon try the directories of stores. An archiver that it starts has its account, whose
-/// rights and drive letters differ from those of the administrator.</summary>
-internal static class DaemonAccess
-{
-    /// <summary>Prints the result for each directory. A fault is only a warning, because the archiver may be started
-    /// under another account.</summary>
-    public static async Task ReportAsync(
-        string volume, IEnumerable<string> directories, CancellationToken cancellationToken)
-    {
-        using var node = await NodeAdminClient.FindAsync(volume, cancellationToken);
-        foreach (string directory in directories)
-        {
-            if (node is null)
-            {
-                await WarnAsync(Unchecked(directory, $"Run \"scoutfs-archiver init\" when {volume} is mounted."));
-                continue;
-            }
-
-            try
-            {
-                var reply = await node.CheckDirectoryAsync(directory, cancellationToken);
-                if (reply.Fault.Length == 0)
-                    Console.WriteLine(NameText.Escape($"The daemon can use {directory} as {reply.Account}."));
-                else
-                    await WarnAsync($"An archiver that the daemon starts cannot use {directory}. {reply.Fault}");
-            }
-            catch (NodeAdminException exception)
-            {
-                await WarnAsync(Unchecked(directory, exception.Message));
-            }
-        }
-    }
-
-    private static string Unchecked(string directory, string detail) =>
-        $"It is not known whether the daemon's account can use {directory}. {detail}";
-
-    private static Task WarnAsync(string text) => Console.Error.WriteLineAsync(NameText.Escape($"warning: {text}"));
 }

@@ -1,15 +1,10 @@
-using System;
-using System.Collections.Generic;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Explorer;
 
@@ -42,75 +37,4 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => session.DisposeAsync();
-}
-
-/// <summary>"Free up space": unpins files and directories, and releases the files.</summary>
-internal sealed class FileFreeing(IArchiveVolume volume, IFileOperation releasing) : IFileOperation
-{
-    /// <inheritdoc/>
-    public async Task RunAsync(
-        IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
-    {
-        var unpinned = new List<ulong>();
-        await new FilePinning(volume, recall: null).RunAsync(inodes, Collect, cancellationToken);
-        var files = await volume.DescribeAsync(unpinned, cancellationToken);
-        foreach (ulong ino in unpinned.Except(files.Select(file => file.Inode.Ino)))
-            finish(ino, FileResult.Deleted);
-        await releasing.RunAsync(files, (ino, result) => finish(ino, ForUsers(result)), cancellationToken);
-
-        void Collect(ulong ino, FileResult result)
-        {
-            if (result.Outcome is FileOutcome.Done or FileOutcome.Unchanged)
-                unpinned.Add(ino);
-            else
-                finish(ino, result);
-        }
-    }
-
-    // Users cannot run the archiver's commands.
-    private static FileResult ForUsers(FileResult result) => result with
-    {
-        Message = result.Message?.Replace(
-            FileReleasing.ArchiveFirst, "Try again when the archiver has copied it.", StringComparison.Ordinal),
-    };
-}
-
-/// <summary>"Archive status and versions": describes each file in the message of its result.</summary>
-/// <param name="volume">The volume.</param>
-/// <param name="excluded">What is not archived.</param>
-/// <param name="catalogue">Has the versions; null: they are not listed.</param>
-internal sealed class FileStatus(IArchiveVolume volume, ExcludedPaths excluded, CatalogueScan? catalogue)
-    : IFileOperation
-{
-    /// <inheritdoc/>
-    public async Task RunAsync(
-        IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
-    {
-        var files = inodes.Where(file => file.Inode.IsFile).ToList();
-        var kept = await KeptFiles.FindAsync(volume, files, cancellationToken);
-        foreach (var file in files)
-        {
-            var inode = file.Inode;
-            string place = inode.OfflineBlocks == 0 ? "Online" : inode.OnlineBlocks == 0 ? "Offline" : "Partly offline";
-            var plan = file.IsDamaged
-                ? FilePlan.ForMarked(file)
-                : FilePlan.ForArchiving(inode, file.Tag, await excluded.CoversAsync(volume, file, cancellationToken));
-            string pin = kept.ContainsKey(inode.Ino) ? ", always kept online" : "";
-            string text = $"{place}{pin}, {ByteText.Of((long)inode.Size)}. {plan.Reason}";
-            if (catalogue is not null)
-                text += await ListVersionsAsync(catalogue, inode.Ino, cancellationToken);
-            finish(inode.Ino, new FileResult(FileOutcome.Unchanged, text));
-        }
-    }
-
-    // Only those of this inode: a ticket proves no right to other files that had its name.
-    private static async Task<string> ListVersionsAsync(
-        CatalogueScan catalogue, ulong ino, CancellationToken cancellationToken)
-    {
-        var history = await PathHistory.FindAsync(catalogue, ino, [], NameRules.Exact, cancellationToken);
-        string rows = string.Concat(history.Versions.Where(version => version.Record.Copy is not null).Select(
-            version => $"\nVersion {version.Id} of {ClockLog.TextOf(version.Time)}, {version.Record.Size} bytes"));
-        return (rows.Length == 0 ? "\nThe archive has no versions of it." : rows)
-            + (catalogue.Damage.Count == 0 ? "" : "\nThe catalogue is damaged, so versions may be missing.");
-    }
 }

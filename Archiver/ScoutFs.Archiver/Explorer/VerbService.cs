@@ -145,17 +145,3 @@ internal sealed class VerbService(
         }
     }
 }
-
-/// <summary>The mount and archive that one request works on.</summary>
-internal interface IVerbTarget : IAsyncDisposable
-{
-    /// <summary>The volume.</summary>
-    IArchiveVolume Volume { get; }
-
-    /// <summary>Whether the mount has issued each ticket.</summary>
-    bool[] Check(byte[][] tickets);
-
-    /// <summary>Creates the operation of a request.</summary>
-    Task<IFileOperation> MakeOperationAsync(
-        VerbRequest request, MoverReport report, CancellationToken cancellationToken);
-}

@@ -167,23 +167,3 @@ internal sealed class TreeWalk(
 
     private void Fail(NamedFile file, string reason) => report(file, 0, FileResult.Failed(reason));
 }
-
-/// <summary>An inode that a command works on.</summary>
-/// <param name="Path">Its path, for messages only.</param>
-/// <param name="Ino">Its inode number.</param>
-/// <param name="IsOperand">The user named it, and not a directory above it.</param>
-internal readonly record struct NamedFile(string Path, ulong Ino, bool IsOperand);
-
-/// <summary>Something that an administrator does to files. It is safe beside running movers.</summary>
-internal interface IFileOperation
-{
-    /// <summary>It recalls offline files, so it gets those last, in the order of their copies.</summary>
-    bool IsRecalling => false;
-
-    /// <summary>Processes a batch. A failure of the whole store or volume is thrown.</summary>
-    /// <param name="inodes">Distinct inodes of any type.</param>
-    /// <param name="finish">Called once for each regular file, with its inode number, from any thread.</param>
-    /// <param name="cancellationToken">Cancels the call; finished files stay finished.</param>
-    Task RunAsync(
-        IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken);
-}

@@ -90,20 +90,3 @@ internal sealed record InodeRecord
         $"Versions that were replaced or deleted before {ClockLog.TextOf(Time)} may be missing, because a catalogue "
         + $"part was lost: {Loss}";
 }
-
-/// <summary>A directory entry of an inode.</summary>
-internal sealed record LinkRecord
-{
-    /// <summary>Inode number of the parent directory.</summary>
-    [JsonPropertyName("dir")]
-    public required ulong Directory { get; init; }
-
-    /// <summary>The entry's name, encoded by <see cref="RecordText"/>.</summary>
-    public required string Name { get; init; }
-}
-
-/// <summary>An inode timestamp.</summary>
-/// <param name="Seconds">Since 1970.</param>
-/// <param name="Nanoseconds">0..999 999 999.</param>
-internal readonly record struct RecordTime(
-    [property: JsonPropertyName("s")] long Seconds, [property: JsonPropertyName("ns")] uint Nanoseconds);

@@ -1,17 +1,14 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using Microsoft.Extensions.Logging;
 using ScoutFs.Archiver.Explorer;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Hosting;
@@ -132,53 +129,4 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
 
     private string? FindProblem() =>
         findMover() is { } mover ? mover.Health.Problem : "Waiting to start. The log says for what.";
-}
-
-/// <summary>Passes the warnings of shared components on to the archiver's log.</summary>
-internal sealed class ReportLogger(MoverReport report) : ILogger
-{
-    /// <inheritdoc/>
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    /// <inheritdoc/>
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-    /// <inheritdoc/>
-    public void Log<TState>(
-        LogLevel logLevel,
-        EventId eventId,
-        TState state,
-        Exception? exception,
-        Func<TState, Exception?, string> formatter)
-    {
-        if (IsEnabled(logLevel))
-            report.Warn(formatter(state, exception));
-    }
-}
-
-/// <summary>Waits for what a service may be started before: its volume and its store.</summary>
-internal static class StartupWait
-{
-    private static readonly TimeSpan FirstInterval = TimeSpan.FromSeconds(0.5);
-    private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(5);
-
-    /// <summary>Retries a step until it succeeds, and logs why it does not. A wrong configuration is thrown.</summary>
-    public static async Task<T> RetryAsync<T>(
-        Func<Task<T>> step, MoverReport report, TimeProvider time, CancellationToken cancellationToken)
-    {
-        for (var interval = FirstInterval; ; interval = interval * 2 < MaxInterval ? interval * 2 : MaxInterval)
-        {
-            try
-            {
-                return await step();
-            }
-            catch (Exception exception) when (exception is StoreException or VolumeCallException or IOException)
-            {
-                report.Warn($"Waiting to start: {exception.Message}");
-            }
-
-            await Task.Delay(interval, time, cancellationToken);
-        }
-    }
 }

@@ -163,19 +163,3 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
 
     private static ulong RoundUp(ulong bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
 }
-
-/// <summary>How far an earlier rebuild or restore got with an inode that already has the wanted name.</summary>
-internal enum RestoreProgress
-{
-    /// <summary>It was created, and has no data yet.</summary>
-    Created,
-
-    /// <summary>It has its size and offline data, but not its attributes.</summary>
-    Sized,
-
-    /// <summary>It is complete.</summary>
-    Done,
-
-    /// <summary>It has other data, so it must not be changed.</summary>
-    Foreign,
-}

@@ -268,25 +268,3 @@ internal sealed class CopyCheck
             : new CopyFinding(store, CopyState.Bad, $"{copy.Key} is missing in {store.Name}.");
     }
 }
-
-/// <summary>What one store has of a copy.</summary>
-/// <param name="Store">The store.</param>
-/// <param name="State">The result.</param>
-/// <param name="Message">What is wrong; empty for a good copy.</param>
-internal sealed record CopyFinding(ArchiveStore Store, CopyState State, string Message = "");
-
-/// <summary>The state of a copy in one store.</summary>
-internal enum CopyState
-{
-    /// <summary>It passed the check.</summary>
-    Good,
-
-    /// <summary>It is missing or damaged.</summary>
-    Bad,
-
-    /// <summary>It has the right length, and was not read because it is cold.</summary>
-    Cold,
-
-    /// <summary>The store is unavailable.</summary>
-    Unavailable,
-}

@@ -53,20 +53,3 @@ internal sealed record ArchiverSettings
     /// <summary>How copies are checked in the background.</summary>
     public ScrubSettings Scrub { get; init; } = new(TimeSpan.Zero, 0);
 }
-
-/// <summary>The order and concurrency of recalls.</summary>
-/// <param name="ParallelCount">The maximum number of concurrent recalls.</param>
-/// <param name="CountPerProgram">The maximum number of concurrent recalls for one program.</param>
-/// <param name="First">Names of programs that come before others.</param>
-/// <param name="Last">Names of programs that come after others.</param>
-internal sealed record RecallSettings(
-    int ParallelCount, int CountPerProgram, IReadOnlyList<string> First, IReadOnlyList<string> Last);
-
-/// <summary>How all copies are read and checked in the background.</summary>
-/// <param name="Every">From the start of one scrub to the start of the next; zero: never.</param>
-/// <param name="BytesPerSecond">Limit for all stores and the volume together; 0: none.</param>
-internal sealed record ScrubSettings(TimeSpan Every, ulong BytesPerSecond)
-{
-    /// <summary>Online files are compared with the checksums of their copies, too.</summary>
-    public bool ComparesOnline { get; init; } = true;
-}

@@ -62,8 +62,3 @@ internal interface IObjectStore : IDisposable
     /// <summary>Makes all previously completed writes and deletions durable.</summary>
     Task FlushAsync(CancellationToken cancellationToken);
 }
-
-/// <summary>An object of a store.</summary>
-/// <param name="Key">Its key, with components separated by "/".</param>
-/// <param name="Bytes">Its length.</param>
-internal readonly record struct StoredObject(string Key, long Bytes);

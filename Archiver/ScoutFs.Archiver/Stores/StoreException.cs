@@ -33,6 +33,3 @@ internal sealed class StoreException(string message, bool isMissing = false, Exc
     /// <summary>The credentials lack the permission.</summary>
     public bool IsDenied { get; init; }
 }
-
-/// <summary>A copy is corrupt. A retry will not help, and its data must not be staged.</summary>
-internal sealed class DamagedCopyException(string message) : Exception(message);

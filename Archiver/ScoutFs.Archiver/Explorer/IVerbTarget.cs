@@ -1,0 +1,22 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Explorer;
+
+/// <summary>The mount and archive that one request works on.</summary>
+internal interface IVerbTarget : IAsyncDisposable
+{
+    /// <summary>The volume.</summary>
+    IArchiveVolume Volume { get; }
+
+    /// <summary>Whether the mount has issued each ticket.</summary>
+    bool[] Check(byte[][] tickets);
+
+    /// <summary>Creates the operation of a request.</summary>
+    Task<IFileOperation> MakeOperationAsync(
+        VerbRequest request, MoverReport report, CancellationToken cancellationToken);
+}

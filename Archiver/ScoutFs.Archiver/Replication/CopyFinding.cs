@@ -1,0 +1,9 @@
+using ScoutFs.Archiver.StoreSets;
+
+namespace ScoutFs.Archiver.Replication;
+
+/// <summary>What one store has of a copy.</summary>
+/// <param name="Store">The store.</param>
+/// <param name="State">The result.</param>
+/// <param name="Message">What is wrong; empty for a good copy.</param>
+internal sealed record CopyFinding(ArchiveStore Store, CopyState State, string Message = "");
