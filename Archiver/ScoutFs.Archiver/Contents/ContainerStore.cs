@@ -110,10 +110,14 @@ internal sealed class ContainerStore(ArchiveView store)
         return null;
     }
 
-    /// <summary>False if the index of a tar file shows that repacking has dropped a member.</summary>
-    public async Task<bool> MayListAsync(string key, string sha256, CancellationToken cancellationToken)
+    /// <summary>False if a tar file is too short for a member, or its index shows that repacking dropped it.</summary>
+    public async Task<bool> HasMemberAsync(StoredObject found, CopyRecord copy, CancellationToken cancellationToken)
     {
-        if (_listed.ContainsKey((key, sha256)))
+        // The offset is that in the first generation.
+        var (key, sha256) = (found.Key, copy.Sha256);
+        if (found.Bytes < (long)((key == copy.Key ? copy.Offset : 0) + copy.Bytes))
+            return false;
+        if (key == copy.Key || _listed.ContainsKey((key, sha256)))
             return true;
         if (_listed.Count > MaxListed)
             _listed.Clear();

@@ -325,9 +325,7 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
         if (copy.IsMember)
         {
             return await _containers.FindCurrentAsync(copy.Key, cancellationToken) is { } found
-                && (found.Key == copy.Key
-                    ? found.Bytes >= (long)(copy.Offset + copy.Bytes)
-                    : await _containers.MayListAsync(found.Key, copy.Sha256, cancellationToken));
+                && await _containers.HasMemberAsync(found, copy, cancellationToken);
         }
 
         return await store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes

@@ -13,6 +13,7 @@ internal sealed class CopyPresence(ContentsArchive contents)
 {
     private const int MaxContainers = 10_000;
 
+    private readonly ContainerStore _store = new(contents.Store);
     private readonly ConcurrentDictionary<string, StoredObject> _containers = new(StringComparer.Ordinal);
 
     /// <summary>As <see cref="ContentsArchive.IsThereAsync"/>.</summary>
@@ -22,14 +23,13 @@ internal sealed class CopyPresence(ContentsArchive contents)
             return await contents.IsThereAsync(copy, cancellationToken);
         if (!_containers.TryGetValue(copy.Key, out var found))
         {
-            found = await new ContainerStore(contents.Store).FindCurrentAsync(copy.Key, cancellationToken)
+            found = await _store.FindCurrentAsync(copy.Key, cancellationToken)
                 ?? new StoredObject(copy.Key, 0);
             if (_containers.Count >= MaxContainers)
                 _containers.Clear();
             _containers[copy.Key] = found;
         }
 
-        // The offset is that in the first generation.
-        return found.Bytes >= (long)((found.Key == copy.Key ? copy.Offset : 0) + copy.Bytes);
+        return await _store.HasMemberAsync(found, copy, cancellationToken);
     }
 }

@@ -100,7 +100,9 @@ internal sealed class PartTransfer(
         {
             if (await holders[0].FindLengthAsync(part, cancellationToken) is null)
                 return false;
-            if (ArchiveReader.IsLoss(exception))
+
+            // A missing object is one that another process has replaced meanwhile, in either store.
+            if (exception is DamagedCopyException or StoreException { IsUnreadable: true })
                 await target.Set.Damage.RecordPartAsync(part, exception.Message, cancellationToken);
             throw;
         }

@@ -93,6 +93,17 @@ internal sealed class ConcurrentProcessTests
     }
 
     [Test]
+    public async Task CopyPresence_AfterAnotherProcessHasRepacked_MissesTheDroppedMember()
+    {
+        await BeginAsync("a", hasContainers: true);
+        var copies = (await ReadAsync()).Where(record => record.Copy is not null).ToLookup(one => one.Ino);
+        await _site.CleanAsync();
+        var presence = new CopyPresence(_site.Contents);
+        Assert.That(await presence.IsThereAsync(copies[10].First().Copy!, None), Is.True);
+        Assert.That(await presence.IsThereAsync(copies[11].First().Copy!, None), Is.False);
+    }
+
+    [Test]
     public async Task Clean_WhileAnotherProcessCleans_Succeeds([Values] bool hasContainers)
     {
         await BeginAsync("a", hasContainers);
@@ -344,6 +355,10 @@ internal sealed class ConcurrentProcessTests
                 return other();
             });
             await command();
+
+            // What the other process has deleted on purpose is no damage.
+            _site.Interleave(0, null);
+            Assert.That(await DamageLedger.ListAsync(_site.Disks['a'], Fsid, None), Is.Empty, $"Call {call}");
         }
     }
 
