@@ -1,82 +1,103 @@
 using System;
 using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Opens;
+using ScoutFs.Driver.WinFsp.Waiting;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Makes WinFsp's driver release a path that another node has given to a different file.</summary>
+/// <summary>Moves the handles of a file away from a path that another node has taken from it.</summary>
 /// <remarks>
-/// <para>The driver keys open files by path. It would give the new file the old one's locks, share modes and mapped
-/// pages. Only a POSIX delete or rename detaches a path from its open handles. So this process opens the path on its
-/// own drive and deletes it with POSIX semantics. The front end recognizes that open, answers it with the old file,
-/// and deletes nothing. The driver refuses to delete a mapped file, so that is renamed to an unused path in the same
-/// way.</para>
-/// <para>The delete is only issued on a handle that the front end has recognized. Thread-safe.</para>
+/// <para>WinFsp's driver keys open files by path. It would give a new file the old one's locks, share modes and mapped
+/// pages. Only a POSIX rename or delete takes a path from its open handles. So this process opens the path on its own
+/// drive, and renames or deletes it. The front end recognizes that open, answers it with the old file, and changes
+/// nothing on the volume.</para>
+/// <para>These calls are only made on a handle that the front end has recognized. Thread-safe.</para>
 /// </remarks>
+/// <param name="monitor">Reports queued renames.</param>
 /// <param name="time">Clock for the timeout.</param>
-internal sealed class NameEvictions(TimeProvider time)
+internal sealed class NameEvictions(RenameLockMonitor monitor, TimeProvider time)
 {
-    // An open that waits blocks renames, and a blocked rename blocks the eviction. So the open is sent again after each
-    // slice. The slices grow, because Windows repeats an open at most 32 times.
-    private static readonly TimeSpan FirstSlice = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(2);
+    private const string UnusedPrefix = @"\.scoutfs-replaced-";
+
+    // The eviction's own rename waits for the open, which therefore gives way at growing intervals at first.
+    private static readonly TimeSpan FirstSlice = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan LastSlice = TimeSpan.FromMilliseconds(300);
 
     private readonly ConcurrentDictionary<string, Eviction> _running = new(StringComparer.Ordinal);
     private int _count;
 
-    /// <summary>Opens a path of the drive for deletion, without following a link. If the function then returns true,
-    /// deletes it with POSIX semantics, or else renames it to the second path. Blocks, and ignores errors.</summary>
-    public Action<string, string, Func<bool>> DeleteOnDrive { get; set; } = static (_, _, _) => { };
+    /// <inheritdoc cref="Hosting.EvictionCalls.Evict" path="/summary"/>
+    public Action<string, string?[], Func<bool>> EvictOnDrive { get; set; } = static (_, _, _) => { };
 
-    /// <summary>Called after an eviction with the path and an open of the old file.</summary>
-    public Action<string, OpenFile> Evicted { get; set; } = static (_, _) => { };
+    /// <summary>Called after an eviction with the path, an open of the old file, and whether the path exists.</summary>
+    public Action<string, OpenFile, bool> Evicted { get; set; } = static (_, _, _) => { };
 
     /// <summary>Returns the PID of the caller whose open this thread handles.</summary>
     public Func<int> GetCallerProcessId { get; set; } = static () => 0;
 
-    /// <summary>How long an open waits for an eviction if it cannot be sent again.</summary>
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(2);
+    /// <summary>Whether any eviction is in progress.</summary>
+    public bool IsRunning => Volatile.Read(ref _count) != 0;
 
-    /// <summary>Tries to release a path. The caller checks afterwards whether the name is free.</summary>
+    /// <summary>Whether an eviction has made the request that this thread handles.</summary>
+    public bool IsCaller => IsRunning && GetCallerProcessId() == Environment.ProcessId;
+
+    /// <summary>Returns a path that leads nowhere, for a file whose own is unknown or taken.</summary>
+    public static string NewUnusedPath() => $"{UnusedPrefix}{Guid.NewGuid():N}";
+
+    /// <summary>Whether a path is, or is below, one from <see cref="NewUnusedPath"/>.</summary>
+    public static bool IsUnused(string path) => path.StartsWith(UnusedPrefix, StringComparison.Ordinal);
+
+    /// <summary>Starts an eviction, or returns the one that runs for the path.</summary>
     /// <param name="path">The path.</param>
     /// <param name="holder">An open of the old file.</param>
     /// <param name="key">The name that it holds.</param>
-    /// <param name="mayRetry">Whether Windows can send the open again.</param>
-    /// <param name="cancellationToken">Ends the wait, not the eviction.</param>
-    /// <returns>Whether the open must be sent again, because the eviction is still running.</returns>
-    public async Task<bool> EvictAsync(
-        string path, OpenFile holder, PathKey key, bool mayRetry, CancellationToken cancellationToken)
+    /// <param name="targets">The new paths to try; null stands for a delete.</param>
+    /// <param name="isReused">Whether the path leads to another file.</param>
+    public Eviction Start(string path, OpenFile holder, PathKey key, string?[] targets, bool isReused)
     {
         var own = new Eviction(holder, key, time.GetTimestamp());
         var eviction = _running.GetOrAdd(path, own);
-        if (eviction == own)
-        {
-            _ = Interlocked.Increment(ref _count);
-            new Thread(() => Run(path, own)) { IsBackground = true, Name = "Name eviction" }.Start();
-        }
+        if (eviction != own)
+            return eviction;
+        _ = Interlocked.Increment(ref _count);
+        new Thread(Run) { IsBackground = true, Name = "Name eviction" }.Start();
+        return own;
 
+        void Run()
+        {
+            EvictOnDrive(path, targets, () => own.IsOpen);
+            if (holder.Key != key)
+                Evicted(path, holder, isReused);
+            _ = _running.TryRemove(path, out _);
+            _ = Interlocked.Decrement(ref _count);
+            own.Ended.SetResult();
+        }
+    }
+
+    /// <summary>Makes an open wait for an eviction, until it must give way to a rename.</summary>
+    /// <returns>Whether the open must be sent again.</returns>
+    public async Task<bool> WaitAsync(Eviction eviction, OpenRequest request, CancellationToken cancellationToken)
+    {
+        using var wait = monitor.BeginWait(holdsLock: true);
         var age = time.GetElapsedTime(eviction.Started);
-        await eviction.Ended.Task.WaitAsync(mayRetry ? FirstSlice + (age / 2) : Timeout, time, cancellationToken)
+        bool isEarly = request.MayRetry && age < LastSlice;
+        var contention = monitor.Contention;
+        Task either = Task.WhenAny(eviction.Ended.Task, contention);
+        await either.WaitAsync(isEarly ? FirstSlice + age : Timeout.InfiniteTimeSpan, time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return mayRetry && !eviction.Ended.Task.IsCompleted && age < RetryTimeout;
+        return request.MayRetry && !eviction.Ended.Task.IsCompleted
+            && (isEarly || (contention.IsCompleted && monitor.TryYield(request.Path, isAbsolute: true)));
     }
 
     /// <summary>The eviction that the current request belongs to; null for every other request.</summary>
-    public Eviction? Find(string path) => Volatile.Read(ref _count) != 0
-        && _running.TryGetValue(path, out var eviction) && GetCallerProcessId() == Environment.ProcessId
-        ? eviction
-        : null;
+    public Eviction? Find(string path) => IsCaller ? _running.GetValueOrDefault(path) : null;
 
-    private void Run(string path, Eviction eviction)
-    {
-        DeleteOnDrive(path, $@"\.scoutfs-replaced-{Guid.NewGuid():N}", () => eviction.IsOpen);
-        if (eviction.Holder.Key != eviction.Key)
-            Evicted(path, eviction.Holder);
-        _ = _running.TryRemove(path, out _);
-        _ = Interlocked.Decrement(ref _count);
-        eviction.Ended.SetResult();
-    }
+    /// <summary>An eviction of a file that is in progress; null if there is none.</summary>
+    public Eviction? Find(ulong ino) => _running.Values.FirstOrDefault(eviction => eviction.Holder.Ino == ino);
 
     /// <summary>One eviction in progress.</summary>
     /// <param name="holder">An open of the old file.</param>

@@ -51,6 +51,9 @@ internal enum NtStatus : uint
     ReparseAttributeConflict = 0xc00002b2,
     DiskQuotaExceeded = 0xc0000802,
     FileTooLarge = 0xc0000904,
+
+    /// <summary>Internal: Windows must send the open again with a <see cref="Names.PathAlias"/>.</summary>
+    RetryByAlias = 0xe0000001,
 }
 
 /// <summary>An NTSTATUS and, on success, a value.</summary>

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Contents;
@@ -53,7 +54,7 @@ internal sealed class OpenFile
     /// <summary>WinFsp treats it as deleted, because its path now leads to another file. It still exists.</summary>
     public bool IsEvicted { get; set; }
 
-    /// <summary>It was opened with FILE_DELETE_ON_CLOSE, or marked for deletion after its eviction.</summary>
+    /// <summary>It was opened with FILE_DELETE_ON_CLOSE, or is an eviction that has asked for a delete.</summary>
     public bool DeletesOnClose { get; set; }
 
     /// <summary>Windows will delete the file when the last handle of this path is closed.</summary>
@@ -70,6 +71,42 @@ internal sealed class OpenFile
 
     /// <summary>The pages that Windows may have mapped through it; null: none are tracked.</summary>
     public ref PageChecksums? Pages => ref _pages;
+
+    /// <summary>Windows has asked for its size, as it does before it maps a file.</summary>
+    public bool HasQueriedSize { get; set; }
+
+    /// <summary>It has read whole pages. WinFsp does not say whether a read is paging I/O.</summary>
+    public bool HasReadPages { get; set; }
+
+    /// <summary>Its program may have mapped the file.</summary>
+    public bool MayMap => (HasQueriedSize || HasReadPages) && !IsDirectory
+        && (Granted & (AccessRights.ReadData | AccessRights.Execute)) != 0;
+
+    /// <summary>It lets other handles write.</summary>
+    public bool SharesWriting => (Shares & ShareBits.DeniesWriting) == 0;
+
+    /// <summary>Processes that may recall, and may page through this open although their own is closed.</summary>
+    public int[] Mappers => _rare?.Views?.ProcessIds ?? [];
+
+    /// <summary>Windows may hold modified pages for it.</summary>
+    public bool MayHaveDirtyPages => MayMap && (MayWriteData || _rare?.Views?.HasWriter == true);
+
+    /// <summary>A writeback of its file was refused, and no flush through it has reported that.</summary>
+    public bool HasLostWrite
+    {
+        get => _rare?.HasLostWrite == true;
+        set => Rare.HasLostWrite = value;
+    }
+
+    /// <summary>One of its requests has needed offline data.</summary>
+    public bool HasMetOffline
+    {
+        get => _rare?.HasMetOffline == true;
+        set => Rare.HasMetOffline = value;
+    }
+
+    /// <summary><see cref="OpenFiles"/> has counted it as a directory.</summary>
+    public bool IsCountedDirectory { get; set; }
 
     /// <summary>The parent directory; 0 if there is none.</summary>
     public ulong Directory => Entry?.Directory ?? 0;
@@ -188,7 +225,11 @@ internal sealed class OpenFile
 
     /// <summary>The Linux errno of the last archive agent call through this open. Several errnos map to one
     /// NTSTATUS.</summary>
-    public int LastError { get; set; }
+    public int LastError
+    {
+        get => _rare?.LastError ?? 0;
+        set => Rare.LastError = value;
+    }
 
     /// <summary>A write has replaced the explicitly set last write time, which must be restored.</summary>
     public bool MustKeepWriteTime => HasWrittenSince && PinnedWriteTime != 0;
@@ -217,6 +258,24 @@ internal sealed class OpenFile
 
     private RareState Rare => LazyInitializer.EnsureInitialized(ref _rare, static () => new RareState());
 
+    /// <summary>Notes that the views of a closed open may remain. Windows pages through the first open that was mapped.
+    /// </summary>
+    public void InheritViews(OpenFile closed)
+    {
+        const int maxMappers = 8;
+        if (closed.Key != Key || !MayMap)
+            return;
+        bool adds = !closed.NeverRecalls && !Mappers.Contains(closed.ProcessId);
+        if (adds || (closed.MayWriteData && !MayHaveDirtyPages))
+        {
+            Rare.Views = new ForeignViews(
+                adds ? [closed.ProcessId, .. Mappers.Take(maxMappers - 1)] : Mappers,
+                closed.MayWriteData || MayHaveDirtyPages);
+        }
+    }
+
+    private sealed record ForeignViews(int[] ProcessIds, bool HasWriter);
+
     // Separate, so that an ordinary open does not pay for it.
     private sealed class RareState
     {
@@ -231,6 +290,14 @@ internal sealed class OpenFile
         public byte[]? Stream { get; set; }
 
         public Task? CleaningUp { get; set; }
+
+        public ForeignViews? Views { get; set; }
+
+        public int LastError { get; set; }
+
+        public bool HasLostWrite { get; set; }
+
+        public bool HasMetOffline { get; set; }
     }
 
     private sealed class ListingState

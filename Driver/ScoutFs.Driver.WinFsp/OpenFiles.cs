@@ -27,6 +27,9 @@ internal sealed class OpenFiles(UpcaseTable upcase)
     private readonly long[] _forgottenAt = new long[256];
     private long _stamp;
 
+    // The opens of directories other than the root. Read without the lock.
+    private volatile int _directoryCount;
+
     /// <summary>Counts the names that open files have lost. Read it before the lookup for <see cref="TryAdd"/>.
     /// </summary>
     public long Stamp => Volatile.Read(ref _stamp);
@@ -142,6 +145,25 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         }
     }
 
+    /// <summary>Whether an inode is open.</summary>
+    public bool Contains(ulong ino)
+    {
+        lock (_mutex)
+            return _byInode.ContainsKey(ino);
+    }
+
+    /// <summary>Whether an open of the same inode by another path has read pages.</summary>
+    public bool HasPagesElsewhere(OpenFile file)
+    {
+        lock (_mutex)
+        {
+            var other = _byInode.GetValueOrDefault(file.Ino);
+            while (other is not null && (other.Key == file.Key || !other.HasReadPages))
+                other = other.Next;
+            return other is not null;
+        }
+    }
+
     /// <summary>Whether any stream of an inode is open.</summary>
     public bool HasStreams(ulong ino)
     {
@@ -174,7 +196,10 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         {
             if (!TryTakeOut(file))
                 return false;
-            GiveName(file.Key);
+            if (file.IsCountedDirectory)
+                _directoryCount--;
+            if (GiveName(file.Key) && file.MayMap)
+                Visit(file.Ino, file, static (other, closed) => other.InheritViews(closed));
             return true;
         }
     }
@@ -192,7 +217,7 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             {
                 if (file.Key != key || key == default)
                     continue;
-                GiveName(key);
+                _ = GiveName(key);
                 file.Key = default;
                 file.IsEvicted = isEviction;
                 if (!isEviction)
@@ -214,7 +239,7 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             var moved = (file.IsDirectory ? ListAll() : ListOf(file.Ino)).FindAll(other => IsAtOrBelow(other, old));
             foreach (var other in moved)
             {
-                GiveName(other.Key);
+                _ = GiveName(other.Key);
                 other.Key = default;
                 if (other.Ino == file.Ino)
                     other.Entry = entry ?? other.Entry;
@@ -255,23 +280,6 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             }
 
             return moved.Count;
-        }
-    }
-
-    /// <summary>Whether any open can modify the file's data, including through a mapping.</summary>
-    /// <param name="ino">Inode number.</param>
-    /// <param name="except">An open file to ignore, or null.</param>
-    public bool IsOpenForWriting(ulong ino, OpenFile? except)
-    {
-        lock (_mutex)
-        {
-            for (var file = _byInode.GetValueOrDefault(ino); file is not null; file = file.Next)
-            {
-                if (file != except && file.MayWriteData)
-                    return true;
-            }
-
-            return false;
         }
     }
 
@@ -360,22 +368,46 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         return [.. paths];
     }
 
-    /// <summary>Lists the open files and their PIDs. Directories are omitted: Explorer and other applications watch
-    /// them constantly, and lose no data at unmount.</summary>
-    public List<(string Path, int ProcessId)> ListUsed()
+    /// <summary>Lists the opens that meet a condition.</summary>
+    public List<OpenFile> FindAll(Predicate<OpenFile> matches)
     {
         lock (_mutex)
-        {
-            var used = new List<(string Path, int ProcessId)>();
-            foreach (var file in ListAll())
-            {
-                if (!file.IsDirectory)
-                    used.Add((file.Path, file.ProcessId));
-            }
-
-            return used;
-        }
+            return ListAll().FindAll(matches);
     }
+
+    /// <summary>Lists the directory handles that the driver knows by a part of a path that leads elsewhere now,
+    /// outermost first; null if there are none.</summary>
+    public List<OpenFile>? ListStaleDirectories(in FoundPath found, bool includesLast)
+    {
+        if (_directoryCount == 0 || found.Ancestors is not { } ancestors)
+            return null;
+        List<OpenFile>? stale = null;
+        var path = found.Path.AsSpan();
+        for (int depth = 0, start = 1; depth < ancestors.Length + (includesLast ? 1 : 0); depth++)
+        {
+            bool isLast = depth == ancestors.Length;
+            int end = isLast ? path.Length : start + path[start..].IndexOf('\\');
+            var key = new PathKey(upcase.Hash(path[..start]), upcase.Hash(path[start..end]));
+            start = end + 1;
+            lock (_mutex)
+            {
+                if (!_byName.TryGetValue(key, out var use) || use.Ino == (isLast ? found.Ino : ancestors[depth]))
+                    continue;
+                for (var file = _byInode[use.Ino]; file is not null; file = file.Next)
+                {
+                    if (file.Key == key && file is { IsDirectory: true, HasNoHandle: false, IsEviction: false })
+                        (stale ??= []).Add(file);
+                }
+            }
+        }
+
+        return stale;
+    }
+
+    /// <summary>Whether the driver knows an open by a path, a stream of it, or a path below it.</summary>
+    public bool IsAtOrBelow(OpenFile file, string path) => file.Key != default && file.Path.Length >= path.Length
+        && file.Path.AsSpan(path.Length) is [] or ['\\' or ':', ..]
+        && upcase.AreEqual(file.Path.AsSpan(0, path.Length), path);
 
     /// <summary>Removes and returns all files that Windows did not close.</summary>
     public List<OpenFile> Clear()
@@ -405,15 +437,14 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         }
     }
 
-    private bool IsAtOrBelow(OpenFile file, string path) => file.Key != default && file.Path.Length >= path.Length
-        && file.Path.AsSpan(path.Length) is [] or ['\\' or ':', ..]
-        && upcase.AreEqual(file.Path.AsSpan(0, path.Length), path);
-
     private ref long ForgottenAt(ulong ino) => ref _forgottenAt[ino % (ulong)_forgottenAt.Length];
 
     private void Add(OpenFile file)
     {
         ref var last = ref CollectionsMarshal.GetValueRefOrAddDefault(_byInode, file.Ino, out _);
+        file.IsCountedDirectory = file.IsDirectory && file.Key != default;
+        if (file.IsCountedDirectory)
+            _directoryCount++;
         file.Next = last;
         last = file;
     }
@@ -457,13 +488,15 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         return true;
     }
 
-    private void GiveName(PathKey key)
+    // Returns whether other opens still have the name.
+    private bool GiveName(PathKey key)
     {
         if (!_byName.TryGetValue(key, out var use))
-            return;
+            return false;
         if (use.Count > 1)
             _byName[key] = use with { Count = use.Count - 1 };
         else
             _ = _byName.Remove(key);
+        return use.Count > 1;
     }
 }

@@ -76,6 +76,12 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     /// <summary>Called with the path of a removed entry, and whether it was a directory.</summary>
     public Action<string, bool> Removed { get; set; } = static (_, _) => { };
 
+    /// <summary>Called for an open inode that another node may have renamed.</summary>
+    public Func<ulong, CancellationToken, ValueTask> Moved { get; set; } = static (_, _) => default;
+
+    /// <summary>Called with an open inode that another node may have written, and its data_version.</summary>
+    public Action<ulong, ulong?> Written { get; set; } = static (_, _) => { };
+
     /// <summary>Starts polling. The callbacks must be set first.</summary>
     public void Begin() => _task = Task.Run(RunAsync);
 
@@ -92,17 +98,18 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         _ = _ready.Writer.TryWrite(true);
     }
 
-    /// <summary>Corrects what Windows has told watchers about an eviction: a removal, or a rename to an unused
-    /// path.</summary>
-    /// <param name="path">The path, which leads to another file.</param>
+    /// <summary>Corrects what Windows has told watchers about an eviction: a removal or a rename.</summary>
+    /// <param name="path">The path.</param>
     /// <param name="old">An open of the evicted file.</param>
-    public void Replaced(string path, OpenFile old)
+    /// <param name="isReused">Whether the path leads to another file.</param>
+    public void Replaced(string path, OpenFile old, bool isReused)
     {
         if (old.Stream is not null)
             return;
-        if (!old.IsEvicted)
+        if (NameEvictions.IsUnused(old.Path))
             Removed(old.Path, old.AppearsAsDirectory);
-        Added(path, old.AppearsAsDirectory);
+        if (isReused)
+            Added(path, old.AppearsAsDirectory);
     }
 
     /// <inheritdoc/>
@@ -188,6 +195,12 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         var before = _known.GetValueOrDefault(ino);
         if (before?.Version == item.Version)
             return;
+        if (IsReleased(ino))
+        {
+            Written(ino, item.DataVersion);
+            await Moved(ino, _end.Token);
+        }
+
         var names = InodeAccess.IsDirectory(item) ? await ListAsync(ino) : null;
         _known[ino] = new Known(item.Version, names);
 
@@ -206,16 +219,13 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     }
 
     // The first poll follows the open, and Windows may have read pages in between.
-    private bool HasChangedSinceOpen(ulong ino, InodeItem item)
+    private bool HasChangedSinceOpen(ulong ino, InodeItem item) => IsReleased(ino) && InodeAccess.IsRegular(item)
+        && _open.ListOf(ino).Exists(file => file.KnownDataVersion != item.DataVersion);
+
+    private bool IsReleased(ulong ino)
     {
         lock (_mutex)
-        {
-            if (!_released.Contains(ino))
-                return false;
-        }
-
-        return InodeAccess.IsRegular(item)
-            && _open.ListOf(ino).Exists(file => file.KnownDataVersion != item.DataVersion);
+            return _released.Contains(ino);
     }
 
     private void Compare(string directory, Dictionary<ulong, Child> before, Dictionary<ulong, Child> now)

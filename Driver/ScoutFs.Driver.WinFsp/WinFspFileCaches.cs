@@ -1,5 +1,6 @@
 using System;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.WinFsp;
@@ -16,9 +17,11 @@ namespace ScoutFs.Driver.WinFsp;
 /// </remarks>
 /// <param name="fs">The mounted volume.</param>
 /// <param name="open">Files that are open.</param>
+/// <param name="sections">Flushes the pages that closed handles have left.</param>
 /// <param name="changed">Notifies Windows that the file at a path has changed.</param>
 /// <param name="agent">The open through which the agent calls, which it does not map; null if there is none.</param>
-internal sealed class WinFspFileCaches(FileSystem fs, OpenFiles open, Action<string> changed, OpenFile? agent)
+internal sealed class WinFspFileCaches(
+    FileSystem fs, OpenFiles open, Sections sections, Action<string> changed, OpenFile? agent)
     : IPageCacheControl
 {
     /// <inheritdoc/>
@@ -31,6 +34,7 @@ internal sealed class WinFspFileCaches(FileSystem fs, OpenFiles open, Action<str
     /// <inheritdoc/>
     public async ValueTask<bool> HoldAsync(ulong ino, Func<ValueTask> step)
     {
+        await sections.FlushAsync(ino);
         await step();
         return true;
     }
@@ -38,18 +42,21 @@ internal sealed class WinFspFileCaches(FileSystem fs, OpenFiles open, Action<str
     /// <inheritdoc/>
     public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
     {
+        await sections.FlushAsync(ino);
         if (await step())
             DropAttributes(ino);
     }
 
     /// <inheritdoc/>
-    public bool HasWaitingChanges(ulong ino) => open.IsOpenForWriting(ino, agent);
+    public bool HasWaitingChanges(ulong ino) =>
+        open.ListOf(ino).Exists(file => file != agent && file.MayWriteData && sections.IsInUse(file));
 
     /// <inheritdoc/>
     public async ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step)
     {
         await RunUncachedAsync(ino, step);
         DropAttributes(ino);
+        sections.MarkStale(ino, null);
     }
 
     /// <inheritdoc/>
@@ -62,10 +69,11 @@ internal sealed class WinFspFileCaches(FileSystem fs, OpenFiles open, Action<str
     }
 
     /// <inheritdoc/>
-    public bool TakeWriteError(ulong ino) => open.IsOpenForWriting(ino, agent);
+    public bool TakeWriteError(ulong ino) => HasWaitingChanges(ino);
 
     private async ValueTask RunUncachedAsync(ulong ino, Func<ValueTask> step)
     {
+        await sections.FlushAsync(ino);
         if (!open.TryBeginReplacing(ino, agent))
             return;
         try

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using Fsp.Interop;
 using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Driver.WinFsp.Hosting;
+using ScoutFs.Driver.WinFsp.Waiting;
 
 namespace ScoutFs.Driver.WinFsp;
 
@@ -20,6 +21,9 @@ internal sealed partial class WinFspFileSystem
 
     /// <summary>Number of requests since the mount.</summary>
     public ulong RequestCount => (ulong)(_waits.BegunCount + Volatile.Read(ref _transferCount));
+
+    /// <summary>Canceled at the unmount. It ends all transfers except writebacks, which were acknowledged.</summary>
+    public CancellationToken Ending { get; init; }
 
     private PendingRequests Unanswered => _operations.Unanswered;
 
@@ -42,7 +46,7 @@ internal sealed partial class WinFspFileSystem
         var target = RequestMemory.Take(Buffer, Length);
         int status = Complete(
             Begin<int>(FileOperation.Read, FileOf(FileDesc), static bytes => bytes),
-            _operations.Contents.ReadAsync(FileOf(FileDesc), Offset, target.Memory, CancellationToken.None),
+            _operations.Contents.ReadAsync(FileOf(FileDesc), Offset, target.Memory, Ending),
             target,
             _sendRead,
             out int bytes);
@@ -67,7 +71,8 @@ internal sealed partial class WinFspFileSystem
         var mode = (WriteToEndOfFile ? WriteMode.Appends : 0) | (ConstrainedIo ? WriteMode.KeepsSize : 0);
         int status = Complete(
             Begin<WrittenBytes>(FileOperation.Write, FileOf(FileDesc), static written => written.Bytes),
-            _operations.Contents.WriteAsync(FileOf(FileDesc), Offset, source.Memory, mode, CancellationToken.None),
+            _operations.Contents.WriteAsync(
+                FileOf(FileDesc), Offset, source.Memory, mode, ConstrainedIo ? default : Ending),
             source,
             _sendWrite,
             out var written);
@@ -90,7 +95,7 @@ internal sealed partial class WinFspFileSystem
         var target = RequestMemory.Take(Buffer, Length);
         int status = Complete(
             Begin<int>(FileOperation.ReadDir, FileOf(FileDesc), static _ => 0),
-            _operations.Lister.ListAsync(FileOf(FileDesc), Pattern, Marker, target.Memory, CancellationToken.None),
+            _operations.Lister.ListAsync(FileOf(FileDesc), Pattern, Marker, target.Memory, Ending),
             target,
             _sendReadDirectory,
             out int bytes);
@@ -153,7 +158,10 @@ internal sealed partial class WinFspFileSystem
     {
         try
         {
-            return await answer;
+            var result = await answer;
+            return result.Status == NtStatus.Cancelled && Ending.IsCancellationRequested
+                ? NtStatus.VolumeDismounted
+                : result;
         }
 #pragma warning disable CA1031 // Any exception here is an internal error.
         catch (Exception exception)

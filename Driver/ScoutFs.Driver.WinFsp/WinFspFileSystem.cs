@@ -9,8 +9,10 @@ using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Driver.WinFsp.Hosting;
 using ScoutFs.Driver.WinFsp.Metadata;
+using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
@@ -52,9 +54,6 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
 
     /// <summary>Returns whether this thread's rename request has POSIX semantics.</summary>
     public Func<bool> IsPosixRename { get; set; } = NativeCalls.IsPosixRename;
-
-    /// <summary>Whether opens that return Retry are repeated (<see cref="CreationRetry"/>).</summary>
-    public bool RepeatsOpens { get; set; } = true;
 
     /// <summary>Disables the system cache for this thread's open request.</summary>
     public Action DisableCache { get; set; } = CreationRetry.DisableCache;
@@ -107,11 +106,22 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         string FileName, out uint FileAttributes, ref byte[]? SecurityDescriptor)
     {
         FileAttributes = 0;
-        if (OpenReparse.BeginLookup())
+        if (FileName == RenameLockMonitor.ProbePath)
+        {
+            _operations.RenameLock.NoteArrival();
+            return STATUS_OBJECT_NAME_NOT_FOUND;
+        }
+
+        // Lookups without a descriptor follow an open, and only refine its result.
+        bool checksAccess = SecurityDescriptor is not null;
+        if (checksAccess && OpenReparse.BeginLookup())
             return STATUS_REPARSE;
-        using var call = _waits.Begin(FileOperation.Lookup);
+        using var call = _waits.BeginLocked(
+            FileOperation.Lookup, checksAccess && OpenReparse.IsPossible ? FileName : null);
         var (status, stat) = call.Finish(
-            _operations.Opener.GetSecurityByNameAsync(FileName, SecurityDescriptor is not null, call.Token));
+            _operations.Opener.GetSecurityByNameAsync(FileName, checksAccess, call.Token));
+        if (status == NtStatus.Retry)
+            OpenReparse.Request(FileName, FileName);
         FileAttributes = (uint)stat.Attributes;
         if (SecurityDescriptor is not null && status == NtStatus.Success)
             SecurityDescriptor = stat.Descriptor;
@@ -149,12 +159,15 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             ReparseData = ExtraBufferIsReparsePoint ? extra.Memory : default,
             AllocatedBytes = AllocationSize,
             ProcessId = GetOperationProcessId(),
-            MayRetry = OpenReparse.BeginOpen() && RepeatsOpens,
+            MayRetry = OpenReparse.IsPossible,
         };
-        using var call = _waits.Begin(FileOperation.Create);
+
+        // A canceled create removes its file again, but not its stream.
+        using var call = _waits.BeginLocked(
+            FileOperation.Create, creation.MayRetry && PathParts.StreamOf(FileName).IsEmpty ? FileName : null);
         var opened = call.Finish(_operations.Creator.CreateAsync(creation, call.Token));
         extra.Relinquish();
-        return ToStatus(opened, out FileDesc, out FileInfo, out NormalizedName);
+        return ToStatus(FileName, opened, out FileDesc, out FileInfo, out NormalizedName);
     }
 
     /// <inheritdoc/>
@@ -168,11 +181,11 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out string? NormalizedName)
     {
         FileNode = null;
-        using var call = _waits.Begin(FileOperation.Open);
+        using var call = _waits.BeginLocked(FileOperation.Open, OpenReparse.IsPossible ? FileName : null);
         var opened = call.Finish(_operations.Opener.OpenAsync(
             FileName, (OpenOptions)CreateOptions, (AccessRights)GrantedAccess, GetOperationProcessId(), call.Token,
-            GetShareMode(), OpenReparse.BeginOpen() && RepeatsOpens));
-        return ToStatus(opened, out FileDesc, out FileInfo, out NormalizedName);
+            GetShareMode(), call.RetryPath is not null));
+        return ToStatus(FileName, opened, out FileDesc, out FileInfo, out NormalizedName);
     }
 
     /// <inheritdoc/>
@@ -187,7 +200,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out FileInfo FileInfo)
     {
         var extra = RequestMemory.Take(Ea, EaLength);
-        using var call = _waits.Begin(FileOperation.SetAttr, FileDesc as OpenFile);
+        using var call = _waits.BeginLocked(FileOperation.SetAttr, null, FileDesc as OpenFile);
         var stat = call.Finish(_operations.Overwriter.OverwriteAsync(
             FileOf(FileDesc), (WindowsAttributes)FileAttributes, ReplaceFileAttributes, extra.Memory, call.Token,
             AllocationSize));
@@ -205,6 +218,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         if (FileDesc is not OpenFile file)
             return;
         file.HasNoHandle = true;
+        _operations.Sections.PurgeIfStale(file.Ino);
         if (FileCloser.HasNothingToCleanUp(file, (CleanupTasks)Flags))
         {
             _operations.Sharing.ReleaseClaim(file);
@@ -241,6 +255,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetFileInfo(object? FileNode, object? FileDesc, out FileInfo FileInfo)
     {
         using var call = _waits.Begin(FileOperation.GetAttr, FileDesc as OpenFile);
+        FileOf(FileDesc).HasQueriedSize = true;
         return ToStatus(call.Finish(_operations.Stats.GetStatAsync(FileOf(FileDesc), call.Token)), out FileInfo);
     }
 
@@ -293,7 +308,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int Rename(
         object? FileNode, object? FileDesc, string FileName, string NewFileName, bool ReplaceIfExists)
     {
-        using var call = _waits.Begin(FileOperation.Rename, FileDesc as OpenFile);
+        using var call = _waits.BeginLocked(FileOperation.Rename, null, FileDesc as OpenFile);
         return (int)Final(call.Finish(_operations.Renamer.RenameAsync(
             FileOf(FileDesc), NewFileName, ReplaceIfExists, call.Token, IsPosixRename())));
     }
@@ -334,19 +349,16 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         IntPtr Buffer,
         IntPtr PSize)
     {
-        int status = base.ResolveReparsePoints(
-            FileName, ReparsePointIndex, ResolveLastPathComponent || OpenReparse.IsResolving, out IoStatus, Buffer,
-            PSize);
-        OpenReparse.End();
-        return status;
+        return OpenReparse.IsResolving
+            ? (int)OpenReparse.Resolve(FileName, out IoStatus, Buffer, PSize)
+            : base.ResolveReparsePoints(
+                FileName, ReparsePointIndex, ResolveLastPathComponent, out IoStatus, Buffer, PSize);
     }
 
     /// <inheritdoc/>
     public override int GetReparsePointByName(string FileName, bool IsDirectory, ref byte[]? ReparseData)
     {
-        if (OpenReparse.IsResolving)
-            return ToStatus(OpenReparse.Resolve(FileName), ref ReparseData);
-        using var call = _waits.Begin(FileOperation.Lookup);
+        using var call = _waits.BeginLocked(FileOperation.Lookup, null);
         return ToStatus(
             call.Finish(_operations.ReparsePoints.GetReparsePointAsync(FileName, call.Token)), ref ReparseData);
     }
@@ -497,12 +509,14 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     }
 
     private int ToStatus(
-        NtResult<OpenedFile> opened, out object? fileDesc, out FileInfo info, out string? normalizedName)
+        string path, NtResult<OpenedFile> opened, out object? fileDesc, out FileInfo info, out string? normalizedName)
     {
         if (opened.Status == NtStatus.Success && opened.Value.File.MayBeForAdministration)
             opened.Value.File.IsOfAdministrator = IsAdministrator();
+        if (opened.Status == NtStatus.RetryByAlias)
+            opened = OpenedFile.RetryAt(PathAlias.Of(path));
         if (opened.Status == NtStatus.Retry)
-            OpenReparse.Request();
+            OpenReparse.Request(path, opened.Value.Path ?? path);
         if (opened.Value.IsUncached)
             DisableCache();
         fileDesc = opened.Value.File;

@@ -48,8 +48,8 @@ internal static partial class WinFspMessages
     [LoggerMessage(
         3203,
         LogLevel.Warning,
-        "{Path} cannot be opened: another node replaced it, and Windows has not released the previous file of that "
-        + "name, which is still open on this node. Try again, or close the application that has it open")]
+        "{Path} cannot be opened: another node replaced it or one of its directories, and the previous one of that "
+        + "name is still open on this node. Try again, or close the application that has it open")]
     public static partial void NameStillOpen(this ILogger log, string path);
 
     [LoggerMessage(
@@ -84,6 +84,13 @@ internal static partial class WinFspMessages
         "Recall of {Path} timed out, and the application received STATUS_FILE_IS_OFFLINE. A retry will succeed once "
         + "the data is staged")]
     public static partial void RecallTimedOut(this ILogger log, string path);
+
+    [LoggerMessage(
+        4111,
+        LogLevel.Warning,
+        "A wait for the recall of {Path} was ended, because Windows blocked all opens on the drive behind it. The "
+        + "recall continues. Try again, and do not rename the file until it is online")]
+    public static partial void RecallGivenUp(this ILogger log, string path);
 
     [LoggerMessage(
         4107,

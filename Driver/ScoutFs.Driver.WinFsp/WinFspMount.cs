@@ -9,7 +9,9 @@ using System.Threading;
 using System.Threading.Tasks;
 using Fsp;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Driver.WinFsp.Hosting;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;
@@ -23,8 +25,8 @@ namespace ScoutFs.Driver.WinFsp;
 /// Thread-safe.</remarks>
 public sealed class WinFspMount : IAsyncDisposable
 {
-    // 256 requests can wait for one commit while others are served from the caches.
-    private const int MinThreads = 272;
+    // The threads that serve requests from the caches while all others are blocked.
+    private const int MinFreeThreads = 32;
     private const int ThreadsPerProcessor = 4;
 
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(30);
@@ -38,6 +40,8 @@ public sealed class WinFspMount : IAsyncDisposable
     private readonly FileSystemHost _host;
     private readonly WinFspOperations _operations;
     private readonly WinFspFileSystem _files;
+    private readonly DispatcherWaits _waits;
+    private readonly LostWrites _lostWrites;
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _mutex = new();
     private Task? _unmounting;
@@ -64,15 +68,15 @@ public sealed class WinFspMount : IAsyncDisposable
             IsRunning = static processId => ProgramOf(processId).Length > 0,
             Evictions =
             {
-                DeleteOnDrive = (path, unusedPath, isConfirmed) =>
-                    PosixDeletion.Delete(options.MountPoint, path, unusedPath, isConfirmed),
+                EvictOnDrive = (path, targets, isConfirmed) =>
+                    EvictionCalls.Evict(options.MountPoint, path, targets, isConfirmed),
                 GetCallerProcessId = FileSystemBase.GetOperationProcessId,
             },
             Events =
             {
                 NameIndexTooLarge = log.NameIndexTooLarge,
                 NameIndexProgress = log.NameIndexProgress,
-                NameIndexInterrupted = log.NameIndexInterrupted,
+                NameIndexInterrupted = (directory, names) => TimeoutLog.NameIndexInterrupted(directory, names),
                 NamesCollide = log.NamesCollide,
                 NameHidesAnother = log.NameHidesAnother,
                 NameStillOpen = log.NameStillOpen,
@@ -83,26 +87,31 @@ public sealed class WinFspMount : IAsyncDisposable
                     else
                         log.DeletionFailed(path, status);
                 },
-                SharingTimedOut = log.SharingTimedOut,
+                SharingTimedOut = path => TimeoutLog.SharingTimedOut(path),
                 WriterRefused = log.WriterRefused,
                 WriterUnprotected = log.WriterUnprotected,
                 IdMissing = log.IdMissing,
                 RecallBegun = log.RecallBegun,
                 RecallRefused = log.RecallRefused,
                 RecallTimedOut = log.RecallTimedOut,
+                RecallGivenUp = log.RecallGivenUp,
                 MappedWriteRefused = log.MappedWriteRefused,
                 WriteLost = log.WriteLost,
             },
         };
+        _lostWrites = new LostWrites(time);
+        _operations.Events.MappedWriteRefused += (path, _) => _lostWrites.Add(path);
+        _operations.Events.WriteLost += (path, _) => _lostWrites.Add(path);
         Requests = new RequestStatistics(
             time, static processId => ProgramOf(processId) is { Length: > 0 } name ? (processId, name) : null);
-        var waits = new DispatcherWaits(
+        _waits = new DispatcherWaits(
+            _operations.RenameLock,
             _operations.Unanswered, Requests, time, options.WaitLimit, operation => log.RequestIsSlow(
                 operation, options.MountPoint, (int)DispatcherWaits.WarningDelay.TotalSeconds,
                 (int)options.WaitLimit.TotalSeconds));
         _files = new WinFspFileSystem(
             _operations,
-            waits,
+            _waits,
             properties,
             (exception, isOfEngine) =>
             {
@@ -117,6 +126,7 @@ public sealed class WinFspMount : IAsyncDisposable
             })
         {
             Prepare = prepare,
+            Ending = _end.Token,
             Stopped = isNormal =>
             {
                 if (!isNormal)
@@ -136,6 +146,15 @@ public sealed class WinFspMount : IAsyncDisposable
 
     /// <summary>The latencies of the requests.</summary>
     public RequestStatistics Requests { get; }
+
+    /// <inheritdoc cref="LostWrites.Notice"/>
+    public string? Notice => _lostWrites.Notice;
+
+    /// <inheritdoc cref="WinFspOperations.RemoteChanges"/>
+    internal RemoteChangeWatcher? RemoteChanges => _operations.RemoteChanges;
+
+    // An open that gives way to a rename is canceled too, but has not timed out.
+    private ILogger TimeoutLog => _operations.RenameLock.IsYielding ? NullLogger.Instance : _log;
 
     /// <summary>The WinFsp host object.</summary>
     internal FileSystemHost Host => _host;
@@ -163,7 +182,6 @@ public sealed class WinFspMount : IAsyncDisposable
         host =>
         {
             bool isKnown = NativeCalls.Prepare(host.FileSystemHandle());
-            ((WinFspFileSystem)host.FileSystem()).RepeatsOpens = isKnown && host.FileSystemHandle() != 0;
             if (!isKnown && options.IsShared)
                 log.ShareModesUnknown();
         },
@@ -213,7 +231,8 @@ public sealed class WinFspMount : IAsyncDisposable
         var directory = options.UsesDirectoryIds
             ? await options.ReadDirectory(cancellationToken)
             : DirectoryIds.None;
-        int threads = Math.Max(MinThreads, ThreadsPerProcessor * Environment.ProcessorCount);
+        int threads = DispatcherWaits.MaxBlocked
+            + Math.Max(MinFreeThreads, ThreadsPerProcessor * Environment.ProcessorCount);
         var properties = new MountProperties(
             (uint)(fs.Fsid ^ (fs.Fsid >> 32)),
             FileTimes.Of(root.Crtime),
@@ -240,7 +259,7 @@ public sealed class WinFspMount : IAsyncDisposable
 
         if (options.UsesDirectoryIds)
             mount._reading = mount.ReadDirectoryAgainAsync(options.ReadDirectory, time);
-        mount.StartNotifications(options.UsesNotifySessions);
+        mount.StartNotifications(options.UsesNotifySessions, time);
         mount._operations.RemoteChanges?.Begin();
         return mount;
     }
@@ -280,6 +299,9 @@ public sealed class WinFspMount : IAsyncDisposable
     /// <summary>Describes which processes have files open, as a sentence; empty if there are none.</summary>
     public string DescribeUsers()
     {
+#pragma warning disable VSTHRD002 // WinFsp's threads do not depend on this one.
+        _operations.Sections.FlushAsync().GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
         var used = _operations.ListUsed();
         if (used.Count == 0)
             return "";
@@ -291,7 +313,7 @@ public sealed class WinFspMount : IAsyncDisposable
         return $"{used[0].Path}{others} is open in {string.Join(", ", programs)}.";
     }
 
-    /// <summary>Unmounts the drive; applications that still use it get errors. Recall waits are canceled first, because
+    /// <summary>Unmounts the drive; applications that still use it get errors. All waits are canceled first, because
     /// WinFsp waits for every pending request.</summary>
     public ValueTask DisposeAsync()
     {
@@ -299,9 +321,10 @@ public sealed class WinFspMount : IAsyncDisposable
             return new ValueTask(_unmounting ??= Task.Run(UnmountAsync));
     }
 
-    private void StartNotifications(bool usesSessions)
+    private void StartNotifications(bool usesSessions, TimeProvider time)
     {
-        var notifier = _notifier = new ChangeNotifier(_host, usesSessions);
+        var notifier = _notifier = new ChangeNotifier(_host, usesSessions, _operations.Gate, time);
+        _operations.Events.PurgeWanted = notifier.Purge;
         _operations.Events.Changed = notifier.Add;
         _operations.Events.Linked = path => notifier.AddName(path, isDirectory: false);
         if (_operations.RemoteChanges is not { } elsewhere)
@@ -348,11 +371,14 @@ public sealed class WinFspMount : IAsyncDisposable
 
     private async Task UnmountAsync()
     {
-        if (_isCached)
-            await FlushAsync();
+        // A flush takes the lock of every file, so the waiting requests end first.
         await _end.CancelAsync();
         await _reading;
-        _end.Dispose();
+        _waits.End(isFinal: false);
+        await _operations.Sections.FlushAsync();
+        if (_isCached || _operations.MayHaveDirtyPages())
+            await FlushAsync();
+        _waits.End(isFinal: true);
         _operations.EndRecalls();
         await _operations.Unanswered.CloseAsync();
         if (_operations.RemoteChanges is not null)
@@ -362,6 +388,7 @@ public sealed class WinFspMount : IAsyncDisposable
         _host.Unmount();
         _host.Dispose();
         _operations.Dispose();
+        _end.Dispose();
         _ = _stopped.TrySetResult();
     }
 

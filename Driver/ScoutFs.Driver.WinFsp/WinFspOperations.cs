@@ -8,6 +8,7 @@ using ScoutFs.Driver.WinFsp.Metadata;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Mounting;
 
@@ -39,50 +40,60 @@ internal sealed class WinFspOperations : IDisposable
     {
         _fs = fs;
         _ids = new IdMap(options.Ids, options.DomainSid);
-        _waiters = new RecallWaiters(fs, time);
+        RenameLock = new RenameLockMonitor(time) { Blocked = GiveUpRecalls };
+        _waiters = new RecallWaiters(fs, RenameLock, time);
         Unanswered = new PendingRequests(time);
-        Evictions = new NameEvictions(time);
+        Evictions = new NameEvictions(RenameLock, time);
+        RenameLock.Probe = () => Evictions.EvictOnDrive(RenameLockMonitor.ProbePath, [], static () => false);
         var metadata = new WindowsMetadataCache(fs, CachedInodes);
         var links = new LinkTargets(fs, options.SymlinkRoot);
         var names = CreateNameLookup(options);
         _open = new OpenFiles(names.Upcase);
         var paths = new PathWalk(fs, names, metadata);
+        Func<int, bool> isRunning = processId => _waiters.IsRunning(processId);
+        Gate = new OpenGate(fs, _open, _waiters, Unanswered, RenameLock);
+        Sections = new Sections(_open, Events, isRunning, time);
+        var binder = new NameBinder(fs, names.Map, paths, _open, Gate, Evictions, isRunning, Events);
         if (options.IsShared)
         {
-            RemoteChanges = new RemoteChangeWatcher(fs, _open, names.Map, time);
+            RemoteChanges = new RemoteChangeWatcher(fs, _open, names.Map, time)
+            {
+                Moved = binder.FollowAsync,
+                Written = Sections.MarkStale,
+            };
             fs.SetCaches(RemoteChanges);
             Evictions.Evicted = RemoteChanges.Replaced;
         }
 
         Volume = new VolumeLabel(fs, options, _open);
-        Recalls = new Recalls(options, _waiters, Events);
+        Recalls = new Recalls(options, _open, _waiters, Events);
         var streamStore = new StreamStore(fs, names, _open);
         Stats = new FileStats(fs, options, metadata, links, streamStore);
         Streams = new StreamContents(fs, Stats, streamStore);
         Security = new FileDescriptors(fs, metadata, _ids, Events, Stats);
         Attributes = new BasicAttributes(fs, Stats);
         Eas = new FileEas(fs, _ids, Stats, Security);
-        var mapped = new MappedWrites(fs, _open, Events, options.IsShared);
+        var mapped = new MappedWrites(fs, _open, Events, Sections, options.IsShared);
         Contents = new FileContents(fs, options, metadata, _open, _waiters, Events, Recalls, Stats, Streams, mapped);
         Lister = new DirectoryLister(fs, names, Stats);
         var planner = new InodePlanner(_ids, Security);
-        var binder = new NameBinder(fs, paths, _open, Evictions, Events);
         ReparsePoints = new ReparsePoints(
             fs, options, names, paths, metadata, _open, Stats, streamStore, planner, Security, binder);
         HardLinks = new HardLinks(fs, options, names, paths, _open, Events);
-        Controls = new ControlCodes(fs, _open, Events, HardLinks, time);
+        Controls = new ControlCodes(fs, _open, Sections, Events, HardLinks, time);
         Sharing = new ShareClaims(fs, _open, time, Events);
-        var gate = new OpenGate(_waiters.Requests, Unanswered);
-        Closer = new FileCloser(fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, mapped);
+        Closer = new FileCloser(fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, mapped, Sections);
         Opener = new FileOpener(
-            fs, options, names, paths, metadata, _open, gate, Evictions, RemoteChanges, Events, Stats, streamStore,
-            Security, Closer, binder, Sharing);
+            fs, options, names, paths, metadata, _open, Gate,
+            Evictions, RemoteChanges, Events, Stats, streamStore,
+            Security, Closer, binder, Sharing,
+            Sections);
         Creator = new FileCreator(
             fs, options, names, paths, metadata, _open, streamStore, planner, Opener, binder, RemoteChanges, Sharing,
             ReparsePoints);
         Overwriter = new FileOverwriter(
             fs, metadata, _open, Stats, streamStore, Streams, Attributes, Sharing, mapped, ReparsePoints);
-        Renamer = new FileRenamer(fs, options, names, paths, _open, RemoteChanges, Events, binder, Sharing);
+        Renamer = new FileRenamer(fs, options, names, paths, _open, RemoteChanges, Events, binder, Sharing, Gate);
     }
 
     /// <summary>Size and label.</summary>
@@ -148,6 +159,15 @@ internal sealed class WinFspOperations : IDisposable
     /// <summary>Watches for changes by other nodes; null in standalone mode.</summary>
     public RemoteChangeWatcher? RemoteChanges { get; }
 
+    /// <summary>Watches the driver's rename lock.</summary>
+    public RenameLockMonitor RenameLock { get; }
+
+    /// <summary>Keeps the holders of that lock away from files whose requests wait.</summary>
+    public OpenGate Gate { get; }
+
+    /// <summary>The pages of mapped files.</summary>
+    public Sections Sections { get; }
+
     /// <summary>Pending requests.</summary>
     public PendingRequests Unanswered { get; }
 
@@ -166,8 +186,21 @@ internal sealed class WinFspOperations : IDisposable
         set => _waiters.IsRunning = value;
     }
 
-    /// <summary>Lists the open files and the processes that opened them.</summary>
-    public List<(string Path, int ProcessId)> ListUsed() => _open.ListUsed();
+    /// <summary>Lists the files that programs use. Directories are omitted: Explorer and other applications watch them
+    /// constantly, and lose no data at unmount.</summary>
+    public List<OpenFile> ListUsed()
+    {
+        var files = _open.FindAll(static file => !file.IsDirectory && !file.IsEviction);
+
+        // The unmount would discard these pages. It is possible once the file is online.
+        foreach (var file in files.FindAll(file => !Sections.IsInUse(file) && Gate.WouldWritebackWait(file)))
+            _waiters.Ask(file.Ino, 0, needsAll: true);
+        return files.FindAll(file => Sections.IsInUse(file) || Gate.WouldWritebackWait(file));
+    }
+
+    /// <summary>Whether Windows may hold modified pages of any mapped file.</summary>
+    public bool MayHaveDirtyPages() =>
+        _open.FindAll(static file => file is { HasQueriedSize: true, MayHaveDirtyPages: true }).Count > 0;
 
     /// <summary>Cancels all current and future recall waits.</summary>
     public void EndRecalls() => _waiters.End();
@@ -176,11 +209,22 @@ internal sealed class WinFspOperations : IDisposable
     public void Dispose()
     {
         _waiters.Dispose();
+        RenameLock.Dispose();
+        Sections.Dispose();
         foreach (var file in _open.Clear())
         {
             Sharing.ReleaseClaim(file);
             _fs.Close(file.Ino, hasNoLinks: false);
         }
+    }
+
+    // Something waits for a file's lock inside the driver. Only the end of that file's request frees the drive.
+    private void GiveUpRecalls(bool hasLasted)
+    {
+        bool endsAll = hasLasted && Unanswered.Count <= _waiters.CountEndable();
+        var renamers = _open.FindAll(static file => !file.HasNoHandle && file.Granted.HasFlag(AccessRights.Delete));
+        _waiters.GiveUp(file => endsAll || renamers.Exists(renamer => _open.IsAtOrBelow(file, renamer.Path)))
+            .ForEach(Events.RecallGivenUp);
     }
 
     private NameLookup CreateNameLookup(WinFspOptions options)

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Metadata;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -72,13 +73,16 @@ internal sealed class FileContents(
     {
         if (file.HasDataInXattr)
             return await _streams.ReadStreamAsync(file, offset, target, cancellationToken);
+        bool readsPages = (offset | (uint)target.Length) % PageChecksums.PageBytes == 0;
+        file.HasReadPages |= readsPages;
         var (error, bytes) = await _fs.ReadAsync(
             file.Ino, offset, target, waitsForStaging: false, cancellationToken, isAccess: true);
-        if (error == FsError.Offline && _recalling.MayRecall(file))
-            (error, bytes) = await ReadFromArchiveAsync(file, offset, target);
+        if (error == FsError.Offline && _recalling.FindRequester(file, readsPages) is { } requester)
+            (error, bytes) = await ReadFromArchiveAsync(file, requester, offset, target, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
-        _mapped.Read(file, offset, target.Span[..bytes], target.Length);
+        if (readsPages)
+            _mapped.Read(file, offset, target.Span[..bytes]);
         _ = Interlocked.Add(ref _readBytes, bytes);
         return bytes == 0 && target.Length > 0 ? NtStatus.EndOfFile : bytes;
     }
@@ -113,9 +117,11 @@ internal sealed class FileContents(
         bool isAppend = (mode & WriteMode.Appends) != 0;
         if (!keepsSize && source.Length > WriteOperation.MaxBytes)
             error = await ReserveAsync(file.Ino, isAppend ? null : offset, (ulong)source.Length, cancellationToken);
+        if (error == FsError.None && _options.IsCached && mode == WriteMode.None)
+            error = await FillGapAsync(file.Ino, offset, cancellationToken);
         int written = 0;
         var after = default(InodeItem);
-        if (keepsSize && _options.IsShared)
+        if (keepsSize && _mapped.Guards(file))
             (error, written) = await WriteMappedAsync(file, offset, source, flags, cancellationToken);
         while (error == FsError.None && written < source.Length)
         {
@@ -125,9 +131,9 @@ internal sealed class FileContents(
                 file.Ino, at, left, isAppend, true, flags, cancellationToken);
             if (error == FsError.None)
                 _metadata.KeepAfterChange(file.Ino, after.Version, after.Mode);
-            if (error == FsError.Offline && _recalling.MayRecall(file))
+            if (error == FsError.Offline && _recalling.FindRequester(file, isWriteback: keepsSize) is { } requester)
             {
-                (error, more) = await WriteFromArchiveOnAsync(file, at, left, isAppend);
+                (error, more) = await WriteFromArchiveOnAsync(file, requester, at, left, isAppend, cancellationToken);
                 if (error == FsError.None)
                     (error, after) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
             }
@@ -170,13 +176,14 @@ internal sealed class FileContents(
         bool needsArchive = item.OfflineBlocks != 0UL && size > 0 && size != item.Size;
         if (error == FsError.None && needsArchive)
         {
-            if (!_recalling.MayRecall(file))
+            if (_recalling.FindRequester(file) is not { } requester)
                 return NtStatus.FileIsOffline;
-            (error, item) = await ResizeFromArchiveAsync(file, size, cancellationToken);
+            (error, item) = await ResizeFromArchiveAsync(
+                file, requester with { Limit = ThreadTimeout }, size, cancellationToken);
         }
-        else if (error == FsError.None && size > item.Size && _options.IsCached)
+        else if (error == FsError.None && size > item.Size && (_options.IsCached || file.MayMap))
         {
-            // Allocate now: cached data is written back after the application was told that its write succeeded.
+            // Allocate now: cached and mapped data is written back when the application cannot be told of an error.
             error = await _fs.FallocateAsync(
                 file.Ino, item.Size, size - item.Size, keepsSize: false, cancellationToken);
             if (error == FsError.None)
@@ -247,6 +254,12 @@ internal sealed class FileContents(
             : await _fs.SyncFileAsync(cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
+        if (file is { HasLostWrite: true })
+        {
+            file.HasLostWrite = false;
+            return NtStatus.FileInvalid;
+        }
+
         return file is null ? default(FileStat) : await _stats.GetStatAsync(file, cancellationToken);
     }
 
@@ -263,16 +276,18 @@ internal sealed class FileContents(
 
     // Separate methods, because a lambda allocates its closure on every call of the method that contains it.
     private async ValueTask<(FsError Error, int Bytes)> ReadFromArchiveAsync(
-        OpenFile file, ulong offset, Memory<byte> target)
+        OpenFile file, RecallRequester requester, ulong offset, Memory<byte> target, CancellationToken end)
     {
         var (error, bytes) = await _recalling.RecallAsync(
             file,
+            requester,
             offset,
             needsAll: false,
-            token => _fs.ReadAsync(file.Ino, offset, target, waitsForStaging: true, token, isAccess: true));
+            token => _fs.ReadAsync(file.Ino, offset, target, waitsForStaging: true, token, isAccess: true),
+            end);
 
-        // A reader with write access is likely to write, possibly through a mapping, and paging writes cannot wait
-        // long.
+        // A reader with write access is likely to write, possibly through a mapping, and a writeback would block
+        // the file meanwhile.
         if (error == FsError.None && (file.Granted & AccessRights.WriteData) != 0)
             _recalls.Ask(file.Ino, 0, needsAll: true);
         return (error, bytes);
@@ -282,30 +297,45 @@ internal sealed class FileContents(
         OpenFile file, ulong offset, ReadOnlyMemory<byte> source, WriteFlags flags, CancellationToken cancellationToken)
     {
         var result = await _mapped.WriteAsync(file, offset, source, flags, cancellationToken);
-        return result.Error == FsError.Offline && _recalling.MayRecall(file)
+        return result.Error == FsError.Offline && _recalling.FindRequester(file, isWriteback: true) is { } requester
             ? await _recalling.RecallAsync(
                 file,
+                requester,
                 0,
                 needsAll: true,
                 token => _mapped.WriteAsync(file, offset, source, flags & ~WriteFlags.NeverWaits, token),
-                cancellationToken: cancellationToken)
+                cancellationToken)
             : result;
     }
 
     private ValueTask<(FsError Error, int Bytes)> WriteFromArchiveOnAsync(
-        OpenFile file, ulong offset, ReadOnlyMemory<byte> source, bool isAppend) => _recalling.RecallAsync(
-        file,
-        0,
-        needsAll: true,
-        token => _fs.WriteAsync(file.Ino, offset, source, isAppend, true, token));
+        OpenFile file,
+        RecallRequester requester,
+        ulong offset,
+        ReadOnlyMemory<byte> source,
+        bool isAppend,
+        CancellationToken cancellationToken) =>
+        _recalling.RecallAsync(
+            file,
+            requester,
+            0,
+            needsAll: true,
+            token => _fs.WriteAsync(file.Ino, offset, source, isAppend, true, token),
+            cancellationToken);
 
     // This request cannot complete asynchronously, so a dispatcher thread blocks.
     private ValueTask<(FsError Error, InodeItem Item)> ResizeFromArchiveAsync(
-        OpenFile file, ulong size, CancellationToken cancellationToken) => _recalling.RecallAsync(
-        file,
-        0,
-        needsAll: true,
-        token => _fs.TruncateAsync(file.Ino, size, token),
-        ThreadTimeout,
-        cancellationToken);
+        OpenFile file, RecallRequester requester, ulong size, CancellationToken cancellationToken) =>
+        _recalling.RecallAsync(
+            file, requester, 0, needsAll: true, token => _fs.TruncateAsync(file.Ino, size, token), cancellationToken);
+
+    // A cached write into a hole could find the volume full when it is written back.
+    private async ValueTask<FsError> FillGapAsync(ulong ino, ulong end, CancellationToken cancellationToken)
+    {
+        var (error, item) = await _fs.GetAttributesAsync(ino, cancellationToken);
+        return error == FsError.None && end > item.Size
+            && _open.ListOf(ino).Exists(static file => file is { IsCached: true, MayWriteData: true })
+            ? await ReserveAsync(ino, item.Size, end - item.Size, cancellationToken)
+            : error;
+    }
 }

@@ -2,7 +2,6 @@ using System;
 using System.Buffers;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -10,18 +9,21 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Contents;
 
-/// <summary>Keeps the writeback of a mapped page from erasing what another node has written to that page.</summary>
+/// <summary>Keeps the writeback of a mapped page from erasing a write by another node or through another link.
+/// </summary>
 /// <remarks>
 /// <para>Windows cannot drop a mapped page on request, and writes it back whole. It reads and writes the pages of a
-/// file through one file object. So each writable open records the checksum of a page when it first reads it, and once
-/// others have changed the file, a page is written only if the disk still matches that checksum.</para>
-/// <para>WinFsp does not mark paging reads, so all page-aligned reads count. Thread-safe.</para>
+/// file through one open, which therefore records their checksums. Once others have changed the file, a page is written
+/// only if the open has read the version on disk.</para>
+/// <para>WinFsp does not mark paging reads, so all page-aligned reads count. If an open has read several versions of a
+/// page, the contents show which one Windows has modified. Thread-safe.</para>
 /// </remarks>
 /// <param name="fs">The filesystem.</param>
 /// <param name="open">The open files.</param>
 /// <param name="events">Receives refusals.</param>
-/// <param name="isShared">False: there are no other nodes, and nothing is recorded.</param>
-internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents events, bool isShared)
+/// <param name="sections">Purges outdated pages.</param>
+/// <param name="isShared">Whether there may be other nodes.</param>
+internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents events, Sections sections, bool isShared)
 {
     private const int PageBytes = PageChecksums.PageBytes;
     private const int MaxChunks = (16 << 20) / PageChecksums.ChunkBytes;
@@ -32,16 +34,25 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
 
     private const ulong ChangedByOthers = ulong.MaxValue;
 
+    private readonly PageCopies _copies = new();
     private int _chunkCount;
 
-    /// <summary>Records the result of a read.</summary>
-    public void Read(OpenFile file, ulong offset, ReadOnlySpan<byte> data, int requestedBytes)
+    /// <summary>Whether the file can change without Windows updating the pages of an open.</summary>
+    public bool Guards(OpenFile file) => isShared || !file.HadOneLink;
+
+    /// <summary>Records the result of a page-aligned read.</summary>
+    public void Read(OpenFile file, ulong offset, ReadOnlySpan<byte> data)
     {
-        if (isShared && (file.Granted & AccessRights.WriteData) != 0 && !data.IsEmpty
-            && (offset | (uint)requestedBytes) % PageBytes == 0)
+        // The section of a read-only open also serves later writers.
+        if (!Guards(file) || data.IsEmpty
+            || !(file.MayWriteData || file.HasNoHandle || (file.HasQueriedSize && file.SharesWriting)))
         {
-            Record(file, offset, data, replaces: false);
+            return;
         }
+
+        // Only paging I/O follows the cleanup.
+        bool isSame = fs.TryGetAttributes(file.Ino, out var item) && item.DataVersion == file.KnownDataVersion;
+        Record(file, offset, data, file.HasNoHandle ? PageRecord.Only : isSame ? PageRecord.Same : PageRecord.Further);
     }
 
     /// <summary>Records an ordinary write. Windows drops the mapped pages of its range.</summary>
@@ -53,8 +64,10 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
     {
         // A write raises the data_version by its number of blocks, or not at all.
         var (first, end) = (offset / PageBytes, FileIoContext.BlocksOf(offset + (ulong)length));
-        if (isShared)
+        if (Guards(file))
             Apply(new OwnChange(file, after.DataVersion - (end - first), after.DataVersion, first, end));
+        if ((isShared || after.Nlink > 1U) && open.HasPagesElsewhere(file))
+            sections.MarkStale(file.Ino, after.DataVersion);
     }
 
     /// <summary>Records a change of the size.</summary>
@@ -62,7 +75,7 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
     {
         // The page at EOF stays mapped. Growing leaves its checksum valid.
         ulong first = after.Size < before.Size ? after.Size / PageBytes : FileIoContext.BlocksOf(before.Size);
-        if (isShared)
+        if (Guards(file))
             Apply(new OwnChange(file, before.DataVersion, after.DataVersion, first, long.MaxValue));
     }
 
@@ -99,7 +112,9 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
             }
             else
             {
-                refused ??= at;
+                // Windows repeats a failed writeback before all other I/O, which then fails too. So it fails only once.
+                if (error == FsError.None && PagesOf(file).TryRefuse(at / PageBytes, left.Span))
+                    refused ??= at;
                 bytes = Math.Min(left.Length, PageBytes);
             }
 
@@ -108,9 +123,11 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
             (done, attempt) = (done + bytes, 0);
         }
 
-        if (refused is { } first)
-            events.MappedWriteRefused(file.Path, first);
-        return (refused is null ? FsError.None : FsError.Stale, done);
+        if (refused is not { } first)
+            return (FsError.None, done);
+        open.Visit(file.Ino, file.Key, static (other, key) => other.HasLostWrite |= other.Key == key && other.MayMap);
+        events.MappedWriteRefused(file.Path, first);
+        return (FsError.Stale, done);
     }
 
     // Counts the leading bytes whose pages erase nothing.
@@ -125,11 +142,8 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         while (error == FsError.None && safe < read)
         {
             var current = buffer.AsSpan(safe, Math.Min(PageBytes, read - safe));
-            uint known = file.Pages?.Find((offset + (ulong)safe) / PageBytes) ?? 0;
-
-            // Windows need not read the pages that it has added to the file.
-            bool isUnchanged = known == 0 ? !current.ContainsAnyExcept((byte)0) : known == PageChecksums.Of(current);
-            if (!isUnchanged && !source.Span[safe..].StartsWith(current))
+            uint[] known = file.Pages?.Find((offset + (ulong)safe) / PageBytes) ?? [];
+            if (!source.Span[safe..].StartsWith(current) && !StemsFromCurrent(source.Span[safe..], current, known))
                 break;
             safe += current.Length;
         }
@@ -138,16 +152,36 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         return (error, safe);
     }
 
+    private bool StemsFromCurrent(ReadOnlySpan<byte> modified, ReadOnlySpan<byte> current, uint[] known)
+    {
+        // Windows need not read the pages that it has added to the file.
+        if (known.Length == 0)
+            return !current.ContainsAnyExcept((byte)0);
+        uint checksum = PageChecksums.Of(current);
+        foreach (uint older in known)
+        {
+            if (older != checksum && _copies.MayStemFrom(older, modified, current))
+                return false;
+        }
+
+        return known.Contains(checksum);
+    }
+
+    private static PageChecksums PagesOf(OpenFile file) =>
+        LazyInitializer.EnsureInitialized(ref file.Pages, static () => new PageChecksums());
+
     private void WrittenBack(OpenFile file, ulong offset, ReadOnlySpan<byte> data, in InodeItem after)
     {
         Written(file, offset, data.Length, after);
-        Record(file, offset, data, replaces: true);
+        Record(file, offset, data, PageRecord.Only);
     }
 
-    private void Record(OpenFile file, ulong offset, ReadOnlySpan<byte> data, bool replaces)
+    private void Record(OpenFile file, ulong offset, ReadOnlySpan<byte> data, PageRecord kind)
     {
-        var pages = LazyInitializer.EnsureInitialized(ref file.Pages, static () => new PageChecksums());
-        int added = pages.Record(offset / PageBytes, data, replaces, mayGrow: _chunkCount < MaxChunks);
+        // Bulk reads must not displace what mappings need.
+        var copies = data.Length <= MaxComparedBytes ? _copies : null;
+        bool mayGrow = _chunkCount < (file.MayWriteData ? MaxChunks : MaxChunks / 2);
+        int added = PagesOf(file).Record(offset / PageBytes, data, kind, copies, mayGrow);
         if (added != 0)
             _ = Interlocked.Add(ref _chunkCount, added);
     }

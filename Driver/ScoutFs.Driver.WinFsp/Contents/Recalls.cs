@@ -4,13 +4,17 @@ using System.Collections.Immutable;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Contents;
 
 /// <summary>Decides which requests may recall offline data, and how long they wait for it.</summary>
-internal sealed class Recalls(WinFspOptions options, RecallWaiters recalls, WinFspEvents events)
+internal sealed class Recalls(WinFspOptions options, OpenFiles open, RecallWaiters recalls, WinFspEvents events)
 {
+    private static readonly RecallRequester Writeback = new([], Timeout.InfiniteTimeSpan, IsWriteback: true);
+
+    private readonly OpenFiles _open = open;
     private readonly RecallWaiters _recalls = recalls;
     private readonly WinFspEvents _events = events;
     private volatile WinFspOptions _options = options;
@@ -18,29 +22,51 @@ internal sealed class Recalls(WinFspOptions options, RecallWaiters recalls, WinF
     /// <summary>Runs a step that may wait for a recall, within the caller's time limit.</summary>
     public async ValueTask<(FsError Error, T Value)> RecallAsync<T>(
         OpenFile file,
+        RecallRequester requester,
         ulong offset,
         bool needsAll,
         Func<CancellationToken, ValueTask<(FsError Error, T Value)>> step,
-        TimeSpan? limit = null,
         CancellationToken cancellationToken = default)
     {
-        if (!_recalls.IsWaiting(file.Ino))
+        file.HasMetOffline = true;
+        if (_recalls.AgeOf(file.Ino) is null)
             _events.RecallBegun(file.Path);
-        var result = await _recalls.RunAsync(
-            file, limit ?? LimitOf(file), offset, needsAll, step, cancellationToken);
+        var result = await _recalls.RunAsync(file, requester, offset, needsAll, step, cancellationToken);
         if (result.Error == FsError.Offline)
             _events.RecallTimedOut(file.Path);
         return result;
     }
 
-    /// <summary>Whether requests through an open may recall data. Logs a refusal.</summary>
-    public bool MayRecall(OpenFile file)
+    /// <summary>Finds on whose behalf a request may recall data; null, which is logged, if it may not.</summary>
+    /// <param name="file">The open of the request.</param>
+    /// <param name="readsPages">It may be a page fault, of any program that has mapped the file.</param>
+    /// <param name="isWriteback">It writes modified pages.</param>
+    public RecallRequester? FindRequester(OpenFile file, bool readsPages = false, bool isWriteback = false)
     {
-        bool mayRecall = _options.RecallsFiles && !file.NeverRecalls
-            && !IsAmong(_options.NeverRecallingPrograms, file.ProcessId);
-        if (!mayRecall)
+        if (isWriteback && _options.RecallsFiles)
+            return Writeback;
+        IEnumerable<int> users = file.NeverRecalls ? [] : [file.ProcessId];
+        bool mayBePaging = readsPages && (file.HasQueriedSize || file.HasNoHandle);
+        if (mayBePaging)
+        {
+            users = users.Union(file.Mappers).Union(_open.ListOf(file.Ino)
+                .Where(other => other.Key == file.Key && other is { MayMap: true, NeverRecalls: false })
+                .Select(static other => other.ProcessId));
+        }
+
+        int[] allowed = [.. users.Where(user => !IsAmong(_options.NeverRecallingPrograms, user))];
+        int[] running = mayBePaging ? Array.FindAll(allowed, user => _recalls.IsRunning(user)) : allowed;
+
+        // If all have exited, a process that has inherited the section is asking.
+        bool isInherited = allowed.Length > 0 && !users.Any(_recalls.IsRunning) && !file.NeverRecalls;
+        if (!_options.RecallsFiles || (running.Length == 0 && !isInherited))
+        {
             _events.RecallRefused(file.Path);
-        return mayRecall;
+            return null;
+        }
+
+        bool isPatient = Array.Exists(running, user => IsAmong(_options.AlwaysRecallPrograms, user));
+        return new RecallRequester(running, isPatient ? Timeout.InfiniteTimeSpan : _options.RecallLimit);
     }
 
     /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
@@ -59,9 +85,6 @@ internal sealed class Recalls(WinFspOptions options, RecallWaiters recalls, WinF
         RecallsFiles = recallsFiles,
         NeverRecallingPrograms = neverRecalling,
     };
-
-    private TimeSpan LimitOf(OpenFile file) =>
-        IsAmong(_options.AlwaysRecallPrograms, file.ProcessId) ? Timeout.InfiniteTimeSpan : _options.RecallLimit;
 
     private bool IsAmong(ImmutableArray<string> programs, int processId)
     {

@@ -1,15 +1,20 @@
 using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
 using System.Threading.Channels;
 using System.Threading.Tasks;
 using Fsp;
 using Fsp.Interop;
+using ScoutFs.Driver.WinFsp.Waiting;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
 /// <summary>Notifies Windows of changes that it did not make. Windows then invalidates its cache of the file and
 /// completes directory change notifications.</summary>
 /// <remarks>Notifying must exclude renames, and request handlers must not wait for that. So changes are queued, and one
-/// task sends them in batches. When the queue is full, new changes are dropped.</remarks>
+/// task sends them in batches. A change is deferred while a request of its file waits. When the queue is full, new
+/// changes are dropped.</remarks>
 internal sealed class ChangeNotifier : IAsyncDisposable
 {
     private const int MaxQueued = 10_000;
@@ -21,7 +26,12 @@ internal sealed class ChangeNotifier : IAsyncDisposable
 
     private readonly FileSystemHost _host;
     private readonly bool _usesSessions;
+    private readonly OpenGate _gate;
+    private readonly ITimer _retry;
     private readonly Task _task;
+
+    // Accessed only by the task.
+    private readonly Dictionary<string, List<NotifyInfo>> _deferred = new(StringComparer.Ordinal);
     private volatile bool _isStopping;
     private readonly Channel<NotifyInfo> _changes = Channel.CreateBounded<NotifyInfo>(
         new BoundedChannelOptions(MaxQueued) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
@@ -29,15 +39,22 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     /// <summary>Starts the notification task.</summary>
     /// <param name="host">The volume.</param>
     /// <param name="usesSessions">See <see cref="WinFspOptions.UsesNotifySessions"/>.</param>
-    public ChangeNotifier(FileSystemHost host, bool usesSessions)
+    /// <param name="gate">Knows the files whose requests wait.</param>
+    /// <param name="time">Clock for deferred changes.</param>
+    public ChangeNotifier(FileSystemHost host, bool usesSessions, OpenGate gate, TimeProvider time)
     {
         _host = host;
         _usesSessions = usesSessions;
+        _gate = gate;
+        _retry = time.CreateTimer(_ => Purge(""), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _task = Task.Run(NotifyAsync);
     }
 
     /// <summary>Reports a modified file.</summary>
     public void Add(string path) => Add(path, NotifyAction.Modified, Contents);
+
+    /// <summary>Makes Windows write and drop the pages of a file, without telling watchers.</summary>
+    public void Purge(string path) => Add(path, NotifyAction.Modified, default);
 
     /// <summary>Reports a new directory entry.</summary>
     public void AddName(string path, bool isDirectory) => Add(path, NotifyAction.Added, FilterOf(isDirectory));
@@ -51,6 +68,7 @@ internal sealed class ChangeNotifier : IAsyncDisposable
         _isStopping = true;
         _ = _changes.Writer.TryComplete();
         await _task;
+        await _retry.DisposeAsync();
     }
 
     private static NotifyFilter FilterOf(bool isDirectory) =>
@@ -59,14 +77,40 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     private void Add(string path, NotifyAction action, NotifyFilter filter) =>
         _ = _changes.Writer.TryWrite(new NotifyInfo { FileName = path, Action = action, Filter = filter });
 
+    private NotifyInfo[] TakeBatch()
+    {
+        var batch = new List<NotifyInfo>();
+        foreach (var (path, changes) in _deferred)
+        {
+            if (batch.Count < MaxAtATime && _gate.TryPass(path) && _deferred.Remove(path))
+                batch.AddRange(changes);
+        }
+
+        for (int count = batch.Count; count < MaxAtATime && _changes.Reader.TryRead(out var change); count++)
+        {
+            // The timer's empty path only wakes the task.
+            if (change.FileName.Length == 0)
+                continue;
+            if (_deferred.TryGetValue(change.FileName, out var earlier))
+                _deferred[change.FileName] = [.. earlier.Except([change]), change];
+            else if (_gate.TryPass(change.FileName))
+                batch.Add(change);
+            else
+                _deferred[change.FileName] = [change];
+        }
+
+        if (_deferred.Count > 0)
+            _ = _retry.Change(RenameLockMonitor.Tick, Timeout.InfiniteTimeSpan);
+        return [.. batch];
+    }
+
     private async Task NotifyAsync()
     {
         while (await _changes.Reader.WaitToReadAsync())
         {
-            int count = Math.Min(_changes.Reader.Count, MaxAtATime);
-            var changes = new NotifyInfo[count];
-            for (int i = 0; i < count && _changes.Reader.TryRead(out var change); i++)
-                changes[i] = change;
+            var changes = TakeBatch();
+            if (changes.Length == 0)
+                continue;
             if (!_usesSessions)
             {
                 _ = _host.Notify(changes);

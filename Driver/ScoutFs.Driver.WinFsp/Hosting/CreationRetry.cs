@@ -58,6 +58,7 @@ internal static unsafe class CreationRetry
         int status;
         CallerToken.Current = (IntPtr)(*(uint*)(request + TokenOffset));
         _share = *(FileShare*)(request + ShareOffset);
+        OpenReparse.SetInOpen(true);
         for (int tries = 1; ; tries++)
         {
             _disablesCache = false;
@@ -73,6 +74,7 @@ internal static unsafe class CreationRetry
             response[FlagsOffset] |= IsUncached;
         CallerToken.Current = 0;
         _share = null;
+        OpenReparse.SetInOpen(false);
         return status;
     }
 }

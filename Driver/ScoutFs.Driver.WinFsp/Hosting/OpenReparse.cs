@@ -1,58 +1,66 @@
 using System;
+using System.Runtime.InteropServices;
+using Fsp.Interop;
 using ScoutFs.Driver.WinFsp.Links;
-using ScoutFs.Driver.WinFsp.Names;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>Makes Windows send an open request again, so that the driver releases its locks in between.</summary>
+/// <summary>Makes Windows send an open again, so that the driver releases its locks or uses another path.</summary>
 /// <remarks>Only the lookup of an open can ask for a reparse. So the open fails with Retry,
-/// <see cref="CreationRetry"/> repeats it on the same thread, and its lookup reports a link. WinFsp then resolves the
-/// path, and is told once that the first component is a link to itself.</remarks>
+/// <see cref="CreationRetry"/> repeats it on the same thread, and its lookup reports a link. WinFsp then asks where the
+/// path leads. All members apply to the request of the calling thread.</remarks>
 internal static class OpenReparse
 {
     [ThreadStatic]
     private static Step _step;
 
+    [ThreadStatic]
+    private static (string From, string To) _change;
+
     private enum Step
     {
         None,
+        Begun,
+        LookedUp,
         Requested,
         Resolving,
-        Resolved,
     }
 
-    /// <summary>Whether this thread resolves the path of such an open.</summary>
-    public static bool IsResolving => _step >= Step.Resolving;
+    /// <summary>Whether a callback may return Retry. Kernel-mode opens have no lookup, and so cannot.</summary>
+    public static bool IsPossible => _step == Step.LookedUp;
 
-    /// <summary>Called at the start of an open or create.</summary>
-    /// <returns>False if a reparse was requested in vain: kernel-mode opens have no lookup.</returns>
-    public static bool BeginOpen()
-    {
-        bool isPossible = _step != Step.Requested;
-        _step = Step.None;
-        return isPossible;
-    }
+    /// <summary>Whether the lookup has reported a link for <see cref="Request"/>.</summary>
+    public static bool IsResolving => _step == Step.Resolving;
 
-    /// <summary>Called when an open or create returns Retry.</summary>
-    public static void Request() => _step = Step.Requested;
+    /// <summary>Called before and after a request to open or create.</summary>
+    public static void SetInOpen(bool isInOpen) => _step = isInOpen ? Step.Begun : Step.None;
 
-    /// <summary>Called at the start of a lookup.</summary>
+    /// <summary>Called at the start of the lookup for an access check.</summary>
     /// <returns>Whether it must report a link.</returns>
-    public static bool BeginLookup()
+    public static bool BeginLookup() => (_step = _step switch
     {
-        _step = _step == Step.Requested ? Step.Resolving : Step.None;
-        return IsResolving;
-    }
+        Step.None => Step.None,
+        Step.Requested => Step.Resolving,
+        _ => Step.LookedUp,
+    }) == Step.Resolving;
 
-    /// <summary>Returns the reparse data of a component while <see cref="IsResolving"/>.</summary>
-    public static NtResult<byte[]> Resolve(string path)
+    /// <summary>Called when a callback returns Retry.</summary>
+    /// <param name="from">The callback's path: that of the request, or of one of its directories.</param>
+    /// <param name="to">The path to use in its place.</param>
+    public static void Request(string from, string to) => (_step, _change) = (Step.Requested, (from, to));
+
+    /// <summary>Answers as WinFsp does for a resolved path: with a relative link from the root.</summary>
+    public static NtStatus Resolve(string path, out IoStatusBlock result, IntPtr buffer, IntPtr size)
     {
-        if (_step == Step.Resolved)
-            return NtStatus.NotAReparsePoint;
-        _step = Step.Resolved;
-        return ReparsePoint.OfRelativeLink(path[PathParts.NameStart(path)..]);
+        var (from, to) = _change;
+        if (from != to)
+            path = (to + path[Math.Min(from.Length, path.Length)..]).Replace(@"\\", @"\", StringComparison.Ordinal);
+        byte[] link = ReparsePoint.OfRelativeLink(path);
+        result = new IoStatusBlock { Status = (IntPtr)NtStatus.Reparse, Information = (nint)ReparsePoint.TagOf(link) };
+        if (link.Length > Marshal.ReadIntPtr(size))
+            return NtStatus.ReparsePointNotResolved;
+        Marshal.Copy(link, 0, buffer, link.Length);
+        Marshal.WriteIntPtr(size, link.Length);
+        return NtStatus.Reparse;
     }
-
-    /// <summary>Called when the path is resolved.</summary>
-    public static void End() => _step = Step.None;
 }

@@ -113,7 +113,8 @@ internal sealed class FileStats(
         attributes |= metadata.Pin;
         if (InodeAccess.IsRegular(item))
         {
-            if (item.OnlineBlocks + item.OfflineBlocks < FileIoContext.BlocksOf(item.Size))
+            // On NTFS only FSCTL_SET_SPARSE makes a file sparse, so one that Windows has written never is.
+            if (metadata.Dos is null && item.OnlineBlocks + item.OfflineBlocks < FileIoContext.BlocksOf(item.Size))
                 attributes |= WindowsAttributes.Sparse;
             if (item.OfflineBlocks != 0UL)
             {

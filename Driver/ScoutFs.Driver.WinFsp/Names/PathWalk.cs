@@ -163,7 +163,7 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataC
         string path, byte[] buffer, bool isOpening, CancellationToken cancellationToken)
     {
         int end = PathParts.NameEnd(path);
-        if (end <= 1)
+        if (end <= 1 || end == PathAlias.LengthIn(path))
             return await FindRootAsync(path, isOpening, cancellationToken);
         int start = PathParts.NameStart(path);
         var directory = FindKept(path.AsSpan(0, start));
@@ -246,6 +246,12 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataC
             if (at >= path.Length)
                 break;
             int next = path.IndexOf('\\', at);
+            if (next == PathAlias.LengthIn(path))
+            {
+                (ancestors[depth], at) = (ino, next + 1);
+                continue;
+            }
+
             var found = await names.FindAsync(
                 ino, path.AsMemory(at, next - at), buffer, isOpening: false, cancellationToken);
             (error, ino, item) = (found.Error, found.Ino, found.Item);

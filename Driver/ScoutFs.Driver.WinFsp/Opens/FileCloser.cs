@@ -34,7 +34,8 @@ internal sealed class FileCloser(
     BasicAttributes basic,
     NameBinder binder,
     ShareClaims sharing,
-    MappedWrites mapped)
+    MappedWrites mapped,
+    Sections sections)
 {
     private readonly FileSystem _fs = fs;
     private readonly OpenFiles _open = open;
@@ -45,6 +46,7 @@ internal sealed class FileCloser(
     private readonly NameBinder _binder = binder;
     private readonly ShareClaims _sharing = sharing;
     private readonly MappedWrites _mapped = mapped;
+    private readonly Sections _sections = sections;
 
     /// <summary>Closes an open file and drops its inode reference.</summary>
     public void Close(OpenFile file)
@@ -53,6 +55,7 @@ internal sealed class FileCloser(
         _mapped.Forget(file);
         if (_open.Remove(file))
             _fs.Close(file.Ino, hasNoLinks: false);
+        _sections.Forget(file);
     }
 
     /// <summary>Marks an open file for deletion, if it may be deleted. Windows deletes it at a later cleanup.</summary>
@@ -60,6 +63,7 @@ internal sealed class FileCloser(
     /// it has others.</returns>
     public async ValueTask<NtStatus> MarkForDeletionAsync(OpenFile file, CancellationToken cancellationToken)
     {
+        file.DeletesOnClose |= file.IsEviction;
         if (file.IsEviction)
             return NtStatus.Success;
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
@@ -76,17 +80,11 @@ internal sealed class FileCloser(
 
         if (file.Stream is null && InodeAccess.IsDirectory(item) && item.Size != 0UL)
             return NtStatus.DirectoryNotEmpty;
-        var status = await _sharing.Deletions.MarkAsync(file, item, cancellationToken);
-        file.DeletesOnClose |= file.IsEvicted && status == NtStatus.Success;
-        return status;
+        return await _sharing.Deletions.MarkAsync(file, item, cancellationToken);
     }
 
     /// <summary>Undoes <see cref="MarkForDeletionAsync"/>.</summary>
-    public void CancelDeletion(OpenFile file)
-    {
-        file.DeletesOnClose &= !file.IsEvicted;
-        _sharing.Deletions.Unmark(file);
-    }
+    public void CancelDeletion(OpenFile file) => _sharing.Deletions.Unmark(file);
 
     /// <summary>Whether cleanup has no work to do, which is the common case.</summary>
     public static bool HasNothingToCleanUp(OpenFile file, CleanupTasks tasks)
@@ -178,7 +176,8 @@ internal sealed class FileCloser(
 
     private async ValueTask<NtStatus> DeleteAsync(OpenFile file, CancellationToken cancellationToken)
     {
-        if (file.IsEviction)
+        // An eviction can also be the last handle of a file that an application has deleted.
+        if (file is { IsEviction: true, DeletesOnClose: true })
         {
             _open.Detach(file.Ino, file.Key, isEviction: true);
             return NtStatus.Success;

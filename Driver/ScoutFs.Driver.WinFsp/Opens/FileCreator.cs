@@ -52,6 +52,9 @@ internal readonly record struct Creation()
 
     /// <summary>Whether the result may be Retry.</summary>
     public bool MayRetry { get; init; }
+
+    /// <summary>The parameters that it shares with an open.</summary>
+    public OpenRequest Request => new(Path, Options, Granted, ProcessId, MayRetry);
 }
 
 /// <summary>Creates files, directories and streams.</summary>
@@ -89,6 +92,8 @@ internal sealed class FileCreator(
     /// stored; InvalidSecurityDescriptor…</returns>
     public async ValueTask<NtResult<OpenedFile>> CreateAsync(Creation creation, CancellationToken cancellationToken)
     {
+        if (creation.Request.MustLeaveAlias)
+            return OpenedFile.RetryAt(PathAlias.Strip(creation.Path));
         var list = new List<ExtendedAttribute>();
         var status = ExtendedAttributes.Read(creation.ExtendedAttributes.Span, list);
         if (status != NtStatus.Success)
@@ -160,7 +165,11 @@ internal sealed class FileCreator(
             int bytes = _names.Map.Encode(creation.Path.AsSpan(start), name.AsSpan(0, NameLookup.BufferBytes));
             if (bytes == 0 || _options.Refuses(creation.Path.AsSpan(start)))
                 return NtStatus.ObjectNameInvalid;
-            var status = await _binder.FreeAsync(creation.Path, creation.MayRetry, cancellationToken);
+            var status = _open.ListStaleDirectories(found, includesLast: false) is null
+                ? NtStatus.Success
+                : await _binder.CheckDirectoriesAsync(creation.Request, found, cancellationToken);
+            if (status == NtStatus.Success)
+                status = await _binder.FreeAsync(creation.Request, cancellationToken);
             if (status != NtStatus.Success)
                 return status;
             string? pattern = patterns?.Find(name.AsSpan(0, bytes));
@@ -211,7 +220,7 @@ internal sealed class FileCreator(
             var opened = error != FsError.None
                 ? StatusMap.Of(error)
                 : await _opener.OpenFoundAsync(
-                    new OpenRequest(creation.Path, creation.Options, creation.Granted, creation.ProcessId), made, entry,
+                    creation.Request with { MayRetry = false }, made, entry,
                     stamp, cancellationToken);
             var claim = new ShareClaim(new ShareKey(ino), bits);
             if (opened.Status != NtStatus.Success)

@@ -7,6 +7,7 @@ using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Driver.WinFsp.Metadata;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -24,30 +25,12 @@ internal readonly record struct FileSecurityView(WindowsAttributes Attributes, b
 /// <param name="Stat">Its metadata.</param>
 /// <param name="Path">Its normalized path.</param>
 /// <param name="IsUncached">Whether Windows must not cache its data.</param>
-internal readonly record struct OpenedFile(OpenFile File, FileStat Stat, string Path, bool IsUncached);
-
-/// <summary>The CreateOptions flags of NtCreateFile.</summary>
-[Flags]
-internal enum OpenOptions : uint
+internal readonly record struct OpenedFile(OpenFile File, FileStat Stat, string Path, bool IsUncached)
 {
-    None = 0,
-    IsDirectory = 0x1,
-    IsWriteThrough = 0x2,
-    IsNoDirectory = 0x40,
-    HasNoEaKnowledge = 0x200,
-    DeletesOnClose = 0x1000,
-    IsReparsePoint = 0x200000,
-    NeverRecalls = 0x400000,
+    /// <summary>The result that makes Windows send the open again with another path.</summary>
+    public static NtResult<OpenedFile> RetryAt(string path) =>
+        new(NtStatus.Retry, default(OpenedFile) with { Path = path });
 }
-
-/// <summary>The parameters of an open request.</summary>
-/// <param name="Path">Path.</param>
-/// <param name="Options">Create options.</param>
-/// <param name="Granted">The granted access.</param>
-/// <param name="ProcessId">PID of the caller.</param>
-/// <param name="MayRetry">Whether the result may be Retry.</param>
-internal readonly record struct OpenRequest(
-    string Path, OpenOptions Options, AccessRights Granted, int ProcessId, bool MayRetry = false);
 
 /// <summary>Looks up and opens existing files.</summary>
 internal sealed class FileOpener(
@@ -66,7 +49,8 @@ internal sealed class FileOpener(
     FileDescriptors security,
     FileCloser closer,
     NameBinder binder,
-    ShareClaims sharing)
+    ShareClaims sharing,
+    Sections sections)
 {
     // WinFsp tracks longer paths in upper case.
     private const int MaxCachedPath = 1024;
@@ -87,6 +71,7 @@ internal sealed class FileOpener(
     private readonly FileCloser _closer = closer;
     private readonly NameBinder _binder = binder;
     private readonly ShareClaims _sharing = sharing;
+    private readonly Sections _sections = sections;
 
     /// <summary>Looks up a path for the access check that precedes an open.</summary>
     /// <returns>The attributes and, if requested, the descriptor; ObjectNameNotFound, ObjectPathNotFound; Reparse if
@@ -124,7 +109,11 @@ internal sealed class FileOpener(
         if ((options & OpenOptions.IsReparsePoint) != 0 && _evictions.Find(path) is { } eviction)
             return OpenForEvictionAsync(path, eviction, cancellationToken);
         var request = new OpenRequest(path, options, granted, processId, mayRetry);
-        var bits = ShareClaims.BitsOf(granted, share);
+        if (request.MustLeaveAlias)
+            return new(OpenedFile.RetryAt(PathAlias.Strip(path)));
+
+        // The rename of an eviction opens its target's directory, which must not disturb other nodes.
+        var bits = _evictions.IsCaller ? ShareBits.None : ShareClaims.BitsOf(granted, share);
         return TryOpen(request, bits, out var opened) ? new(opened) : OpenSlowAsync(request, bits, cancellationToken);
     }
 
@@ -155,7 +144,7 @@ internal sealed class FileOpener(
         }
 
         ref readonly var found = ref last.Found;
-        if (_stats.FindMetadata(found.Ino, found.ItemRef) is { } metadata && _gate.IsOpen(found.Ino)
+        if (_stats.FindMetadata(found.Ino, found.ItemRef) is { } metadata && NeedsNoAdmission(request, found)
             && CheckOptions(found.ItemRef, metadata, isStream: false, request.Options) == NtStatus.Success)
         {
             var file = NewOpenFile(request, found, EntryOf(found, last.Buffer), null, found.Path);
@@ -220,7 +209,7 @@ internal sealed class FileOpener(
             NameBuffers.Return(buffer);
             if (found.Status != NtStatus.Success)
                 return found.Status;
-            NtResult<OpenedFile> opened = await _gate.PassAsync(found.Ino, request.MayRetry, cancellationToken);
+            var opened = await AdmitAsync(request, found, cancellationToken);
             if (opened.Status == NtStatus.Success)
                 opened = await OpenFoundAsync(request, found, entry, stamp, cancellationToken);
             if (opened.Status == NtStatus.Success)
@@ -245,6 +234,71 @@ internal sealed class FileOpener(
             if (error != FsError.None)
                 return StatusMap.Of(error);
         }
+    }
+
+    private bool NeedsNoAdmission(in OpenRequest request, in FoundPath found) =>
+        _gate.IsOpen(found.Ino) && !_evictions.IsRunning && !_sections.IsStale(found.Ino)
+        && ((found.ItemRef.OfflineBlocks == 0UL && !HasLinks(found.ItemRef)) || !_open.Contains(found.Ino))
+        && _open.ListStaleDirectories(found, includesLast: !request.IsReadOnly) is null;
+
+    private static bool HasLinks(in InodeItem item) => item.Nlink > 1U && InodeAccess.IsRegular(item);
+
+    // Decides whether the driver may have the file under this path now.
+    private async ValueTask<NtResult<OpenedFile>> AdmitAsync(
+        OpenRequest request, FoundPath found, CancellationToken cancellationToken)
+    {
+        var status = await _binder.CheckDirectoriesAsync(request, found, cancellationToken);
+        if (status != NtStatus.Success)
+            return status;
+
+        // The handle of an eviction would conflict with the share mode.
+        if (_evictions.IsRunning && !request.IsQuery && _evictions.Find(found.Ino) is { } eviction
+            && await _evictions.WaitAsync(eviction, request, cancellationToken))
+        {
+            return NtStatus.Retry;
+        }
+
+        var key = _open.KeyOf(found.Path);
+        if ((_options.IsCached || HasLinks(found.Item)) && FindCachingOpen(request, found.Ino, key) is { } caching)
+        {
+            // A delete or rename would act on the other name.
+            return request.MayRetry && caching.Key != default && (request.Granted & AccessRights.Delete) == 0
+                && !await _binder.IsStaleAsync(caching, cancellationToken)
+                ? OpenedFile.RetryAt(caching.Path)
+                : NtStatus.SharingViolation;
+        }
+
+        if (found.Path.Length > 1 && _open.FindHolder(key)?.Ino != found.Ino)
+            return NtStatus.Success;
+
+        // A read may begin to wait before the driver has completed this open.
+        if (request.IsQuery && found.Item.OfflineBlocks != 0UL
+            && _open.ListOf(found.Ino).Exists(static file => ShareClaims.BitsOf(file.Granted) != ShareBits.None))
+        {
+            return NtStatus.RetryByAlias;
+        }
+
+        if (!request.IsQuery)
+            await _sections.RefreshAsync(found.Ino);
+        return await _gate.PassAsync(found.Ino, request, cancellationToken);
+    }
+
+    // Finds an open from the time when the file had one link, whose pages nothing protects from an open by another.
+    private OpenFile? FindCachingOpen(in OpenRequest request, ulong ino, PathKey key)
+    {
+        var uses = ShareClaims.BitsOf(request.Granted) & ~ShareBits.Deletes;
+        if (_options.IsShared || uses == ShareBits.None || !PathParts.StreamOf(request.Path).IsEmpty
+            || PathAlias.LengthIn(request.Path) != 0 || !_open.Contains(ino))
+        {
+            return null;
+        }
+
+        bool writes = uses.HasFlag(ShareBits.Writes);
+        return _open.ListOf(ino).Find(file => file is { HadOneLink: true, Stream: null, IsDirectory: false }
+            && file.Key != key
+            && ((file is { IsCached: true, HasNoHandle: false }
+                    && (file.MayWriteData || (writes && file.Shares.HasFlag(ShareBits.Reads))))
+                || (writes && file is { HasQueriedSize: true, MayHaveDirtyPages: true })));
     }
 
     /// <summary>Opens an inode that the caller has found or created, and taken into use. Claims nothing.</summary>
@@ -272,7 +326,7 @@ internal sealed class FileOpener(
         var (status, stat) = await _stats.DescribeAsync(file, found.Item, cancellationToken);
         file.AppearsAsDirectory = (stat.Attributes & WindowsAttributes.Directory) != 0;
         if (status == NtStatus.Success && !_open.TryAdd(file, stamp, out _))
-            status = await _binder.BindAsync(file, request.MayRetry, cancellationToken);
+            status = await _binder.BindAsync(file, request, cancellationToken);
         if (status == NtStatus.Success && _options.IsCached)
         {
             // Windows does not query the open file again. So this answer must include preallocation, and what an agent
@@ -384,6 +438,8 @@ internal sealed class FileOpener(
             Deleted = holder.Deleted,
             Granted = AccessRights.Delete,
             IsEviction = true,
+            Entry = holder.Entry,
+            HadOneLink = holder.HadOneLink,
             Path = path,
             Key = eviction.Key,
         };

@@ -2,6 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -19,7 +20,8 @@ internal sealed class FileRenamer(
     RemoteChangeWatcher? remoteChanges,
     WinFspEvents events,
     NameBinder binder,
-    ShareClaims sharing)
+    ShareClaims sharing,
+    OpenGate gate)
 {
     private readonly FileSystem _fs = fs;
     private readonly WinFspOptions _options = options;
@@ -30,6 +32,7 @@ internal sealed class FileRenamer(
     private readonly WinFspEvents _events = events;
     private readonly NameBinder _binder = binder;
     private readonly ShareClaims _sharing = sharing;
+    private readonly OpenGate _gate = gate;
 
     /// <summary>Renames an open file, or moves it to another directory.</summary>
     /// <param name="file">The file.</param>
@@ -44,15 +47,16 @@ internal sealed class FileRenamer(
         OpenFile file, string newPath, bool replaces, CancellationToken cancellationToken, bool isPosix = false)
     {
         if (file.IsEviction)
-        {
-            _ = _open.Rename(file, newPath, null);
-            return NtStatus.Success;
-        }
+            return await EvictAsync(file, newPath, cancellationToken);
 
         if (file.Ino == FormatConstants.RootIno)
             return NtStatus.AccessDenied;
         if (file.Stream is not null || file.IsEvicted)
             return NtStatus.ObjectNameNotFound;
+
+        // The driver would wait for these requests with its rename lock.
+        if ((file.IsDirectory && _gate.IsRecalling(file.Path)) || (replaces && _gate.IsRecalling(newPath)))
+            return NtStatus.SharingViolation;
         byte[] name = NameBuffers.Rent();
         var status = NtStatus.FileInvalid;
         for (int attempt = 0; attempt < NameLookup.MaxAttempts && status == NtStatus.FileInvalid; attempt++)
@@ -62,6 +66,31 @@ internal sealed class FileRenamer(
         // MoveFileEx opens the file write-through for MOVEFILE_WRITE_THROUGH.
         return await _fs.WriteThroughAsync(file, status, cancellationToken);
     }
+
+    // Changes only the path by which the driver knows a file.
+    private async ValueTask<NtStatus> EvictAsync(OpenFile file, string newPath, CancellationToken cancellationToken)
+    {
+        if (!_gate.MayEvict(file) || !await _binder.IsStaleAsync(file, cancellationToken))
+            return NtStatus.AccessDenied;
+        if (NameEvictions.IsUnused(newPath))
+        {
+            _ = _open.Rename(file, newPath, null);
+            return NtStatus.Success;
+        }
+
+        // The driver would detach the opens that have the new paths already.
+        byte[] name = new byte[NameLookup.BufferBytes];
+        var found = await _paths.FollowAsync(newPath, name, isOpening: false, cancellationToken);
+        return found.Status != NtStatus.Success || found.Ino != file.Ino
+            || _open.FindAll(other => _open.IsAtOrBelow(other, newPath)).Count > 0
+            ? NtStatus.ObjectNameCollision
+            : await MovedAsync(file, newPath, new(found.Directory, name[..found.NameBytes]), found, cancellationToken);
+    }
+
+    // The driver appends a name without a directory to the handle's path. For any other, Windows opens the directory.
+    private bool IsBareName(OpenFile file, string newPath, ulong directory) =>
+        _open.KeyOf(newPath).Directory == file.Key.Directory
+        && !_open.ListOf(directory).Exists(static other => other is { MayWriteData: true, HasNoHandle: false });
 
     // Returns FileInvalid if the file or the target directory changed concurrently.
     private async ValueTask<NtStatus> TryRenameAsync(
@@ -74,6 +103,9 @@ internal sealed class FileRenamer(
         bool isTaken = target.Status == NtStatus.Success;
         if ((!isTaken && target.Status != NtStatus.ObjectNameNotFound) || target.Directory == 0)
             return isTaken ? NtStatus.AccessDenied : target.Status;
+
+        if (target.Directory != from.Directory && IsBareName(file, newPath, target.Directory))
+            return NtStatus.ObjectPathNotFound;
 
         // The new name as it will be stored. The existing entry may differ in case.
         byte[] wanted = new byte[NameLookup.BufferBytes];
@@ -94,6 +126,10 @@ internal sealed class FileRenamer(
             if (file.IsDirectory || InodeAccess.IsDirectory(target.Item))
                 return NtStatus.AccessDenied;
         }
+
+        // The driver would detach a stale directory handle, whose relative opens would then reach this directory.
+        if (!isTaken && _open.FindHolder(_open.KeyOf(path)) is { IsDirectory: true, HasNoHandle: false })
+            return NtStatus.AccessDenied;
 
         // Another node may have given it this name already, under which the driver does not know it yet.
         if (from.IsSame(to))

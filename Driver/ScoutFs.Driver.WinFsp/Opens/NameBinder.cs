@@ -1,6 +1,12 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Driver.WinFsp.Waiting;
+using ScoutFs.Platform.Text;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -9,12 +15,19 @@ namespace ScoutFs.Driver.WinFsp.Opens;
 
 /// <summary>Binds paths to inodes, as WinFsp's driver does, and frees paths that now lead to other files.</summary>
 internal sealed class NameBinder(
-    FileSystem fs, PathWalk paths, OpenFiles open, NameEvictions evictions, WinFspEvents events)
+    FileSystem fs,
+    NameMap map,
+    PathWalk paths,
+    OpenFiles open,
+    OpenGate gate,
+    NameEvictions evictions,
+    Func<int, bool> isRunning,
+    WinFspEvents events)
 {
     /// <summary>Registers an open file whose path another inode holds, or held at the lookup.</summary>
     /// <returns>Success; ObjectNameNotFound or FileInvalid if the path no longer leads to the file; an error of
-    /// <see cref="FreeAsync(string, bool, CancellationToken)"/>.</returns>
-    public async ValueTask<NtStatus> BindAsync(OpenFile file, bool mayRetry, CancellationToken cancellationToken)
+    /// <see cref="FreeAsync(OpenRequest, CancellationToken)"/>.</returns>
+    public async ValueTask<NtStatus> BindAsync(OpenFile file, OpenRequest request, CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < NameLookup.MaxAttempts; attempt++)
         {
@@ -23,7 +36,7 @@ internal sealed class NameBinder(
             if (status != NtStatus.Success || open.TryAdd(file, stamp, out var holder))
                 return status;
             if (holder is not null)
-                status = await FreeAsync(file.Path, file.Entry, holder, mayRetry, cancellationToken);
+                status = await FreeAsync(request with { Path = file.Path }, file.Entry, holder, cancellationToken);
             if (status != NtStatus.Success)
                 return status;
         }
@@ -34,12 +47,51 @@ internal sealed class NameBinder(
 
     /// <summary>Frees the path of a file that is about to be created, if a file that no longer has it is open.
     /// </summary>
-    /// <returns>Success; Retry; ObjectNameCollision if a file whose path differs only in case is open;
+    /// <returns>Success; Retry; RetryByAlias; ObjectNameCollision if a file whose path differs only in case is open;
     /// SharingViolation if the old file cannot be evicted.</returns>
-    public ValueTask<NtStatus> FreeAsync(string path, bool mayRetry, CancellationToken cancellationToken) =>
-        open.FindHolder(open.KeyOf(path)) is { } holder
-            ? FreeAsync(path, null, holder, mayRetry, cancellationToken)
+    public ValueTask<NtStatus> FreeAsync(OpenRequest request, CancellationToken cancellationToken) =>
+        open.FindHolder(open.KeyOf(request.Path)) is { } holder
+            ? FreeAsync(request, null, holder, cancellationToken)
             : new(NtStatus.Success);
+
+    /// <summary>Refuses an open that may be relative to a handle of another directory than its path leads to.</summary>
+    /// <remarks>The driver joins the handle's path and the name, and does not say that it has done so.</remarks>
+    /// <returns>Success; Retry; SharingViolation.</returns>
+    public async ValueTask<NtStatus> CheckDirectoriesAsync(
+        OpenRequest request, FoundPath found, CancellationToken cancellationToken)
+    {
+        // A rename opens the directory of its target for writing.
+        if (open.ListStaleDirectories(found, includesLast: !request.IsReadOnly) is not { } stale)
+            return NtStatus.Success;
+
+        // A process that has exited may have passed its handle on.
+        bool isAmbiguous = stale.Exists(file => file.ProcessId == request.ProcessId || !isRunning(file.ProcessId));
+        var eviction = await StartEvictionAsync(stale[0], isNeeded: true, mayRename: true, cancellationToken);
+        if (isAmbiguous)
+        {
+            events.NameStillOpen(request.Path);
+            return NtStatus.SharingViolation;
+        }
+
+        return eviction is not null && request is { MayRetry: true, IsQuery: false }
+            && await evictions.WaitAsync(eviction, request, cancellationToken)
+            ? NtStatus.Retry
+            : NtStatus.Success;
+    }
+
+    /// <summary>Starts to move the handles of a file to its new path, if another node has renamed it.</summary>
+    public async ValueTask FollowAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        foreach (var file in open.ListOf(ino).Where(IsFollowed).DistinctBy(static file => file.Key))
+            _ = await StartEvictionAsync(file, file.IsDirectory, mayRename: true, cancellationToken);
+
+        static bool IsFollowed(OpenFile file) =>
+            file is { Stream: null, HasNoHandle: false, Entry: not null } && PathAlias.LengthIn(file.Path) == 0;
+    }
+
+    /// <summary>Whether the path by which the driver knows an open no longer leads to its file.</summary>
+    public async ValueTask<bool> IsStaleAsync(OpenFile file, CancellationToken cancellationToken) =>
+        IsGone(await CheckPathAsync(file.Ino, file.Path, cancellationToken));
 
     /// <summary>Finds the directory entry that a delete or rename through an open file acts on.</summary>
     /// <remarks>That is the entry through which it was opened. If another node has renamed it, the file's only link
@@ -66,8 +118,9 @@ internal sealed class NameBinder(
 
     // Success means only that the caller can try again.
     private async ValueTask<NtStatus> FreeAsync(
-        string path, VolumeEntry? entry, OpenFile holder, bool mayRetry, CancellationToken cancellationToken)
+        OpenRequest request, VolumeEntry? entry, OpenFile holder, CancellationToken cancellationToken)
     {
+        string path = request.Path;
         var (key, ino, heldPath) = (open.KeyOf(path), holder.Ino, holder.Path);
 
         // The index of a directory hides the younger of two names that differ only in case.
@@ -83,12 +136,76 @@ internal sealed class NameBinder(
             open.Detach(ino, key);
         if (holder.Key != key)
             return NtStatus.Success;
-        if (await evictions.EvictAsync(path, holder, key, mayRetry, cancellationToken))
+
+        // The driver keeps its rename lock while it repeats the open of a stream's main file, which is a query.
+        if (request.IsQuery)
+            return NtStatus.RetryByAlias;
+        status = gate.IsRecalling(path) ? NtStatus.Success : await gate.PassAsync(ino, request, cancellationToken);
+        if (status != NtStatus.Success)
+            return status;
+        if (await StartEvictionAsync(holder, isNeeded: true, request.MayRetry, cancellationToken) is { } eviction
+            && await evictions.WaitAsync(eviction, request, cancellationToken))
+        {
             return NtStatus.Retry;
+        }
+
         if (open.FindHolder(key)?.Ino != ino)
             return NtStatus.Success;
+        if (cancellationToken.IsCancellationRequested)
+            return NtStatus.Cancelled;
+        if (request.MayUseAlias)
+            return NtStatus.RetryByAlias;
         events.NameStillOpen(path);
         return NtStatus.SharingViolation;
+    }
+
+    // Null if no eviction is due or possible. One that is not needed only moves the handles to the file's own path.
+    private async ValueTask<NameEvictions.Eviction?> StartEvictionAsync(
+        OpenFile holder, bool isNeeded, bool mayRename, CancellationToken cancellationToken)
+    {
+        var (path, key) = (holder.Path, holder.Key);
+        var status = await CheckPathAsync(holder.Ino, path, cancellationToken);
+        if (!IsGone(status) || key != open.KeyOf(path))
+            return null;
+        var (_, item) = await fs.GetAttributesAsync(holder.Ino, cancellationToken);
+        var targets = new List<string?>();
+
+        // A deleted directory would keep its path for relative opens.
+        if (isNeeded && !holder.IsDirectory && (holder.Stream is not null || item.Nlink == 0U || !mayRename))
+            targets.Add(null);
+        if (holder.Stream is null && await FindPathAsync(holder, cancellationToken) is { } own)
+            targets.Add(own);
+        if (isNeeded && holder.Stream is null && !NameEvictions.IsUnused(path))
+            targets.Add(NameEvictions.NewUnusedPath());
+        if (isNeeded && !holder.IsDirectory)
+            targets.Add(null);
+        return targets.Count == 0 || cancellationToken.IsCancellationRequested || !gate.MayEvict(holder)
+            || !gate.TryPass(path, flushes: false)
+            ? null
+            : evictions.Start(path, holder, key, [.. targets], isReused: status == NtStatus.FileInvalid);
+    }
+
+    // The current path of an open file; null if it is unknown, or if the driver has given a part of it to other opens.
+    private async ValueTask<string?> FindPathAsync(OpenFile file, CancellationToken cancellationToken)
+    {
+        var (status, entry) = await FindEntryAsync(file, cancellationToken);
+        if (status != NtStatus.Success)
+            return null;
+        string path = '\\' + map.Decode(entry.Name);
+        for (ulong directory = entry.Directory; directory != FormatConstants.RootIno;)
+        {
+            var (error, link) = await fs.GetParentAsync(directory, cancellationToken);
+            if (error != FsError.None || path.Length > short.MaxValue)
+                return null;
+            (path, directory) = ($@"\{map.Decode(link.Name)}{path}", link.Directory);
+        }
+
+        var found = await paths.FollowAsync(path, new byte[NameLookup.BufferBytes], false, cancellationToken);
+        var parent = open.FindHolder(open.KeyOf(path[..Math.Max(1, PathParts.NameStart(path) - 1)]));
+        return found.Status == NtStatus.Success && found.Ino == file.Ino && open.FindHolder(open.KeyOf(path)) is null
+            && (parent is null || parent.Ino == found.Directory) && open.ListStaleDirectories(found, false) is null
+            ? path
+            : null;
     }
 
     // Success: the entry leads to the inode. ObjectNameNotFound: it does not exist. FileInvalid: it leads to another.

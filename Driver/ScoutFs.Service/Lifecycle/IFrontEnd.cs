@@ -40,6 +40,9 @@ internal interface IFrontEnd : IAsyncDisposable
     /// <summary>True for a read-only mount.</summary>
     bool IsReadOnly { get; }
 
+    /// <summary>A problem that applications may not have seen, for the status; null if there is none.</summary>
+    string? Notice => null;
+
     /// <summary>Resolves a path from the root without following symbolic links. Components are names as the OS shows
     /// them, separated by "/".</summary>
     ValueTask<(FsError Error, ulong Ino)> FindAsync(ReadOnlyMemory<byte> path, CancellationToken cancellationToken);

@@ -140,8 +140,9 @@ internal sealed class VolumeNode : IAsyncDisposable
     public Task<string> Ended => _ended.Task;
 
     /// <summary>The current state and its status message.</summary>
-    public (NodeState State, string Message) Condition =>
-        ConditionWith(Mount?.IsFrozen == true ? Frozen : _claim.Upkeep?.Expiry ?? _claim.Corruption.Notice);
+    public (NodeState State, string Message) Condition => ConditionWith(Mount?.IsFrozen == true
+        ? Frozen
+        : $"{_claim.Upkeep?.Expiry ?? _claim.Corruption.Notice} {Volatile.Read(ref _frontEnd)?.Notice}".Trim());
 
     /// <summary>The reasons why files may be unreadable or the mount is impaired. A freeze is not one.</summary>
     public IEnumerable<string> Problems =>
@@ -504,7 +505,7 @@ internal sealed class VolumeNode : IAsyncDisposable
         var pending = Fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
         if (state is NodeState.Starting or NodeState.Mounted && node?.Suspension is { Length: > 0 } suspension)
             message = $"{message} {suspension}".TrimStart();
-        if (state == NodeState.Mounted && note is not null)
+        if (state == NodeState.Mounted && note is { Length: > 0 })
             message = $"{message} {note}".TrimStart();
         if (pending is null || state == NodeState.Isolated)
             return (state, message);

@@ -49,6 +49,9 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     /// <inheritdoc/>
     public bool IsReadOnly => false;
 
+    /// <inheritdoc/>
+    public string? Notice => _mount.Notice;
+
     /// <summary>Locates WinFsp. Called once, before a volume is claimed.</summary>
     /// <exception cref="NodeException">It is missing or unsuitable.</exception>
     public static void RequireWinFsp(ILogger log)

@@ -192,8 +192,9 @@ internal static class Program
 
         soak windows-nodes [--calls N] [--seconds N] [--seed S]
 
-          Spreads random Windows opens, renames, deletes, writes and locks over two nodes, and compares each result
-          with that of the same call on a single node. Prints the number of calls by kind and status.
+          Spreads random opens, renames, deletes, writes, locks, streams and mappings over two Windows nodes and a
+          Linux node, and compares each result with that of a single node. Other files wait for recalls meanwhile,
+          and no call may take over 2 s of simulated time. Prints the number of calls by kind and status.
 
           --calls      stop after this many calls; default 1000000
           --seconds    stop after this time; default: no limit

@@ -33,12 +33,15 @@ public static class SimulatedHost
     /// Stands for an own handler of requests to create, which repeats WinFsp's when another creation came first and an
     /// existing file will do, and after STATUS_RETRY. To be called by Mounted.
     /// </summary>
-    public static void RepeatCreations(FileSystemHost host)
-        => VolumeOf(host).Dispatcher.HandleCreation = static (disposition, create) =>
+    /// <param name="isInHandler">Called with true before each request, and with false after it.</param>
+    public static void RepeatCreations(FileSystemHost host, Action<bool>? isInHandler = null)
+        => VolumeOf(host).Dispatcher.HandleCreation = (disposition, create) =>
         {
+            isInHandler?.Invoke(true);
             int status = create();
             for (int tries = 1; status == Retry || (tries < MaxTries && IsInTheWay(status, disposition)); tries++)
                 status = create();
+            isInHandler?.Invoke(false);
             return status;
         };
 

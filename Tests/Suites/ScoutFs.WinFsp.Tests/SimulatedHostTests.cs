@@ -129,6 +129,7 @@ public sealed class SimulatedHostTests
         view!.Write(2, "XY"u8.ToArray());
         view.Read(0, 5, out byte[] data);
         view.Dispose();
+        _calls.TrimMemory();
         _calls.Activity.WaitUntilSettled();
         _transcript.WriteCloses();
         Assert.That(Encoding.ASCII.GetString(data), Is.EqualTo("01XY4"));

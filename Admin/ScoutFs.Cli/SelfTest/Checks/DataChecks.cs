@@ -95,10 +95,10 @@ internal static class DataChecks
             _ = Win32.SetSparse(file);
         RandomAccess.Write(file, [1], 8 * Mebibyte);
         OsFiles.Flush(file);
-        bool isSparse = OperatingSystem.IsWindows()
-            ? File.GetAttributes(file).HasFlag(FileAttributes.SparseFile)
-            : Libc.StatusOf(path).AllocatedBytes < 4 * Mebibyte;
-        if (!isSparse)
+        long allocatedBytes = OperatingSystem.IsWindows()
+            ? Win32.StandardOf(file).AllocatedBytes
+            : Libc.StatusOf(path).AllocatedBytes;
+        if (allocatedBytes >= 4 * Mebibyte)
             throw CheckStoppedException.Skip("the file is not sparse, so the check would need 4 GiB");
         byte[] bytes = test.Bytes(200);
         RandomAccess.Write(file, bytes, Offset);

@@ -11,11 +11,12 @@ using ScoutFs.Driver.WinFsp;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Testing.Windows.Model;
+using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
 
 namespace ScoutFs.Soak.Drives;
 
-/// <summary>Runs <see cref="NodeComparison"/> on two nodes, with one seed after another.</summary>
+/// <summary>Runs <see cref="NodeComparison"/> beside a <see cref="RecallLoad"/>, one seed at a time.</summary>
 internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds = long.MaxValue, ulong Seed = 1)
 {
     /// <summary>The command.</summary>
@@ -52,27 +53,41 @@ internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds =
         long calls = 0;
         for (ulong seed = Seed; HasTime();)
         {
-            var cluster = await DriveCluster.StartAsync(nodes: 2, voters: 1, NullLogger.Instance);
+            using var clock = new PacedClock();
+            var cluster = await DriveCluster.StartAsync(nodes: 3, voters: 1, NullLogger.Instance, time: clock);
             var (meta, data) = await TestNode.FormatAsync();
             var node = await TestNode.StartAsync(meta, data);
             var mount = await SimulatedDrive.MountAsync(
                 node.Fs, new WinFspOptions { MountPoint = "X:" }, NullLogger.Instance);
-            var single = new ComparedDrive(new NtCalls(mount.Host) { Caller = SimulatedDrive.System }, node.Fs);
+            var single = new ComparedDrive(new NtCalls(mount.Host) { Caller = SimulatedDrive.System }, node.Fs, mount);
             ComparedDrive[] nodes =
-                [.. cluster.Drives.Select(static drive => new ComparedDrive(drive.Kernel, drive.Node.Fs))];
+                [.. cluster.Drives[..2].Select(static one => new ComparedDrive(one.Kernel, one.Node.Fs, one.Mount))];
+            var followers = Array.ConvertAll(nodes, static drive => drive.Mount.RemoteChanges!.Moved);
+            Array.ForEach(nodes, static drive => drive.Mount.RemoteChanges!.Moved = static (_, _) => default);
+            var recalls = new RecallLoad(nodes, clock, new Prng(seed));
             for (ulong end = seed + SeedsPerVolume; seed < end && HasTime(); seed++)
             {
-                var comparison = new NodeComparison(single, nodes, seed) { Counts = counts };
+                var comparison = new NodeComparison(single, nodes, seed, linux: cluster.Drives[2].Node.Fs, clock)
+                {
+                    Counts = counts,
+                    Interlude = recalls.Step,
+                    Follow = (nr, ino) => followers[nr](ino, CancellationToken.None),
+                };
                 try
                 {
                     await Task.Factory.StartNew(
-                        () => comparison.Run(CallsPerSeed), CancellationToken.None, TaskCreationOptions.LongRunning,
+                        () =>
+                        {
+                            comparison.Run(CallsPerSeed);
+                            recalls.Finish();
+                        }, CancellationToken.None, TaskCreationOptions.LongRunning,
                         TaskScheduler.Default);
                 }
                 catch (Exception exception) when (exception is InvalidDataException or TimeoutException)
                 {
                     Console.WriteLine(string.Join('\n', cluster.Events));
-                    Console.WriteLine($"{exception.Message}\nTo repeat it: soak {Verb} --seed {seed} --calls 1");
+                    var failure = exception is TimeoutException ? comparison.Failure($"{exception}") : exception;
+                    Console.WriteLine($"{failure.Message}\nTo repeat it: soak {Verb} --seed {seed} --calls 1");
                     return 1;
                 }
 
@@ -82,7 +97,9 @@ internal sealed record NodeComparisonSoak(long Calls = 1_000_000, long Seconds =
             await mount.DisposeAsync();
             await node.UnmountAsync();
             await cluster.DisposeAsync();
-            Console.WriteLine(FormattableString.Invariant($"{calls} calls in {watch.Elapsed.TotalSeconds:f0} s"));
+            Console.WriteLine(FormattableString.Invariant(
+                $"{calls} calls in {watch.Elapsed.TotalSeconds:f0} s; longest wait {clock.Longest.TotalSeconds} s"));
+            counts["slow recall"] = counts.GetValueOrDefault("slow recall") + recalls.Count;
         }
 
         foreach (var (kind, count) in counts)

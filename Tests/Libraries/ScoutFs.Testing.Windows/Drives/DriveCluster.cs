@@ -53,15 +53,23 @@ internal sealed class DriveCluster : IFencing, IAsyncDisposable
     /// <param name="log">Receives the messages of the front ends.</param>
     /// <param name="wrap">Returns the device through which a node reaches a disk.</param>
     /// <param name="usesNotifySessions">False for the behavior on WinFsp 2.1.</param>
+    /// <param name="time">The clock of the front ends.</param>
     public static async Task<DriveCluster> StartAsync(
         int nodes, int voters, ILogger log, Func<IBlockDevice, IBlockDevice>? wrap = null,
-        bool usesNotifySessions = false)
+        bool usesNotifySessions = false,
+        TimeProvider? time = null)
     {
         var cluster = new DriveCluster();
         QuorumSlot[] slots =
             [.. LoopbackPorts.Reserve(voters).Select(static (port, nr) => new QuorumSlot(nr, Loopback, port))];
         ulong fsid = await TestNode.FormatAsync(cluster._meta, cluster._data, slots, new Prng(0));
-        var options = new WinFspOptions { MountPoint = "X:", IsShared = true, UsesNotifySessions = usesNotifySessions };
+        var options = new WinFspOptions
+        {
+            MountPoint = "X:",
+            IsShared = true,
+            UsesNotifySessions = usesNotifySessions,
+            AlwaysRecallPrograms = [SimulatedDrive.Program],
+        };
         wrap ??= static device => device;
         SimulatedHost.Install(waitLimit: RequestTimeout);
         cluster.Drives.AddRange(await Task.WhenAll(Enumerable.Range(0, nodes).Select(async nr =>
@@ -77,7 +85,7 @@ internal sealed class DriveCluster : IFencing, IAsyncDisposable
             var (_, node, message) = await ClusterNode.StartAsync(
                 wrap(cluster._meta), wrap(cluster._data), nodeOptions, network, cluster, TimeProvider.System,
                 new Prng((ulong)nr + 1), None);
-            var mount = await SimulatedDrive.MountAsync(node?.Fs ?? throw new IOException(message), options, log);
+            var mount = await SimulatedDrive.MountAsync(node?.Fs ?? throw new IOException(message), options, log, time);
             if (!usesNotifySessions)
                 SimulatedHost.AddNotifyDeadlock(mount.Host);
             return new ClusterDrive(node, network, mount, new NtCalls(mount.Host) { Caller = SimulatedDrive.System });

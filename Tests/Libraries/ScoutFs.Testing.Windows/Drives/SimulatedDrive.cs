@@ -1,9 +1,11 @@
 using System;
+using System.Diagnostics;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Hosting;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.WinFsp.Host;
 using ScoutFs.WinFsp.Host.Calls;
@@ -23,6 +25,12 @@ public static class SimulatedDrive
     public static Caller System { get; } =
         new() { User = Sid.System, PrimaryGroup = Sid.System, MayBackUp = true, MayRestore = true };
 
+    /// <summary>The name of the process of callers that state no other.</summary>
+    public static string Program { get; } = Process.GetCurrentProcess().ProcessName;
+
+    /// <summary>A caller whose process has exited.</summary>
+    public static Caller Exited { get; } = System with { ProcessId = int.MaxValue - 3 };
+
     /// <summary>Mounts a filesystem. <see cref="SimulatedHost.Install"/> must have been called.</summary>
     public static async Task<WinFspMount> MountAsync(
         FileSystem fs, WinFspOptions options, ILogger log, TimeProvider? time = null)
@@ -34,7 +42,7 @@ public static class SimulatedDrive
             static host =>
             {
                 SimulatedHost.RemoveGuard(host);
-                SimulatedHost.RepeatCreations(host);
+                SimulatedHost.RepeatCreations(host, OpenReparse.SetInOpen);
             },
             time ?? TimeProvider.System,
             CancellationToken.None,
@@ -44,27 +52,27 @@ public static class SimulatedDrive
             SimulatedHost.IsPosixRename);
         var kernel = new NtCalls(mount.Host) { Caller = System };
         mount.Evictions.GetCallerProcessId = static () => _isEvicting ? Environment.ProcessId : 0;
-        mount.Evictions.DeleteOnDrive = (path, unusedPath, isConfirmed) =>
-            Evict(kernel, options.MountPoint + path, options.MountPoint + unusedPath, isConfirmed);
-        mount.Evictions.Timeout = TimeSpan.FromMinutes(1);
+        mount.Evictions.EvictOnDrive = (path, targets, isConfirmed) =>
+            Evict(kernel, options.MountPoint, path, targets, isConfirmed);
         return mount;
     }
 
     /// <summary>Returns the kernel through which applications use a drive.</summary>
     public static NtCalls KernelOf(WinFspMount mount) => new(mount.Host);
 
-    // The calls that PosixDeletion makes on Windows.
-    private static void Evict(NtCalls kernel, string name, string unusedName, Func<bool> isConfirmed)
+    // The calls that EvictionCalls makes on Windows.
+    private static void Evict(NtCalls kernel, string drive, string path, string?[] targets, Func<bool> isConfirmed)
     {
         const OpenFlags flags = OpenFlags.BackupSemantics | OpenFlags.OpenReparsePoint;
         const FileShare shareAll = FileShare.ReadWrite | FileShare.Delete;
         _isEvicting = true;
         var calls = new Win32Calls(kernel);
-        _ = calls.CreateFile(@"\\?\" + name, Rights.Delete, shareAll, FileMode.Open, out var file, flags);
+        _ = calls.CreateFile(@"\\?\" + drive + path, Rights.Delete, shareAll, FileMode.Open, out var file, flags);
         if (file is null)
             return;
-        if (isConfirmed() && !kernel.SetDisposition(file, 0x13).IsSuccess)
-            _ = kernel.Rename(file, @"\??\" + unusedName, 0x2);
+        _ = isConfirmed() && Array.Exists(targets, target => target is null
+            ? kernel.SetDisposition(file, 0x13).IsSuccess
+            : kernel.Rename(file, @"\??\" + drive + target, 0x2).IsSuccess);
         _ = kernel.Close(file);
     }
 }

@@ -5,6 +5,8 @@ using System.Linq;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp;
+using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -17,7 +19,7 @@ using static Fsp.FileSystemBase;
 namespace ScoutFs.Testing.Windows.Model;
 
 /// <summary>A drive X: and its filesystem.</summary>
-internal sealed record ComparedDrive(NtCalls Kernel, FileSystem Fs);
+internal sealed record ComparedDrive(NtCalls Kernel, FileSystem Fs, WinFspMount Mount);
 
 /// <summary>Spreads random opens, renames, deletes, writes and locks over the nodes of a cluster, and compares each
 /// result with that of the same call on a single node. A seed decides all calls.</summary>
@@ -26,7 +28,10 @@ internal sealed record ComparedDrive(NtCalls Kernel, FileSystem Fs);
 /// <param name="single">The single node.</param>
 /// <param name="nodes">The cluster.</param>
 /// <param name="seed">The seed. All calls stay in a directory of this name.</param>
-internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<ComparedDrive> nodes, ulong seed)
+/// <param name="linux">A further node of the cluster, without share modes.</param>
+/// <param name="clock">The clock of the cluster's front ends. It limits the time of each call.</param>
+internal sealed partial class NodeComparison(
+    ComparedDrive single, IReadOnlyList<ComparedDrive> nodes, ulong seed, FileSystem linux, PacedClock clock)
 {
     private const string Drive = @"\??\X:";
     private const int MaxHandles = 6;
@@ -53,6 +58,9 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
     /// <summary>The number of calls, by kind and result.</summary>
     public SortedDictionary<string, long> Counts { get; init; } = new(StringComparer.Ordinal);
 
+    /// <summary>Runs between the calls, now and then.</summary>
+    public Action Interlude { get; init; } = static () => { };
+
     /// <summary>The number of calls so far.</summary>
     public int CallCount { get; private set; }
 
@@ -60,18 +68,20 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
     /// <exception cref="InvalidDataException">A result differs.</exception>
     public void Run(int calls)
     {
-        Open(0, _top, Read, ShareAll, Disposition.Create, FILE_DIRECTORY_FILE);
+        _ = Open(0, _top, Read, ShareAll, Disposition.Create, FILE_DIRECTORY_FILE);
         var (top, topThere) = (_handles[0].Id, _ids[_handles[0].Id]);
         Close(_handles[0]);
         while (CallCount < calls)
         {
             for (int step = 0; step < 20; step++)
                 Step();
+            Interlude();
             CompareTrees(top, topThere);
         }
 
         while (_handles.Count > 0)
             CloseWithPeers(_handles[0]);
+        TrimMemory();
         CompareTrees(top, topThere);
     }
 
@@ -95,7 +105,7 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
 
     // After an await, the blocking Windows calls would run inside an engine operation that they may be waiting for.
 #pragma warning disable VSTHRD002 // The comparison has a thread of its own.
-    private static T Wait<T>(ValueTask<T> call) => call.AsTask().GetAwaiter().GetResult();
+    public static T Wait<T>(ValueTask<T> call) => call.AsTask().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 
     private static string Describe(FileSystem fs, ulong directory)
@@ -124,6 +134,8 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
 
     private void Step()
     {
+        if (Below(4) == 0)
+            StepFurther();
         int choice = Below(100);
         if (_handles.Count == 0 || (choice < 35 && _handles.Count < MaxHandles))
         {
@@ -147,7 +159,7 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
         int node = Below(nodes.Count);
         if (Below(6) == 0)
         {
-            Open(node, PickPath(true), Read | Rights.Delete, Pick(Shares), Disposition.OpenIf, FILE_DIRECTORY_FILE);
+            _ = Open(node, PickPath(true), Read | Rights.Delete, Pick(Shares), Disposition.OpenIf, FILE_DIRECTORY_FILE);
             return;
         }
 
@@ -157,10 +169,11 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
         // Prefer paths that are in use, or were.
         var near = _handles.FindAll(static handle => !handle.IsDirectory);
         string path = near.Count == 0 || Below(3) == 0 ? PickPath(false) : DriverPathOf(Pick(near));
-        Open(node, path, access, Pick(Shares), Pick(Dispositions), options | FILE_NON_DIRECTORY_FILE);
+        _ = Open(node, path, access, Pick(Shares), Pick(Dispositions), options | FILE_NON_DIRECTORY_FILE);
     }
 
-    private void Open(int node, string path, uint access, uint share, Disposition disposition, uint options)
+    private Handle? Open(
+        int node, string path, uint access, uint share, Disposition disposition, uint options, Handle? root = null)
     {
         var parameters = new CreateParameters
         {
@@ -169,15 +182,25 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
             Disposition = disposition,
             Options = options | FILE_SYNCHRONOUS_IO_NONALERT,
         };
-        var stale = NoteUse(node, path);
-        var expected = single.Kernel.Create(Drive + path, parameters, out var one);
-        var actual = nodes[node].Kernel.Create(Drive + path, parameters, out var other);
+        bool hasStaleRoot = root is not null && IsStale(root);
+        var stale = ListStale(node, root is null ? path : $@"{DriverPathOf(root)}\{path}");
+        string name = root is null ? Drive + path : path;
+        NtFile? other = null;
+        var actual = OnCluster(node, kernel => kernel.Create(name, parameters with { Root = root?.Other }, out other));
+        if (root is not null)
+            Count($"relative open{(hasStaleRoot ? " in a renamed directory" : "")} {actual.Status:x8}");
+
+        // Such an open may fail, but must not reach another file.
+        if (hasStaleRoot && other is null)
+            return null;
+        var expected = single.Kernel.Create(name, parameters with { Root = root?.One }, out var one);
         int number = CallCount;
         Compare("open", $"{node} #{number} {path} {access:x} {share} {disposition} {options:x}", expected, actual);
         if (one is null || other is null)
-            return;
+            return null;
         var handle = new Handle(number, node, one, other, BitConverter.ToUInt64(Query(single, one, InternalClass)))
         {
+            SharesAll = share == ShareAll,
             IsDirectory = (options & FILE_DIRECTORY_FILE) != 0,
             DeletesOnClose = (options & FILE_DELETE_ON_CLOSE) != 0,
         };
@@ -187,24 +210,21 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
         ulong id = BitConverter.ToUInt64(Query(nodes[node], other, InternalClass));
         if (!_ids.TryAdd(handle.Id, id) && _ids[handle.Id] != id)
             throw Failure("The open found another file.");
+        return handle;
     }
 
-    // Using a path evicts a file that no longer has it. Returns the handles that may be affected.
-    private List<Handle> NoteUse(int node, string path)
-    {
-        var stale = _handles.FindAll(handle => handle.Node == node && AreEqual(DriverPathOf(handle), path)
+    // The handles that the driver knows by a path that their file no longer has.
+    private List<Handle> ListStale(int node, string path) =>
+        _handles.FindAll(handle => handle.Node == node && AreEqual(DriverPathOf(handle), path)
             && (handle.IsDeleted || !AreEqual(PathOf(single, handle.One), path)));
-        stale.ForEach(static handle => handle.MayBeEvicted = true);
-        return stale;
-    }
 
     private string DriverPathOf(Handle handle) => PathOf(nodes[handle.Node], handle.Other);
 
     private bool IsStale(Handle handle) =>
-        handle.IsDeleted || handle.MayBeEvicted || DriverPathOf(handle) != PathOf(single, handle.One);
+        handle.IsDetached || DriverPathOf(handle) != PathOf(single, handle.One);
 
     private bool SharePlace(Handle left, Handle right) => left == right || (left.Node == right.Node
-        && !left.MayBeEvicted && !right.MayBeEvicted && AreEqual(DriverPathOf(left), DriverPathOf(right)));
+        && !left.IsDetached && !right.IsDetached && AreEqual(DriverPathOf(left), DriverPathOf(right)));
 
     private List<Handle> OthersElsewhere(Handle handle) =>
         _handles.FindAll(other => other.Id == handle.Id && !SharePlace(handle, other));
@@ -238,6 +258,9 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
     // Only the place that has marked a file can unmark it. A delete-pending file cannot be evicted.
     private void SetDisposition(Handle handle, uint flags)
     {
+        // Whether the driver has detached a deleted file depends on whether its path was used again.
+        if (handle.IsDetached)
+            return;
         if (flags == 0 && (OthersElsewhere(handle).Count > 0 || IsStale(handle)))
             return;
         if (Call("delete", handle, $"{flags}", (kernel, file) => kernel.SetDisposition(file, flags)))
@@ -251,8 +274,8 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
 
     private void Rename(Handle handle, string target, uint flags)
     {
-        // The driver refuses to rename an evicted file, and checks the target against the paths that it knows.
-        if (handle.MayBeEvicted || handle.IsDeleted || _handles.Exists(other => other.Node == handle.Node
+        // The driver refuses to rename a deleted file, and checks the target against the paths that it knows.
+        if (handle.IsDetached || _handles.Exists(other => other.Node == handle.Node
             && AreEqual(DriverPathOf(other), target)
             && (other.Id == handle.Id ? IsStale(other) || IsStale(handle) : IsStale(other) && flags < Posix)))
         {
@@ -269,8 +292,7 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
             return;
         }
 
-        _ = NoteUse(handle.Node, target[..target.LastIndexOf('\\')]);
-        _ = NoteUse(handle.Node, target);
+        ListStale(handle.Node, target).ForEach(static other => other.IsDetached = true);
         string kind = handle.IsDirectory ? "rename directory" : IsStale(handle) ? "rename stale" : "rename";
         _ = Call(kind, handle, $"{target} {flags}", (kernel, file) =>
         {
@@ -313,18 +335,37 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
     private bool Call(string kind, Handle handle, string arguments, Func<NtCalls, NtFile, IoResult> call)
     {
         var expected = call(single.Kernel, handle.One);
-        var actual = call(nodes[handle.Node].Kernel, handle.Other);
+        var actual = OnCluster(handle.Node, kernel => call(kernel, handle.Other));
         Compare(kind, $"{handle.Node} #{handle.Number} {arguments}", expected, actual);
         return expected.IsSuccess;
+    }
+
+    // A process that has a handle to a renamed directory is refused its old path until the handle has followed.
+    private IoResult OnCluster(int node, Func<NtCalls, IoResult> call)
+    {
+        int tries = _handles.Count(handle => handle.Node == node && handle.IsDirectory && IsStale(handle));
+        while (true)
+        {
+            var result = clock.Promptly(() => call(nodes[node].Kernel));
+            WaitForEvictions(node);
+            if (result.Status != STATUS_SHARING_VIOLATION || tries-- == 0)
+                return result;
+        }
+    }
+
+    private void WaitForEvictions(int node)
+    {
+        if (nodes[node].Mount.Evictions.IsRunning)
+            clock.Until(() => !nodes[node].Mount.Evictions.IsRunning);
     }
 
     private void Compare(string kind, string arguments, IoResult expected, IoResult actual)
     {
         // The driver closes files, also those whose open it has refused, a moment later.
         foreach (var drive in nodes.Append(single))
-            drive.Kernel.Activity.WaitUntilSettled();
+            drive.Kernel.WaitForCloses();
         _calls.Enqueue($"{kind} {arguments}: {expected.Status:x8} {expected.Information}");
-        if (_calls.Count > KeptCalls)
+        while (_calls.Count > KeptCalls)
             _ = _calls.Dequeue();
         CallCount++;
         Count($"{kind} {expected.Status:x8}");
@@ -342,7 +383,8 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
             throw Failure($"The single node has\n{expected}\nbut the cluster has\n{actual}");
     }
 
-    private InvalidDataException Failure(string text) => new($"Seed {seed}:\n{string.Join('\n', _calls)}\n{text}");
+    /// <summary>Describes a failure, with the last calls.</summary>
+    public InvalidDataException Failure(string text) => new($"Seed {seed}:\n{string.Join('\n', _calls)}\n{text}");
 
     private sealed class Handle(int number, int node, NtFile one, NtFile other, ulong id)
     {
@@ -361,11 +403,14 @@ internal sealed class NodeComparison(ComparedDrive single, IReadOnlyList<Compare
 
         public bool DeletesOnClose { get; init; }
 
+        public bool SharesAll { get; init; }
+
         public bool DeletesAtOnce { get; set; }
 
-        public bool MayBeEvicted { get; set; }
-
         public bool IsDeleted { get; set; }
+
+        // The driver may take it for deleted.
+        public bool IsDetached { get => field || IsDeleted; set; }
 
         public bool HasLocked { get; set; }
     }

@@ -69,6 +69,12 @@ public sealed partial class NtCalls
         OpenFile? open = file.File;
         if (open is { Node.IsDirectory: true })
             return default;
+        foreach (MappedFile section in _volume.Sections.Keys)
+        {
+            if ((open is null || section == open.Node.Mapping) && section.Flush() is < 0 and int unflushed)
+                return new IoResult(unflushed);
+        }
+
         open?.Node.Lock.EnterExclusive();
         int status = _volume.Dispatcher.Run(
             open is null ? GuardMode.Exclusive : GuardMode.None,
@@ -112,11 +118,22 @@ public sealed partial class NtCalls
             return new IoResult(status);
         open.Node.Lock.EnterExclusive();
         if (open.Node.Mapping?.TryAddView() != true)
-            open.Node.Mapping = new MappedFile(_volume, open);
+            _volume.Sections[open.Node.Mapping = new MappedFile(_volume, open)] = true;
         open.Node.Lock.Exit();
         view = new NtView(_volume, open.Node.Mapping, (long)info.FileSize);
         return default;
     }
+
+    /// <summary>Windows needs memory: it writes all modified pages, and ends the sections without a view.</summary>
+    public void TrimMemory()
+    {
+        using var call = Activity.Enter();
+        foreach (MappedFile section in _volume.Sections.Keys)
+            section.Purge();
+    }
+
+    /// <summary>Returns when the driver has sent the Close requests that are due.</summary>
+    public void WaitForCloses() => _volume.Closings.Drain();
 
     private bool IsAligned(NtFile file, long? offset, int length)
         => !file.IsUnbuffered ||

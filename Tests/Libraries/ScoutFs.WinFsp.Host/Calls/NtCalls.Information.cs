@@ -103,6 +103,7 @@ public sealed partial class NtCalls
         var request = new OpenRequest
         {
             Path = target,
+            JoinPath = JoinTo(root, name),
             Caller = Caller,
             Access = Rights.Synchronize | (isDirectory ? Rights.Append : Rights.WriteContents),
             Options = FILE_DIRECTORY_FILE | FILE_OPEN_FOR_BACKUP_INTENT,

@@ -14,7 +14,6 @@ namespace ScoutFs.WinFsp.Host.Calls;
 /// </summary>
 public sealed partial class NtCalls
 {
-    private const int MaxLinks = 63;
     private const string DevicePrefix = @"\??\";
 
     private readonly SimulatedVolume _volume;
@@ -65,6 +64,7 @@ public sealed partial class NtCalls
         var request = new OpenRequest
         {
             Path = path,
+            JoinPath = JoinTo(parameters.Root, name),
             Caller = Caller,
             Access = access,
             Share = parameters.Share,
@@ -109,6 +109,9 @@ public sealed partial class NtCalls
                 (Disposition.Create or Disposition.Open or Disposition.OpenIf));
     }
 
+    private static Func<string>? JoinTo(NtFile? root, string name) =>
+        root?.File is { } open ? () => PathNames.Join(open.Node.Path, name) : null;
+
     /// <summary>Finds the path on the volume that a name stands for; "" for the volume itself.</summary>
     private int FindPath(string name, NtFile? root, out string path)
     {
@@ -139,13 +142,24 @@ public sealed partial class NtCalls
             return STATUS_INVALID_PARAMETER;
         if (request.Has(FILE_OPEN_BY_FILE_ID))
             return STATUS_NOT_IMPLEMENTED;
-        for (int links = 0; links < MaxLinks; links++)
+        for (int links = 0; links < Opener.MaxReparses; links++)
         {
-            int status = _volume.Names.Parse(request.Path, out path, out bool hasBackslash);
-            if (status < 0 || (request.WantsDirectoryOfTarget && PathNames.MainOf(path) is not null))
-                return STATUS_OBJECT_NAME_INVALID;
-            request = request with { Path = path, HasBackslash = hasBackslash && !request.WantsDirectoryOfTarget };
-            status = _volume.Opener.Open(request, out file, out outcome, out byte[] reparseData);
+            int status;
+            byte[] reparseData;
+            _volume.Renames.EnterShared();
+            try
+            {
+                status = _volume.Names.Parse(request.JoinPath?.Invoke() ?? request.Path, out path, out bool hasSlash);
+                if (status < 0 || (request.WantsDirectoryOfTarget && PathNames.MainOf(path) is not null))
+                    return STATUS_OBJECT_NAME_INVALID;
+                request = request with { Path = path, HasBackslash = hasSlash && !request.WantsDirectoryOfTarget };
+                status = _volume.Opener.Open(request, out file, out outcome, out reparseData);
+            }
+            finally
+            {
+                _volume.Renames.Exit();
+            }
+
             if (status != STATUS_REPARSE)
                 return status;
             bool isRelative = false;
@@ -159,7 +173,7 @@ public sealed partial class NtCalls
                 return STATUS_IO_REPARSE_TAG_NOT_HANDLED;
             if (!isRelative && (status = FindPath(target, null, out target)) < 0)
                 return status;
-            request = request with { Path = target };
+            request = request with { Path = target, JoinPath = null };
         }
 
         return STATUS_REPARSE_POINT_NOT_RESOLVED;

@@ -20,11 +20,8 @@ internal sealed class Closer(SimulatedVolume volume)
 
     /// <summary>Lets the file system drop what it gave for an open.</summary>
     public void Forget(object? fileNode, object? fileDesc)
-        => volume.Closings.Post(() => volume.Dispatcher.Run(GuardMode.None, () => volume.Dispatcher.Call(files =>
-        {
-            files.Close(fileNode, fileDesc);
-            return STATUS_SUCCESS;
-        })));
+        => volume.Closings.Post(() => volume.Dispatcher.Deliver(
+            GuardMode.None, files => files.Close(fileNode, fileDesc)));
 
     private void CleanUp(OpenFile file)
     {
@@ -37,21 +34,18 @@ internal sealed class Closer(SimulatedVolume volume)
         bool deletes = node.WaitsForDeletion && !node.IsDetached && (isLast || file.DeletesAtOnce);
         uint flags = FlagsOf(file, isLast, deletes);
         string? name = deletes ? node.Path : null;
-        int status = volume.Dispatcher.Run(deletes ? GuardMode.Exclusive : GuardMode.None, () =>
-            volume.Dispatcher.Call(files =>
-            {
-                files.Cleanup(file.FileNode, file.FileDesc, name, flags);
-                return STATUS_SUCCESS;
-            }));
-        if (isLast || deletes)
+        int status = volume.Dispatcher.Deliver(
+            deletes ? GuardMode.Exclusive : GuardMode.None,
+            files => files.Cleanup(file.FileNode, file.FileDesc, name, flags));
+        if (node.IsUnused || deletes)
         {
             volume.Nodes.Remove(node);
             node.IsDetached |= deletes;
         }
 
         node.Lock.Exit();
-        if (isLast && !deletes)
-            node.Mapping?.Flush();
+        if (isLast)
+            node.Mapping?.Purge();
         volume.Watchers.Close(file);
         if (status != STATUS_CANCELLED)
             Report(node, flags);

@@ -21,6 +21,8 @@ internal sealed class DataTransfers(SimulatedVolume volume)
             return STATUS_SUCCESS;
         if (!file.Node.Ranges.Allow(file, offset, target.Length, isWrite: false))
             return STATUS_FILE_LOCK_CONFLICT;
+        if (file.Node.Mapping?.Flush(offset, offset + target.Length) is < 0 and int unflushed)
+            return unflushed;
         bool isCached = IsCached(file);
         ulong available = (ulong)target.Length;
         if (isCached)
@@ -54,6 +56,9 @@ internal sealed class DataTransfers(SimulatedVolume volume)
             return STATUS_FILE_LOCK_CONFLICT;
         if ((file.GrantedAccess & (Rights.WriteContents | Rights.Append)) == Rights.Append)
             offset = -1;
+        long start = offset == -1 ? (long)file.Node.FileSize : offset;
+        if (file.Node.Mapping?.Flush(start, start + data.Length, drops: true) is < 0 and int unflushed)
+            return unflushed;
         var buffer = new PinnedBuffer((uint)data.Length);
         data.CopyTo(buffer.Bytes);
         if (IsCached(file))

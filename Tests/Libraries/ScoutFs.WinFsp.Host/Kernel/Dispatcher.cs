@@ -15,6 +15,9 @@ namespace ScoutFs.WinFsp.Host.Kernel;
 /// </summary>
 internal sealed class Dispatcher(FileSystemBase files, uint threadCount, CallActivity activity)
 {
+    // Requests that no thread has fetched yet.
+    private const int QueueLength = 1000;
+
     [ThreadStatic]
     private static PendingRequest? _current;
 
@@ -69,11 +72,12 @@ internal sealed class Dispatcher(FileSystemBase files, uint threadCount, CallAct
     });
 
     /// <summary>Runs the callbacks of one request.</summary>
-    public int Run(GuardMode mode, Func<int> callbacks)
+    public int Run(GuardMode mode, Func<int> callbacks, int queueLength = QueueLength)
     {
         if (IsStopped)
             return STATUS_CANCELLED;
-        _threads.Enter();
+        if (!_threads.TryEnter(queueLength))
+            return STATUS_INSUFFICIENT_RESOURCES;
         try
         {
             return IsStopped ? STATUS_CANCELLED : Guarded(mode, callbacks);
@@ -83,6 +87,16 @@ internal sealed class Dispatcher(FileSystemBase files, uint threadCount, CallAct
             _threads.Exit();
         }
     }
+
+    /// <summary>Runs a callback that cannot fail, even if the queue is full.</summary>
+    public int Deliver(GuardMode mode, Action<FileSystemBase> callback) => Run(
+        mode,
+        () => Call(target =>
+        {
+            callback(target);
+            return STATUS_SUCCESS;
+        }),
+        int.MaxValue);
 
     /// <summary>Runs one callback that may answer later, and waits for its answer.</summary>
     /// <param name="answer">Set when the answer came later.</param>
@@ -153,7 +167,7 @@ internal sealed class Dispatcher(FileSystemBase files, uint threadCount, CallAct
         foreach (ulong hint in hints)
             Answer(hint, STATUS_CANCELLED, 0, default);
         for (uint thread = 0; thread < threadCount; thread++)
-            _threads.Enter();
+            _ = _threads.TryEnter(int.MaxValue);
     }
 
     private PendingRequest Register()

@@ -54,6 +54,8 @@ internal sealed class FileChanges(SimulatedVolume volume)
     {
         if (file.Node.Mapping?.HasViews == true && size < file.Node.FileSize)
             return KernelNode.UserMappedFile;
+        if (size < file.Node.FileSize)
+            file.Node.Mapping?.Purge();
         ulong given = isAllocation ? OpenRequest.Round(size, volume.AllocationUnit) : size;
         int status = Change(file, (FileSystemBase files, out FileInfo info)
             => files.SetFileSize(file.FileNode, file.FileDesc, given, isAllocation, out info));
@@ -73,6 +75,8 @@ internal sealed class FileChanges(SimulatedVolume volume)
         bool deletes = (flags & DeleteFlag) != 0;
         if ((flags & OnCloseFlag) != 0)
             return STATUS_NOT_SUPPORTED;
+        if (node.IsDetached)
+            return STATUS_FILE_DELETED;
         if (node.Path == "\\" || (deletes && node.Mapping?.HasViews == true))
             return STATUS_CANNOT_DELETE;
         if (deletes && volume.Nodes.Below(node.Path).Any(

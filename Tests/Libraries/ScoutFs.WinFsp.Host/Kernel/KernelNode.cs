@@ -33,6 +33,9 @@ internal sealed class KernelNode
     /// <summary>Held through requests, also while they are pending: shared to read, exclusive to change.</summary>
     public FairLock Lock { get; }
 
+    /// <summary>For a stream, the main file of its first open.</summary>
+    public KernelNode? Main { get; set; }
+
     public List<OpenFile> Opens { get; } = [];
 
     public ByteRangeLocks Ranges { get; } = new();
@@ -41,6 +44,9 @@ internal sealed class KernelNode
 
     /// <summary>What programs have mapped of it; null when nobody ever has.</summary>
     public MappedFile? Mapping { get; set; }
+
+    /// <summary>Neither a handle nor a section keeps it.</summary>
+    public bool IsUnused => Opens.Count == 0 && Mapping?.Exists != true;
 
     /// <summary>Number of the file, as its first open gave it.</summary>
     public ulong IndexNumber { get; set; }
@@ -84,6 +90,13 @@ internal sealed class KernelNode
         HasSizeChanged |= isOther;
         Learn(info);
         return isOther;
+    }
+
+    /// <summary>Takes its lock for a moment.</summary>
+    public void WaitForRequests()
+    {
+        Lock.EnterExclusive();
+        Lock.Exit();
     }
 
     /// <summary>Forgets all answers.</summary>

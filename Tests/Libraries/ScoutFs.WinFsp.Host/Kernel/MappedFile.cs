@@ -1,14 +1,16 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading;
 using ScoutFs.WinFsp.Host.Threads;
 using static Fsp.FileSystemBase;
 
 namespace ScoutFs.WinFsp.Host.Kernel;
 
 /// <summary>
-/// The pages of a file that programs have mapped. They are read when first touched and written some time later, perhaps
-/// after the Cleanup, all through the open that was mapped first: its Close comes when the last view is gone.
+/// The section of a file: the pages that programs have mapped. They are read when first touched, and stay in memory,
+/// modified or not, after the last view. All paging uses the open that was mapped first, whose Close comes only when
+/// the pages are purged.
 /// </summary>
 internal sealed class MappedFile(SimulatedVolume volume, OpenFile file)
 {
@@ -17,42 +19,44 @@ internal sealed class MappedFile(SimulatedVolume volume, OpenFile file)
     private readonly FairLock _lock = new(volume.Activity);
     private readonly SortedDictionary<long, byte[]> _pages = [];
     private readonly HashSet<long> _dirty = [];
+
+    // Guards the lifetime, which changes while a page fault waits.
+    private readonly Lock _mutex = new();
     private int _countViews = 1;
     private bool _isClosed;
 
     /// <summary>True while somebody has a view: the file must not get shorter.</summary>
     public bool HasViews => _countViews > 0;
 
-    /// <summary>Adds to the view that there is from the start; false when the last one is gone.</summary>
+    /// <summary>False once it has neither views nor pages.</summary>
+    public bool Exists { get; private set; } = true;
+
+    /// <summary>Adds to the view that there is from the start; false if the section is gone.</summary>
     public bool TryAddView()
     {
-        _lock.EnterExclusive();
-        bool hasViews = HasViews;
-        _countViews += hasViews ? 1 : 0;
-        _lock.Exit();
-        return hasViews;
+        lock (_mutex)
+        {
+            _countViews += Exists ? 1 : 0;
+            return Exists;
+        }
     }
 
-    /// <summary>Ends a view; the last one writes what was changed.</summary>
+    /// <summary>Ends a view.</summary>
     public void RemoveView()
     {
-        _lock.EnterExclusive();
-        bool isLast = --_countViews == 0;
-        _lock.Exit();
-        if (!isLast)
-            return;
-        Flush();
-        if (_isClosed)
-            volume.Closer.Forget(file.FileNode, file.FileDesc);
+        lock (_mutex)
+            _countViews--;
+        EndIfUnused();
     }
 
-    /// <summary>Notes that the handle of an open is closed; true when its Close has to wait for the views.</summary>
+    /// <summary>Notes that the handle of an open is closed; true when its Close has to wait for the section.</summary>
     public bool Defers(OpenFile closed)
     {
-        if (closed != file || !HasViews)
-            return false;
-        _isClosed = true;
-        return true;
+        lock (_mutex)
+        {
+            _isClosed |= closed == file;
+            return closed == file && Exists;
+        }
     }
 
     /// <summary>Copies from the pages, or into them.</summary>
@@ -78,17 +82,50 @@ internal sealed class MappedFile(SimulatedVolume volume, OpenFile file)
         return status;
     }
 
-    /// <summary>Writes changed pages; those that cannot be written are lost, as on Windows.</summary>
-    public int Flush()
+    /// <summary>Writes the modified pages of a range. One that cannot be written stays modified.</summary>
+    /// <param name="drops">Also drops the pages, even mapped ones, as an uncached write does.</param>
+    public int Flush(long offset = 0, long end = long.MaxValue, bool drops = false)
     {
         _lock.EnterExclusive();
-        int[] failures =
-        [
-            .. _dirty.Order().Select(at => volume.Data.WritePage(file, at, _pages[at])).Where(status => status < 0),
-        ];
-        _dirty.Clear();
+        int result = STATUS_SUCCESS;
+        foreach (long at in _pages.Keys.Where(at => at + PageSize > offset && at < end).ToArray())
+        {
+            if (_dirty.Contains(at) && volume.Data.WritePage(file, at, _pages[at]) is < 0 and int status)
+            {
+                result = status;
+                continue;
+            }
+
+            _dirty.Remove(at);
+            if (drops)
+                _pages.Remove(at);
+        }
+
         _lock.Exit();
-        return failures.FirstOrDefault(STATUS_SUCCESS);
+        EndIfUnused();
+        return result;
+    }
+
+    /// <summary>Writes the modified pages, and drops all unless there is a view.</summary>
+    public void Purge() => Flush(drops: !HasViews);
+
+    private void EndIfUnused()
+    {
+        bool isClosed;
+        lock (_mutex)
+        {
+            if (!Exists || HasViews || _pages.Count > 0)
+                return;
+            (Exists, isClosed) = (false, _isClosed);
+        }
+
+        volume.Sections.TryRemove(this, out _);
+        file.Node.Lock.EnterExclusive();
+        if (file.Node.IsUnused)
+            volume.Nodes.Remove(file.Node);
+        file.Node.Lock.Exit();
+        if (isClosed)
+            volume.Closer.Forget(file.FileNode, file.FileDesc);
     }
 
     private int Touch(long at, out byte[] page)

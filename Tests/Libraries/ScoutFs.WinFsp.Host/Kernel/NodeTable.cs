@@ -29,11 +29,12 @@ internal sealed class NodeTable(SimulatedVolume volume)
     }
 
     /// <summary>Open paths inside a directory, however deep, and open streams of the path itself.</summary>
-    public List<KernelNode> Below(string path)
+    public List<KernelNode> Below(string path, bool includesClosed = false)
     {
         lock (_lock)
         {
-            return [.. _nodes.Values.Where(node => node.Opens.Count > 0 && node.Path.Length > path.Length &&
+            return [.. _nodes.Values.Where(node => (includesClosed || node.Opens.Count > 0)
+                && node.Path.Length > path.Length &&
                 node.Path.StartsWith(path, volume.Names.Comparison) &&
                 (path == "\\" || node.Path[path.Length] is '\\' or ':'))];
         }
@@ -53,7 +54,7 @@ internal sealed class NodeTable(SimulatedVolume volume)
     /// <summary>Gives a path and all that is open below it another name.</summary>
     public void Move(KernelNode node, string path)
     {
-        List<KernelNode> moved = [node, .. Below(node.Path)];
+        List<KernelNode> moved = [node, .. Below(node.Path, includesClosed: true)];
         int length = node.Path.Length;
         foreach (KernelNode each in moved)
             Remove(each);

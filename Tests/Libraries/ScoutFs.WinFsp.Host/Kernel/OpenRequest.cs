@@ -1,3 +1,4 @@
+using System;
 using ScoutFs.WinFsp.Host.Security;
 
 namespace ScoutFs.WinFsp.Host.Kernel;
@@ -7,6 +8,9 @@ internal sealed record OpenRequest
 {
     /// <summary>Begins with a backslash and does not end with one.</summary>
     public required string Path { get; init; }
+
+    /// <summary>For an open relative to a handle, returns the path from that handle's current one.</summary>
+    public Func<string>? JoinPath { get; init; }
 
     public required Caller Caller { get; init; }
 

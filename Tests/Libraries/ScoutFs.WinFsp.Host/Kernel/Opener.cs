@@ -2,6 +2,7 @@ using System;
 using System.Runtime.InteropServices;
 using Fsp.Interop;
 using ScoutFs.WinFsp.Host.Security;
+using ScoutFs.WinFsp.Host.Wrapper;
 using static Fsp.FileSystemBase;
 
 namespace ScoutFs.WinFsp.Host.Kernel;
@@ -9,27 +10,17 @@ namespace ScoutFs.WinFsp.Host.Kernel;
 /// <summary>The driver's part of opening a path: share modes, pending deletions, overwriting.</summary>
 internal sealed class Opener(SimulatedVolume volume)
 {
+    /// <summary>How often Windows sends one open.</summary>
+    public const int MaxReparses = 32;
+
     private const uint HiddenAttribute = 0x2;
     private const uint SystemAttribute = 0x4;
     private const uint NormalAttribute = 0x80;
 
-    /// <summary>Opens a path. Renames wait meanwhile.</summary>
+    /// <summary>Opens a path; the caller holds the rename lock. A stream keeps its file open, which is made first where
+    /// that is missing.</summary>
     /// <param name="reparseData">What Windows has to follow when the result is REPARSE.</param>
     public int Open(OpenRequest request, out OpenFile? file, out OpenOutcome outcome, out byte[] reparseData)
-    {
-        volume.Renames.EnterShared();
-        try
-        {
-            return OpenWithMain(request, out file, out outcome, out reparseData);
-        }
-        finally
-        {
-            volume.Renames.Exit();
-        }
-    }
-
-    /// <summary>A stream keeps its file open, which is made first where that is missing.</summary>
-    private int OpenWithMain(OpenRequest request, out OpenFile? file, out OpenOutcome outcome, out byte[] reparseData)
     {
         if (request.WantsDirectoryOfTarget || PathNames.MainOf(request.Path) is not { } mainPath)
             return OpenOne(request, null, out file, out outcome, out reparseData);
@@ -42,6 +33,17 @@ internal sealed class Opener(SimulatedVolume volume)
             Options = FILE_OPEN_REPARSE_POINT,
         };
         int status = OpenOne(mainRequest, null, out OpenFile? main, out outcome, out reparseData);
+
+        // The driver follows the reparses of this open itself, and keeps the rename lock meanwhile.
+        for (int reparses = 1; status == STATUS_REPARSE
+            && ReparseBuffer.TagOf(reparseData) == ReparseBuffer.SymbolicLinkTag
+            && ReparseBuffer.LinkTarget(reparseData, out bool isRelative) is var target && isRelative; reparses++)
+        {
+            status = reparses == MaxReparses
+                ? STATUS_REPARSE_POINT_NOT_RESOLVED
+                : OpenOne(mainRequest with { Path = target }, null, out main, out outcome, out reparseData);
+        }
+
         file = null;
         if (main is null)
             return status;
@@ -69,14 +71,20 @@ internal sealed class Opener(SimulatedVolume volume)
             return STATUS_OBJECT_NAME_INVALID;
         }
 
+        if (request.Overwrites)
+            volume.Nodes.Find(path)?.Mapping?.Purge();
+
+        // A stream has the lock of its main file.
+        (volume.Nodes.Find(path)?.Main ?? main?.Node)?.WaitForRequests();
         KernelNode node = LockNode(path);
+        node.Main ??= main?.Node;
         try
         {
             status = Admit(request, dispatch, node, out outcome);
             if (status < 0)
             {
                 volume.Closer.Forget(dispatch.FileNode, dispatch.FileDesc);
-                if (node.Opens.Count == 0)
+                if (node.IsUnused)
                     volume.Nodes.Remove(node);
                 return status;
             }

@@ -45,7 +45,7 @@ internal sealed class Renamer(SimulatedVolume volume)
         KernelNode? replaced = volume.Nodes.Find(target);
         if (replaced == node)
             replaced = null;
-        bool isInUse = replaced is not null || volume.Nodes.Below(source).Count > 0 ||
+        bool isInUse = replaced is { Opens.Count: > 0 } || volume.Nodes.Below(source).Count > 0 ||
             (!SameFile(source, target) && volume.Nodes.Below(target).Count > 0);
         if (isInUse && (flags & PosixFlag) == 0)
             return STATUS_ACCESS_DENIED;
@@ -62,6 +62,8 @@ internal sealed class Renamer(SimulatedVolume volume)
         });
         if (status < 0)
             return status;
+        replaced?.WaitForRequests();
+        volume.Nodes.Below(source).ForEach(static inner => inner.WaitForRequests());
         if (replaced is not null)
         {
             volume.Nodes.Remove(replaced);

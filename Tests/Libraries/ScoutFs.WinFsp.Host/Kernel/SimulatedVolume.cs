@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using Fsp;
 using Fsp.Interop;
 using ScoutFs.WinFsp.Host.Threads;
@@ -81,6 +82,9 @@ internal sealed class SimulatedVolume : MountedVolume
     public ReturnedBuffers ReturnedBuffers { get; } = new();
 
     public NodeTable Nodes { get; }
+
+    /// <summary>The sections that exist, also those of deleted files.</summary>
+    public ConcurrentDictionary<MappedFile, bool> Sections { get; } = new();
 
     public Watchers Watchers { get; }
 
@@ -184,6 +188,7 @@ internal sealed class SimulatedVolume : MountedVolume
             node.Lock.EnterExclusive();
             node.Forget();
             node.Lock.Exit();
+            node.Mapping?.Purge();
         }
 
         Nodes.ChangeListing(change.FileName);

@@ -10,7 +10,8 @@ internal sealed class Slots(int count, CallActivity activity)
     private readonly Queue<WaitPoint> _waiting = [];
     private int _free = count;
 
-    public void Enter()
+    /// <summary>False if that many threads wait already.</summary>
+    public bool TryEnter(int maxWaiting)
     {
         WaitPoint point;
         lock (_lock)
@@ -18,14 +19,17 @@ internal sealed class Slots(int count, CallActivity activity)
             if (_free > 0)
             {
                 _free--;
-                return;
+                return true;
             }
 
+            if (_waiting.Count >= maxWaiting)
+                return false;
             point = new WaitPoint(activity);
             _waiting.Enqueue(point);
         }
 
         point.Wait();
+        return true;
     }
 
     public void Exit()

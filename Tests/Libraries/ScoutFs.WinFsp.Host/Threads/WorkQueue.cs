@@ -25,6 +25,21 @@ internal sealed class WorkQueue(CallActivity activity)
         ThreadPool.UnsafeQueueUserWorkItem(static queue => queue.Run(), this, preferLocal: false);
     }
 
+    /// <summary>Waits for the work that was posted so far.</summary>
+    public void Drain()
+    {
+        lock (_lock)
+        {
+            if (!_isRunning)
+                return;
+        }
+
+        using var call = activity.Enter();
+        var point = new WaitPoint(activity);
+        Post(point.Open);
+        point.Wait();
+    }
+
     private void Run()
     {
         while (true)

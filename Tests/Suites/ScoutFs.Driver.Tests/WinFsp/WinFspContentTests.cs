@@ -76,7 +76,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         Assert.That((await Windows.Contents.SetSizeAsync(file, 100, None)).Value.SizeBytes, Is.EqualTo(100));
         var (_, facts) = await Windows.Contents.SetSizeAsync(file, 1 << 20, None);
         Assert.That(facts.SizeBytes, Is.EqualTo(1 << 20));
-        Assert.That(facts.Attributes.HasFlag(WindowsAttributes.Sparse), Is.True);
+        Assert.That(facts.Attributes.HasFlag(WindowsAttributes.Sparse), Is.False);
         Assert.That((await ContentsAsync(file.Ino))[100..].All(static value => value == 0), Is.True);
         await CloseAsync(file);
     }
@@ -219,23 +219,6 @@ internal sealed class WinFspContentTests : WinFspFixture
     }
 
     [Test]
-    public async Task Open_WhileOverlappingReadsAreRecalled_GoesOnWhenOneCompletes()
-    {
-        var time = new FakeTimeProvider();
-        var recalls = new PendingRequests(time);
-        var gate = new OpenGate(recalls, new PendingRequests(time));
-        _ = recalls.TryBegin(7);
-        for (int round = 0; round < 10; round++)
-        {
-            _ = recalls.TryBegin(7);
-            time.Advance(TimeSpan.FromSeconds(5));
-            var passing = gate.PassAsync(7, mayRetry: true, None).AsTask();
-            recalls.End(7);
-            Assert.That(await passing, Is.EqualTo(NtStatus.Success));
-        }
-    }
-
-    [Test]
     public async Task Append_ThatRecallsAFileWithTrackedPages_SucceedsOnce()
     {
         Initialize(new WinFspOptions { MountPoint = "X:", IsShared = true }, new FakeTimeProvider());
@@ -259,8 +242,9 @@ internal sealed class WinFspContentTests : WinFspFixture
         var time = new FakeTimeProvider();
         Initialize(new WinFspOptions { MountPoint = "X:" }, time);
         ulong ino = await CreateAsync("f");
+        var file = await OpenAsync(@"\f");
         Assert.That(Windows.Unanswered.TryBegin(ino), Is.True);
-        time.Advance(TimeSpan.FromSeconds(9));
+        time.Advance(TimeSpan.FromMilliseconds(200));
         await CloseAsync(await OpenAsync(@"\f"));
         time.Advance(TimeSpan.FromSeconds(60));
         var (status, _) = await Windows.Opener.OpenAsync(@"\f", 0, ReadWrite, 0, new CancellationToken(canceled: true));
@@ -268,6 +252,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         Assert.That((status, opening.IsCompleted), Is.EqualTo((NtStatus.Cancelled, false)));
         Windows.Unanswered.End(ino);
         await CloseAsync(await opening);
+        await CloseAsync(file);
     }
 
     [Test]
@@ -308,6 +293,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         var (file, _, _) = await ReleaseAsync();
         await CloseAsync(file);
         file = await OpenAsync(@"\f", options: OpenOptions.NeverRecalls);
+        Windows.Recalls.SetRecalls(recallsFiles: false, []);
         var (status, _) = await Windows.Contents.WriteAsync(file, 0, new byte[4096], WriteMode.KeepsSize, None);
         Assert.That((status, lost), Is.EqualTo((NtStatus.FileIsOffline, @"\f FileIsOffline")));
         await CloseAsync(file);

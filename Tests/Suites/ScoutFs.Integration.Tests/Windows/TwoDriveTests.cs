@@ -26,6 +26,8 @@ internal sealed class TwoDriveTests
     private const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
     private const int Page = 4096;
 
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
     private DriveCluster _cluster = null!;
     private string _top = "";
     private int _tests;
@@ -55,6 +57,85 @@ internal sealed class TwoDriveTests
         uint[] errors = [P.MoveFileEx(At("a"), At("x")), P.MoveFileEx(At(@"a\b"), At("x"))];
         Assert.That(errors, Is.All.EqualTo(AccessDenied));
         Expect(Q.CloseHandle(file), P.MoveFileEx(At("a"), At("x")));
+    }
+
+    [Test]
+    public void MappedStore_OnAPageThatWasReadAgainAfterARemoteWrite_IsKept([Values(1, 100)] int offset)
+    {
+        Write(P, "f", 0, new string('.', Page));
+        var file = Open(Q, "f", ReadWrite);
+        Expect(Q.ReadFile(file, new byte[Page], out _, 0));
+        foreach (string text in new[] { "P", "R" })
+        {
+            Write(P, "f", 0, text);
+            using var view = MapCurrent(file, text);
+            Assert.That(view.Write(offset++, "q"u8.ToArray()) | view.Flush(), Is.Zero);
+        }
+
+        Expect(Q.CloseHandle(file));
+        Assert.That(Read(P, "f", 0, Page).Replace(".", "", StringComparison.Ordinal), Is.EqualTo("Rqq"));
+    }
+
+    [Test]
+    public void MappedStore_InASectionOfAReadOnlyOpen_SurvivesARemoteWriteToAnotherPage()
+    {
+        Write(P, "f", 0, new string('.', 2 * Page));
+        var (reader, writer) = (Open(Q, "f", Rights.AllRead), Open(Q, "f", ReadWrite));
+        using (MapCurrent(reader, "."))
+        using (var view = MapCurrent(writer, "."))
+        {
+            Write(P, "f", Page, "P");
+            Assert.That(view.Write(Page - 1, "q"u8.ToArray()) | view.Flush(), Is.Zero);
+        }
+
+        Expect(Q.CloseHandle(reader), Q.CloseHandle(writer));
+        Assert.That(Read(P, "f", Page - 1, 2), Is.EqualTo("qP"));
+    }
+
+    [Test]
+    public void RefusedWriteback_OfAStalePage_IsReportedAndBreaksNoLaterIo([Values] bool readsAgain)
+    {
+        var (file, view) = Map();
+        Write(P, "f", 0, "P");
+        if (readsAgain)
+            Expect(Q.ReadFile(file, new byte[Page], out _, 0));
+        Assert.That(view.Write(1, "q"u8.ToArray()), Is.Zero);
+
+        // Windows may have attempted the writeback already.
+        _ = view.Flush();
+        Assert.That(Q.FlushFileBuffers(file), Is.Not.Zero);
+        Assert.That(_cluster.Drives[1].Mount.Notice, Does.Contain($"{At("f")[2..]} were not written"));
+        Write(Q, "f", 2, "w");
+        Assert.That(Read(Q, "f", 0, 3), Is.EqualTo("P.w"));
+        view.Dispose();
+        Expect(Q.FlushFileBuffers(file), Q.CloseHandle(file));
+    }
+
+    [Test]
+    public async Task NewView_AfterARemoteWriteDuringTheLastOne_ShowsCurrentData([Values] bool closes)
+    {
+        var (file, view) = Map();
+        var other = Open(Q, "f", Rights.AllRead);
+        if (closes)
+            Expect(Q.CloseHandle(file));
+        Write(P, "f", 0, "P");
+        await Task.Delay(1000);
+        view.Dispose();
+        MapCurrent(other, "P").Dispose();
+        Expect(Q.CloseHandle(other), closes ? 0 : Q.CloseHandle(file));
+    }
+
+    [Test]
+    public void DirectoryHandle_ThatAnotherNodeRenames_FollowsIt()
+    {
+        Expect(P.CreateDirectory(At("c")));
+        Write(P, @"c\f", 0, "old");
+        Expect(Q.CreateFile(At("c"), Rights.AllRead, ShareAll, FileMode.Open, out var root, OpenFlags.BackupSemantics));
+        Expect(P.MoveFileEx(At("c"), At("v")));
+        NtFile? file = null;
+        Assert.That(SpinWait.SpinUntil(
+            () => KernelOfQ.Create("f", new CreateParameters { Root = root }, out file).IsSuccess, Patience));
+        Expect(Q.CloseHandle(file!), Q.CloseHandle(root!));
     }
 
     [Test]
@@ -205,6 +286,23 @@ internal sealed class TwoDriveTests
         Assert.That(KernelOfQ.Map(file, out var view).Status, Is.Zero);
         Assert.That(view!.Read(0, 2 * Page, out _), Is.Zero);
         return (file, view);
+    }
+
+    // Q maps a file again until the view begins with a text.
+    private NtView MapCurrent(NtFile file, string text)
+    {
+        NtView? view = null;
+        Assert.That(IsCurrent() || SpinWait.SpinUntil(IsCurrent, Patience), "New views show old data.");
+        return view!;
+
+        bool IsCurrent()
+        {
+            Assert.That(KernelOfQ.Map(file, out view).Status | view!.Read(0, text.Length, out byte[] data), Is.Zero);
+            if (Encoding.UTF8.GetString(data) == text)
+                return true;
+            view.Dispose();
+            return false;
+        }
     }
 
     private string At(string name) => $@"{_top}\{name}";

@@ -80,6 +80,71 @@ internal sealed class ReplacedNameTests : DriveFixture
     }
 
     [Test]
+    public async Task RelativeOpen_InADirectoryThatWasReplaced_NeverReachesTheNewOne(
+        [Values(@"c", @"c\inner")] string held, [Values] bool sharesDelete, [Values] bool isListed)
+    {
+        Expect(Calls.CreateDirectory(@"X:\c"), Calls.CreateDirectory(@"X:\c\inner"));
+        Expect(Calls.CreateDirectory(@"X:\n"), Calls.CreateDirectory(@"X:\n\inner"));
+        Write($@"X:\{held}\f", "old");
+        Write($@"X:\n{held[1..]}\f", "new");
+        var root = Open(
+            $@"X:\{held}", share: sharesDelete ? ShareAll : FileShare.ReadWrite, flags: OpenFlags.BackupSemantics);
+        await RenameAsync("c", "v");
+        await RenameAsync("n", "c");
+        if (isListed)
+            _ = Calls.FindFiles($@"X:\{held}\*", out _);
+        var deletion = new CreateParameters { Root = root, Access = Rights.Delete, Options = FILE_DELETE_ON_CLOSE };
+        foreach (var (name, parameters) in new[]
+            { ("f", deletion), ("made", new() { Root = root, Disposition = Disposition.Create }), ("f", deletion) })
+        {
+            if (Kernel.Create(name, parameters, out var file).IsSuccess)
+                _ = Kernel.Close(file!);
+        }
+
+        Expect(Calls.CloseHandle(root));
+        Assert.That(List($@"X:\{held}\*"), Does.Contain("f").And.Not.Contain("made"));
+        if (sharesDelete && isListed)
+            Assert.That(List($@"X:\v{held[1..]}\*"), Does.Contain("made").And.Not.Contain("f"));
+    }
+
+    [Test]
+    public async Task Rename_RelativeToADirectoryThatWasReplaced_ReplacesNothingInTheNewOne([Values] bool isBareName)
+    {
+        Expect(Calls.CreateDirectory(@"X:\c"), Calls.CreateDirectory(@"X:\n"));
+        Write(@"X:\n\f", "new");
+        var file = Open(@"X:\c\tmp", ReadWrite | Rights.Delete, FileMode.CreateNew);
+        var root = isBareName ? null : Open(@"X:\c", flags: OpenFlags.BackupSemantics);
+        await RenameAsync("c", "v");
+        await RenameAsync("n", "c");
+        _ = Kernel.Rename(file, "f", 1, root);
+        Expect(Calls.CloseHandle(file), root is null ? Success : Calls.CloseHandle(root));
+        Assert.That(Read(@"X:\c\f"), Is.EqualTo("new"));
+    }
+
+    [Test]
+    public async Task PosixRename_ToTheStalePathOfADirectoryHandle_IsRefused()
+    {
+        Expect(Calls.CreateDirectory(@"X:\c"), Calls.CreateDirectory(@"X:\n"));
+        _ = Open(@"X:\c", flags: OpenFlags.BackupSemantics);
+        await RenameAsync("c", "v");
+        var next = Open(@"X:\n", Rights.Delete, flags: OpenFlags.BackupSemantics);
+        Assert.That(Kernel.Rename(next, "c", 3).Status, Is.EqualTo(STATUS_ACCESS_DENIED));
+    }
+
+    [Test]
+    public async Task Handle_WhoseOldNameWasReused_SharesLocksWithTheNewNameAndRenames()
+    {
+        Write(@"X:\f", "old");
+        var old = Open(@"X:\f", Rights.AllRead | Rights.Delete);
+        Expect(Calls.LockFile(old, 1000, 1, isExclusive: true));
+        await RenameAsync("f", "f.1");
+        Write(@"X:\f", "new", FileMode.CreateNew);
+        Assert.That(Calls.LockFile(Open(@"X:\f.1"), 1000, 1, isExclusive: true), Is.Not.Zero);
+        Assert.That(Kernel.Rename(old, "f.2").Status, Is.Zero);
+        Assert.That((Read(@"X:\f.2"), Read(@"X:\f")), Is.EqualTo(("old", "new")));
+    }
+
+    [Test]
     public async Task Create_WhileAnOldHandleDeniesDeletion_FailsAndLeavesNoFile()
     {
         Write(@"X:\f", "old");
@@ -197,11 +262,11 @@ internal sealed class ReplacedNameTests : DriveFixture
         await RenameAsync("tmp", "f");
 
         // The eviction cannot open its file before the rename, which waits for the open.
-        var evict = Mount.Evictions.DeleteOnDrive;
-        Mount.Evictions.DeleteOnDrive = (path, unusedPath, isConfirmed) =>
+        var evict = Mount.Evictions.EvictOnDrive;
+        Mount.Evictions.EvictOnDrive = (path, targets, isConfirmed) =>
         {
             _ = Kernel.Rename(unrelated, "renamed");
-            evict(path, unusedPath, isConfirmed);
+            evict(path, targets, isConfirmed);
         };
         Assert.That(Read(@"X:\f"), Is.EqualTo("new"));
         Expect(Calls.CloseHandle(old), Calls.CloseHandle(unrelated));

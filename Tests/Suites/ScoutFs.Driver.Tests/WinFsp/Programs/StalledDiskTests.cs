@@ -23,7 +23,7 @@ internal sealed class StalledDiskTests : DriveFixture
     protected override TimeProvider DriveTime => _time;
 
     [Test]
-    public async Task Requests_OfMoreThreadsThanTheDispatcherHas_QueueThroughAnArrayFailover()
+    public async Task Requests_OfHundredsOfThreads_WaitThroughAnArrayFailover()
     {
         const int threads = 300;
         NtFile[] files = [.. Enumerable.Range(0, threads).Select(nr => Open($@"X:\{nr}", ReadWrite, FileMode.Create))];

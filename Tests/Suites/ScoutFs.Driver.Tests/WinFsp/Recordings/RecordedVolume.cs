@@ -8,6 +8,7 @@ using Fsp;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Hosting;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Windows.Recordings;
@@ -63,7 +64,7 @@ internal sealed class RecordedVolume : IAsyncDisposable
             static host =>
             {
                 SimulatedHost.RemoveGuard(host);
-                SimulatedHost.RepeatCreations(host);
+                SimulatedHost.RepeatCreations(host, OpenReparse.SetInOpen);
             },
             TimeProvider.System,
             CancellationToken.None,

@@ -1,12 +1,12 @@
 using System;
 using System.IO;
 using NUnit.Framework;
-using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Hosting;
 
 namespace ScoutFs.Driver.Tests.WinFsp;
 
 /// <summary>The Windows calls of a name eviction, on an ordinary directory.</summary>
-internal sealed class PosixDeletionTests
+internal sealed class EvictionCallsTests
 {
     [Test]
     public void Delete_OfAReadOnlyFile_HappensOnlyOnWindowsAndIfConfirmed([Values] bool isConfirmed)
@@ -15,7 +15,7 @@ internal sealed class PosixDeletionTests
         string path = Path.Combine(directory.FullName, "f");
         File.WriteAllText(path, "text");
         File.SetAttributes(path, FileAttributes.ReadOnly);
-        PosixDeletion.Delete(directory.FullName, @"\f", @"\unused", () => isConfirmed);
+        EvictionCalls.Evict(directory.FullName, @"\f", [null, @"\unused"], () => isConfirmed);
         bool exists = File.Exists(path);
         if (exists)
             File.SetAttributes(path, FileAttributes.Normal);

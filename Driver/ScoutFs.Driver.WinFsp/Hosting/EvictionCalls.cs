@@ -6,10 +6,10 @@ using System.Text;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Platform.Windows;
 
-namespace ScoutFs.Driver.WinFsp;
+namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>The Windows calls behind <see cref="NameEvictions.DeleteOnDrive"/>.</summary>
-internal static partial class PosixDeletion
+/// <summary>The Windows calls behind <see cref="NameEvictions.EvictOnDrive"/>.</summary>
+internal static partial class EvictionCalls
 {
     private const uint DeleteAccess = 0x10000;
     private const uint OpenExisting = 3;
@@ -23,12 +23,13 @@ internal static partial class PosixDeletion
     private const int NameLengthOffset = 16;
     private const int NameOffset = 20;
 
-    /// <summary>Opens a path of a drive, and deletes it if the caller confirms. Does nothing outside Windows.</summary>
+    /// <summary>Opens a path of a drive without following a link. If the caller then confirms, renames or deletes it
+    /// with POSIX semantics. Blocks, ignores errors, and does nothing outside Windows.</summary>
     /// <param name="mountPoint">"X:", "\\.\X:" or a directory.</param>
     /// <param name="path">Path from the root of the drive.</param>
-    /// <param name="unusedPath">The path to rename it to if the delete is refused.</param>
+    /// <param name="targets">The new paths to try, until one is accepted; null stands for a delete.</param>
     /// <param name="isConfirmed">Called once the path is open.</param>
-    public static void Delete(string mountPoint, string path, string unusedPath, Func<bool> isConfirmed)
+    public static void Evict(string mountPoint, string path, string?[] targets, Func<bool> isConfirmed)
     {
         if (!OperatingSystem.IsWindows())
             return;
@@ -39,14 +40,19 @@ internal static partial class PosixDeletion
         if (handle.IsInvalid || !isConfirmed())
             return;
         byte[] disposition = BitConverter.GetBytes(DeleteWithPosixSemanticsEvenIfReadOnly);
-        if (SetFileInformationByHandle(handle, FileDispositionInfoEx, disposition, disposition.Length))
-            return;
-        byte[] name = Encoding.Unicode.GetBytes(@"\\?\" + root + unusedPath);
+        _ = Array.Exists(targets, target => target is null
+            ? SetFileInformationByHandle(handle, FileDispositionInfoEx, disposition, disposition.Length)
+            : TryRename(handle, @"\\?\" + root + target));
+    }
+
+    private static bool TryRename(SafeFileHandle handle, string target)
+    {
+        byte[] name = Encoding.Unicode.GetBytes(target);
         byte[] rename = new byte[NameOffset + name.Length + sizeof(uint)];
         BinaryPrimitives.WriteUInt32LittleEndian(rename, RenameWithPosixSemantics);
         BinaryPrimitives.WriteInt32LittleEndian(rename.AsSpan(NameLengthOffset), name.Length);
         name.CopyTo(rename, NameOffset);
-        _ = SetFileInformationByHandle(handle, FileRenameInfoEx, rename, rename.Length);
+        return SetFileInformationByHandle(handle, FileRenameInfoEx, rename, rename.Length);
     }
 
     [LibraryImport("kernel32.dll")]

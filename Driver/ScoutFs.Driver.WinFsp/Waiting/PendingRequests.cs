@@ -3,11 +3,11 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 
-namespace ScoutFs.Driver.WinFsp;
+namespace ScoutFs.Driver.WinFsp.Waiting;
 
 /// <summary>Tracks the blocked requests of each file.</summary>
 /// <remarks>While a request on a file is pending, WinFsp blocks opens of that file. If a rename then arrives anywhere,
-/// it blocks all opens. So slow requests are tracked here, and <see cref="Opens.OpenGate"/> holds back opens of their
+/// it blocks all opens. So slow requests are tracked here, and <see cref="OpenGate"/> holds back opens of their
 /// files. Thread-safe.</remarks>
 internal sealed class PendingRequests(TimeProvider time)
 {
@@ -18,6 +18,9 @@ internal sealed class PendingRequests(TimeProvider time)
 
     // Read without the lock, because it is usually zero.
     private volatile int _count;
+
+    /// <summary>The number of requests.</summary>
+    public int Count => _count;
 
     /// <summary>Registers a request; false after <c>CloseAsync</c>.</summary>
     public bool TryBegin(ulong ino)
@@ -59,17 +62,16 @@ internal sealed class PendingRequests(TimeProvider time)
             return _files.TryGetValue(ino, out var waiting) && time.GetElapsedTime(waiting.LastProgress) > timeout;
     }
 
-    /// <summary>Waits until a request of the file completes, if it has any. Returns normally on timeout and on
-    /// cancellation.</summary>
+    /// <summary>Waits until a request of the file completes. Returns normally on timeout and on cancellation.</summary>
     public async Task WaitForProgressAsync(ulong ino, TimeSpan timeout, CancellationToken cancellationToken)
     {
         TaskCompletionSource end;
         lock (_mutex)
         {
-            if (!_files.TryGetValue(ino, out var waiting))
-                return;
+            bool isPending = _files.TryGetValue(ino, out var waiting);
             end = waiting.NextEnd ?? new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _files[ino] = waiting with { NextEnd = end };
+            if (isPending)
+                _files[ino] = waiting with { NextEnd = end };
         }
 
         await end.Task.WaitAsync(timeout, time, cancellationToken)

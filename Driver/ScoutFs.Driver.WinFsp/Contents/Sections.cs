@@ -1,0 +1,142 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Driver.WinFsp.Contents;
+
+/// <summary>Makes Windows write and drop the pages of mapped files.</summary>
+/// <remarks>Windows keeps a file's pages, and the open through which it has read them, after the last view and after
+/// the program's exit. A notification writes them back, and drops them unless there is a view. Nothing reports the end
+/// of a view, so stale pages are purged repeatedly until their open is closed. Thread-safe.</remarks>
+internal sealed class Sections : IDisposable
+{
+    private static readonly TimeSpan PurgeInterval = TimeSpan.FromMilliseconds(500);
+
+    // How long to wait for the Close that follows a purge. It does not come while there is a view.
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan OpenTimeout = TimeSpan.FromMilliseconds(20);
+
+    private readonly OpenFiles _open;
+    private readonly WinFspEvents _events;
+    private readonly Func<int, bool> _isRunning;
+    private readonly TimeProvider _time;
+    private readonly ITimer _timer;
+
+    // Guarded by _mutex. The flag is read without it, because both tables are usually empty.
+    private readonly Lock _mutex = new();
+    private readonly Dictionary<ulong, HashSet<OpenFile>> _stale = [];
+    private readonly Dictionary<OpenFile, TaskCompletionSource> _closing = [];
+    private volatile bool _hasFiles;
+
+    /// <summary>Creates an idle instance.</summary>
+    public Sections(OpenFiles open, WinFspEvents events, Func<int, bool> isRunning, TimeProvider time)
+    {
+        (_open, _events, _isRunning, _time) = (open, events, isRunning, time);
+        _timer = time.CreateTimer(_ => PurgeAll(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Whether a program has a handle to an open, or may still store through a view of it.</summary>
+    public bool IsInUse(OpenFile file) =>
+        !file.HasNoHandle || (file is { MayMap: true, MayWriteData: true } && _isRunning(file.ProcessId));
+
+    /// <summary>Notes that a file's data has changed without Windows.</summary>
+    /// <param name="ino">The file.</param>
+    /// <param name="dataVersion">Opens that know this version are not affected; null: all are.</param>
+    public void MarkStale(ulong ino, ulong? dataVersion)
+    {
+        lock (_mutex)
+        {
+            _hasFiles = true;
+            var files = _open.ListOf(ino).FindAll(file => file.HasReadPages && file.KnownDataVersion != dataVersion);
+            if (files.Count > 0 && _stale.Count == 0)
+                _ = _timer.Change(PurgeInterval, Timeout.InfiniteTimeSpan);
+            if (files.Count > 0)
+                _stale[ino] = [.. files, .. _stale.GetValueOrDefault(ino) ?? []];
+        }
+    }
+
+    /// <summary>Whether Windows may hold outdated pages of a file.</summary>
+    public bool IsStale(ulong ino) => ListStale(ino).Length > 0;
+
+    /// <summary>Purges the outdated pages of a file now, because a view may have ended.</summary>
+    public void PurgeIfStale(ulong ino)
+    {
+        foreach (var file in ListStale(ino))
+            Purge(file);
+    }
+
+    /// <summary>Ends a leftover section with outdated pages, before a new open can map it.</summary>
+    public Task RefreshAsync(ulong ino) => IsStale(ino)
+        ? EndAsync(() => [.. ListStale(ino).Where(static file => file.HasNoHandle)], OpenTimeout)
+        : Task.CompletedTask;
+
+    /// <summary>Writes the pages that closed handles have left of one file, or of all.</summary>
+    public Task FlushAsync(ulong? ino = null)
+    {
+        return EndAsync(() => ino is { } one ? _open.ListOf(one).FindAll(IsLeft) : _open.FindAll(IsLeft), FlushTimeout);
+
+        static bool IsLeft(OpenFile file) => file is { HasNoHandle: true, MayHaveDirtyPages: true };
+    }
+
+    /// <summary>Called after an open was removed from the table.</summary>
+    public void Forget(OpenFile file)
+    {
+        if (!_hasFiles)
+            return;
+        lock (_mutex)
+        {
+            if (_closing.Remove(file, out var closed))
+                closed.SetResult();
+            if (_stale.TryGetValue(file.Ino, out var files) && files.Remove(file) && files.Count == 0)
+                _ = _stale.Remove(file.Ino);
+            _hasFiles = _stale.Count + _closing.Count > 0;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _timer.Dispose();
+
+    private OpenFile[] ListStale(ulong ino)
+    {
+        if (!_hasFiles)
+            return [];
+        lock (_mutex)
+            return _stale.TryGetValue(ino, out var files) ? [.. files] : [];
+    }
+
+    private async Task EndAsync(Func<List<OpenFile>> list, TimeSpan timeout)
+    {
+        var closes = new List<Task>();
+        lock (_mutex)
+        {
+            _hasFiles = true;
+            foreach (var file in list().Where(static file => file.Key != default))
+            {
+                _ = _closing.TryAdd(file, new(TaskCreationOptions.RunContinuationsAsynchronously));
+                closes.Add(_closing[file].Task);
+                Purge(file);
+            }
+        }
+
+        await Task.WhenAll(closes).WaitAsync(timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private void PurgeAll()
+    {
+        lock (_mutex)
+        {
+            foreach (var file in _stale.Values.SelectMany(static files => files).DistinctBy(static file => file.Key))
+                Purge(file);
+            if (_stale.Count > 0)
+                _ = _timer.Change(PurgeInterval, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void Purge(OpenFile file)
+    {
+        if (file.Key != default)
+            _events.PurgeWanted(file.Path);
+    }
+}

@@ -1,0 +1,62 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Primitives;
+using ScoutFs.WinFsp.Host.Calls;
+using ScoutFs.WinFsp.Host.Security;
+using static Fsp.FileSystemBase;
+
+namespace ScoutFs.Driver.Tests.WinFsp.Programs;
+
+/// <summary>Writes that bypass the pages that Windows holds of a file: through another link, or unbuffered.</summary>
+[TestFixture(false)]
+[TestFixture(true)]
+internal sealed class LinkedWriterTests(bool isCached) : DriveFixture(isCached)
+{
+    [Test]
+    public async Task Appends_ThroughAnOpenFileAndItsNewLink_AreAllKept()
+    {
+        Expect(Calls.CreateDirectory(@"X:\d"));
+        Write(@"X:\f", "0");
+        var first = Open(@"X:\f", ReadWrite);
+        await LinkAsync("d/g");
+        var second = Open(@"X:\d\g", ReadWrite);
+        Expect(Calls.WriteFile(second, "1"u8, out _, -1), Calls.CloseHandle(second));
+        Expect(Calls.WriteFile(first, "2"u8, out _, -1), Calls.DeleteFile(@"X:\d\g"), Calls.CloseHandle(first));
+        Assert.That(Read(@"X:\f"), Is.EqualTo("012"));
+    }
+
+    [Test]
+    public async Task MappedPage_AfterAWriteThroughAnotherLink_DoesNotEraseIt([Values] bool isLinkedFirst)
+    {
+        Write(@"X:\f", "..");
+        if (isLinkedFirst)
+            await LinkAsync("g");
+        Assert.That(Kernel.Map(Open(@"X:\f", ReadWrite), out var view).Status | view!.Read(0, 1, out _), Is.Zero);
+        if (!isLinkedFirst)
+            await LinkAsync("g");
+        Write(@"X:\g", "g", FileMode.Open);
+        int status = view.Write(1, Name("f")) | view.Flush();
+        Assert.That((status, Read(@"X:\g")), Is.EqualTo(isLinkedFirst ? (STATUS_FILE_INVALID, "g.") : (0, "gf")));
+    }
+
+    [Test]
+    public async Task UnbufferedWrite_PastTheEndOfACachedFile_LeavesNoHoleForLaterWriteback()
+    {
+        _ = Open(@"X:\f", ReadWrite, FileMode.CreateNew);
+        var direct = new CreateParameters { Access = Rights.WriteContents, Options = FILE_NO_INTERMEDIATE_BUFFERING };
+        _ = Kernel.Create(@"\??\X:\f", direct, out var file);
+        Expect(Calls.WriteFile(file!, new byte[4096], out _, 1 << 20));
+        var extents = new List<DataExtent>();
+        _ = await Fs.ListExtentsAsync(await InoAsync("f"), 0, 1 << 20, extents, 10, None);
+        Assert.That(extents, Options.IsCached ? Is.Not.Empty : Is.Empty);
+    }
+
+    private async Task LinkAsync(string name)
+    {
+        Assert.That(await Mount.LinkAsync(await InoAsync("f"), name, None), Is.EqualTo(FsError.None));
+        await Task.Yield();
+    }
+}

@@ -1,0 +1,230 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading.Tasks;
+using Fsp.Interop;
+using NUnit.Framework;
+using ScoutFs.Driver.WinFsp;
+using ScoutFs.Testing.Windows.Drives;
+using ScoutFs.WinFsp.Host.Calls;
+using ScoutFs.WinFsp.Host.Security;
+using ScoutFs.WinFsp.Host.Win32;
+using static Fsp.FileSystemBase;
+
+namespace ScoutFs.Driver.Tests.WinFsp.Programs;
+
+/// <summary>A request that waits for offline data delays no call on another file.</summary>
+[TestFixture(false)]
+[TestFixture(true)]
+internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixture
+{
+    private const uint FileIsOffline = 4350;
+
+    protected override WinFspOptions Options => base.Options with { UsesNotifySessions = usesNotifySessions };
+
+    [SetUp]
+    public void CreateUnrelatedFile()
+    {
+        Kernel.Caller = SimulatedDrive.System;
+        Write(@"X:\other", "text");
+    }
+
+    [Test]
+    public async Task Staging_ForAWaitingWrite_NotifiesOnlyAfterIt()
+    {
+        var offline = await MakeOfflineAsync("f");
+        var watch = Kernel.Watch(Open(@"X:\", flags: OpenFlags.BackupSemantics), NotifyFilter.ChangeAttributes, false);
+        var file = Open(@"X:\f", ReadWrite);
+        var writing = StartAsync(() => Calls.WriteFile(file, "new"u8, out _, 0));
+        ExpectWaiting(offline);
+        await StageAsync(offline, 0, 1);
+        await Task.Delay(50);
+        ExpectDriveWorks();
+        await StageAsync(offline, 1, 2);
+        Expect(await writing);
+        Clock.Until(() => watch.Take().Contains((NotifyAction.Modified, "f")));
+    }
+
+    [Test]
+    public async Task Staging_OfAFileWithAModifiedPage_CausesNoWritebackThatWaits()
+    {
+        var offline = await MakeOfflineAsync("f");
+        await StageAsync(offline, 0, 1);
+        Assert.That(Kernel.Map(Open(@"X:\f", ReadWrite), out var view).Status | view!.Write(0, Name("new")), Is.Zero);
+        await StageAsync(offline, 1, 1);
+        await Task.Delay(50);
+        ExpectDriveWorks();
+        await StageAsync(offline, 2, 1);
+        Assert.That(Clock.Promptly(() => Read(@"X:\f")), Does.StartWith("new"));
+    }
+
+    [Test]
+    public async Task FileBesideAnAlias_CreatedByThatPath_GetsItsOwnPath()
+    {
+        var offline = await MakeOfflineAsync("f");
+        var reading = ReadAsync(Open(@"X:\f"), offline);
+        Clock.Advance(TimeSpan.FromMinutes(1));
+        string alias = PathOf(Clock.Promptly(() => Open(@"X:\f")));
+        Assert.That(alias, Does.Match(@"^\\\.scoutfs-alias-\w+\\f$"));
+        Assert.That(PathOf(Open($"X:{alias}.lock", ReadWrite, FileMode.CreateNew)), Is.EqualTo(@"\f.lock"));
+        Expect(Clock.Promptly(() => Calls.MoveFileEx(@"X:\other", $"X:{alias}.bak")));
+        Assert.That(List($"X:{alias}*"), Is.EquivalentTo(new[] { "f", "f.lock", "f.bak" }));
+        await StageAsync(offline);
+        Expect(await reading);
+
+        string PathOf(NtFile file)
+        {
+            byte[] name = new byte[256];
+            _ = Kernel.QueryInformation(file, 9, name);
+            return Encoding.Unicode.GetString(name, sizeof(int), BitConverter.ToInt32(name));
+        }
+    }
+
+    [Test]
+    public async Task Stream_OfAWaitingFile_OpensAtOnce([Values] bool isOpenAlready)
+    {
+        var offline = await MakeOfflineAsync("f");
+        Write(@"X:\f:s", "zone");
+        if (isOpenAlready)
+            _ = Open(@"X:\f:s");
+        var reading = ReadAsync(Open(@"X:\f"), offline);
+        Assert.That(Clock.Promptly(() => TryOpen(@"X:\f:missing", out _)), Is.EqualTo(FileNotFound));
+        Assert.That(Clock.Promptly(() => Read(@"X:\f:s")), Is.EqualTo("zone"));
+        Assert.That(Clock.Promptly(() => Stat(@"X:\f").Size), Is.EqualTo(3 * Page));
+        ExpectDriveWorks();
+        await StageAsync(offline);
+        Expect(await reading);
+    }
+
+    [Test]
+    public async Task Open_WhenOneOfTwoReadsCompletes_StaysOutOfTheDriver(
+        [Values(Rights.ReadAttributes, Rights.AllRead, ReadWrite)] uint access)
+    {
+        var offline = await MakeOfflineAsync("f");
+        var (one, two) = (Open(@"X:\f"), Open(@"X:\f"));
+        var (first, second) = (ReadAsync(one, offline), ReadAsync(two, offline, page: 1));
+        var opening = StartAsync(() => TryOpen(@"X:\f", out _, access), requests: 2);
+        await Task.Delay(50);
+        _ = await Fs.StageAsync(offline.Ino, 0, offline.Data.AsMemory(0, Page), offline.Version, None);
+        Expect(await first);
+        await Task.Yield();
+        ExpectDriveWorks();
+        await StageAsync(offline, 1, 2);
+        Clock.Until(() => opening.IsCompleted);
+        Expect(await second, await opening);
+    }
+
+    [Test]
+    public async Task SecondReader_OfAFileThatWaitsForMinutes_GetsItsData()
+    {
+        var offline = await MakeOfflineAsync("f");
+        var first = ReadAsync(Open(@"X:\f"), offline);
+        Clock.Advance(TimeSpan.FromMinutes(1));
+        var second = ReadAsync(Clock.Promptly(() => Open(@"X:\f")), offline, page: 1);
+        ExpectDriveWorks();
+        await StageAsync(offline);
+        Expect(await first, await second);
+    }
+
+    [Test]
+    public async Task Writer_OfAWaitingFileBesideEndlessRenames_FailsWithTheCause()
+    {
+        var offline = await MakeOfflineAsync("f");
+        var reading = ReadAsync(Open(@"X:\f"), offline);
+        var opening = StartAsync(() => TryOpen(@"X:\f", out _, ReadWrite), requests: 2);
+        while (!opening.IsCompleted)
+            ExpectDriveWorks();
+        await StageAsync(offline);
+        Assert.That((await reading, await opening), Is.EqualTo((Success, FileIsOffline)));
+    }
+
+    [Test]
+    public async Task Rename_OfTheWaitingFileItself_EndsOnlyThatWait()
+    {
+        var (offline, innocent) = (await MakeOfflineAsync("f"), await MakeOfflineAsync("g"));
+        var renamed = Open(@"X:\f", Rights.Delete);
+        var (reading, other) = (ReadAsync(Open(@"X:\f"), offline), ReadAsync(Open(@"X:\g"), innocent));
+        Assert.That(Clock.Promptly(() => Kernel.Rename(renamed, "moved").Status), Is.Zero);
+        await StageAsync(innocent);
+        Assert.That((await reading, await other), Is.EqualTo((FileIsOffline, Success)));
+    }
+
+    [Test]
+    public async Task Rename_OverAWaitingFile_IsRefused()
+    {
+        var offline = await MakeOfflineAsync("f");
+        var reading = ReadAsync(Open(@"X:\f"), offline);
+        var file = Open(@"X:\other", Rights.Delete);
+        Assert.That(Clock.Promptly(() => Kernel.Rename(file, "f", 3).Status), Is.EqualTo(STATUS_SHARING_VIOLATION));
+        await StageAsync(offline);
+        Expect(await reading);
+    }
+
+    [Test]
+    public async Task Open_OfANameWhoseOldFileWaits_FindsTheNewFile()
+    {
+        var offline = await MakeOfflineAsync("f");
+        var reading = ReadAsync(Open(@"X:\f"), offline);
+        _ = await Fs.RenameAsync(Root, Name("f"), Root, Name("f.1"), false, None);
+        _ = await MakeFileAsync("f", Name("new"));
+        await Task.Yield();
+        Assert.That(Clock.Promptly(() => Read(@"X:\f")), Is.EqualTo("new"));
+        ExpectDriveWorks();
+        await StageAsync(offline);
+        Expect(await reading);
+    }
+
+    [Test]
+    public async Task Stream_OfAReplacedMappedFile_OpensAtOnce([Values] bool isCreated)
+    {
+        Write(@"X:\f", "old");
+        Assert.That(Kernel.Map(Open(@"X:\f"), out var view).Status | view!.Read(0, 3, out _), Is.Zero);
+        _ = await Fs.RenameAsync(Root, Name(isCreated ? "f" : "other"), Root, Name(isCreated ? "g" : "f"), false, None);
+        await Task.Yield();
+        uint error = Clock.Promptly(
+            () => TryOpen(@"X:\f:Zone.Identifier", out _, mode: isCreated ? FileMode.CreateNew : FileMode.Open));
+        Assert.That(error, Is.EqualTo(isCreated ? Success : FileNotFound));
+        Assert.That(Clock.Promptly(() => Stat(@"X:\f").Size), Is.EqualTo(isCreated ? 0 : 4));
+    }
+
+    [Test]
+    public async Task Drive_With200FilesWaitingFiveMinutes_WorksAndDeliversAllData()
+    {
+        _ = Kernel.Watch(Open(@"X:\", flags: OpenFlags.BackupSemantics), (NotifyFilter)0xfff, includesBelow: true);
+        var files = new List<OfflineFile>();
+        for (int i = 0; i < 200; i++)
+            files.Add(await MakeOfflineAsync($"{i}"));
+        Task<uint>[] reads = [.. files.Select((file, i) => ReadAsync(Open($@"X:\{i}"), file))];
+        foreach (var (i, file) in files.Index())
+        {
+            Clock.Advance(TimeSpan.FromSeconds(1.5));
+            await StageAsync(file, 1, 2);
+            Assert.That(Clock.Promptly(() => TryOpen($@"X:\{i}:Zone.Identifier", out _)), Is.EqualTo(FileNotFound));
+            ExpectDriveWorks();
+        }
+
+        foreach (var file in files)
+            await StageAsync(file, 0, 1);
+        Expect(await Task.WhenAll(reads));
+    }
+
+    // Starts to read a page, which makes as many requests wait as there are pages up to it.
+    private Task<uint> ReadAsync(NtFile file, OfflineFile offline, int page = 0)
+    {
+        var reading = StartAsync(() =>
+        {
+            byte[] read = new byte[Page];
+            uint error = Calls.ReadFile(file, read, out _, page * Page);
+            return error != Success || offline.Data.AsSpan(page * Page).StartsWith(read) ? error : uint.MaxValue;
+        });
+        ExpectWaiting(offline, page + 1);
+        return reading;
+    }
+
+    // A rename waits for everything that holds the rename lock, and all opens wait for the rename.
+    private void ExpectDriveWorks() => Expect(
+        Clock.Promptly(() => Calls.MoveFileEx(@"X:\other", @"X:\renamed")),
+        Clock.Promptly(() => Calls.MoveFileEx(@"X:\renamed", @"X:\other")));
+}
