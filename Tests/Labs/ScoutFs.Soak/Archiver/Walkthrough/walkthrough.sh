@@ -104,7 +104,7 @@ seq 1000000 | cmp - /mnt/archive/numbers
 stop_archiver
 
 manual how-to/run-the-archiver "Choose what is copied and released"
-manual how-to/run-the-archiver "Add a store"
+manual how-to/manage-stores "Add a store"
 manual how-to/run-the-archiver "Set policies for directories"
 manual how-to/run-the-archiver "Run it as a service"
 
@@ -128,8 +128,8 @@ diff -r expected /mnt/archive
 stop_archiver
 
 enter "scoutfs-archiver run --once"
-manual how-to/run-the-archiver "Verify the archive"
-manual how-to/run-the-archiver "Find corrupt files"
+manual how-to/verify-the-archive "Check the copies"
+manual how-to/verify-the-archive "Find corrupt files"
 scoutfs umount /mnt/archive
 
 # A copy of the metadata has the original's tags, and must leave its archive alone.
