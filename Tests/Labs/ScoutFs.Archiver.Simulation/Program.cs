@@ -13,7 +13,7 @@ using ScoutFs.Archiver.Simulation.Workloads;
 
 namespace ScoutFs.Archiver.Simulation;
 
-/// <summary>The deterministic simulator of the archiver; see docs/internals/testing/simulation.md.</summary>
+/// <summary>The deterministic simulator of the archiver; see README.md in this folder.</summary>
 internal static class Program
 {
     private static readonly TextWriter Output = Console.Out;

@@ -7,7 +7,7 @@ using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.San;
 
-/// <summary>Starts the SAN lab, which docs/internals/testing/san-lab.md describes.</summary>
+/// <summary>Starts the SAN lab, which Tests/Labs/san-lab/README.md describes.</summary>
 internal static class SanSoak
 {
     /// <summary>The first argument of soak that selects the lab.</summary>
