@@ -386,6 +386,10 @@ internal sealed class S3Store : IObjectStore
         // How many parts may be in flight while the next one is filled.
         private const int MaxSending = 3;
 
+        private const int MaxCreateAttempts = 5;
+
+        private static readonly TimeSpan ConflictBackoff = TimeSpan.FromMilliseconds(100);
+
         private readonly string _bucket = store._place.Bucket;
         private readonly string _fullKey = store._place.Prefix + key;
         private readonly CancellationTokenSource _ending = new();
@@ -420,8 +424,25 @@ internal sealed class S3Store : IObjectStore
         public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
         {
             await EndPartsAsync(cancellationToken);
-            return await store.TryCreateAsync(
-                key, condition => PublishAsync(condition, cancellationToken), cancellationToken);
+            for (int attempt = 1; ; attempt++)
+            {
+                try
+                {
+                    return await store.TryCreateAsync(
+                        key, condition => PublishAsync(condition, cancellationToken), cancellationToken);
+                }
+                catch (StoreException exception) when (StatusOf(exception) == HttpStatusCode.Conflict)
+                {
+                    // Another request for the key was in flight. The SDK does not retry this status.
+                    await Task.Delay(ConflictBackoff * attempt, cancellationToken);
+                    if (await store.TryHeadAsync(key, cancellationToken) is not null)
+                        return false;
+
+                    // A conflict ends a multipart upload, and only the caller has the data for a new one.
+                    if (_uploadId is not null || attempt == MaxCreateAttempts)
+                        throw;
+                }
+            }
         }
 
         public async ValueTask DisposeAsync()

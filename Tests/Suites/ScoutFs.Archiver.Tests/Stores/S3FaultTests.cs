@@ -161,6 +161,37 @@ internal sealed class S3FaultTests
             Is.EqualTo(isCreated ? 1 : 0));
     }
 
+    [TestCase(3, 2, false, ExpectedResult = "True after 3")]
+    [TestCase(3, 1, true, ExpectedResult = "False after 1")]
+    [TestCase(3, 99, false, ExpectedResult = "failed after 5")]
+    [TestCase(S3Store.MinPartBytes + 1, 1, true, ExpectedResult = "False after 1")]
+    [TestCase(S3Store.MinPartBytes + 1, 1, false, ExpectedResult = "failed after 1")]
+    public async Task<string> Create_InConflictWithAnotherRequest_FindsTheWinner(int bytes, int conflicts, bool loses)
+    {
+        int attempts = 0;
+        using var server = new ScriptedS3();
+        server.Respond = request => request[..4] switch
+        {
+            "HEAD" => ScriptedS3.Response(loses && attempts > 0 ? 200 : 404, ""),
+            _ when request.Contains("If-None-Match: *", StringComparison.Ordinal) && ++attempts <= conflicts =>
+                ScriptedS3.Response(409, "<Error><Code>ConditionalRequestConflict</Code></Error>"),
+            "POST" => ScriptedS3.Response(
+                200, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>"),
+            _ => ScriptedS3.Response(200, ""),
+        };
+        using var store = server.OpenStore(Patient);
+        await using var writer = store.Create("key", bytes);
+        await writer.WriteAsync(new byte[bytes], CancellationToken.None);
+        try
+        {
+            return $"{await writer.TryCompleteNewAsync(CancellationToken.None)} after {attempts}";
+        }
+        catch (StoreException)
+        {
+            return $"failed after {attempts}";
+        }
+    }
+
     [Test]
     public async Task Delete_WhenVersionsMayNotBeDeleted_SucceedsWithANotice()
     {
