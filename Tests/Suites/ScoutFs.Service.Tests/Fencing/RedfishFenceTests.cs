@@ -437,6 +437,21 @@ internal sealed class RedfishFenceTests
         Assert.That(_fence.Warnings, Is.Empty);
     }
 
+    [TestCase("localhost", true)]
+    [TestCase("127.0.0.1", false)]
+    public async Task Check_BadRequest_AdvisesManualDnsEntryOnlyForAHostName(string host, bool isAdvised)
+    {
+        Write(_bmc.Entry().Replace("127.0.0.1", host, StringComparison.Ordinal));
+        _bmc.Intercept = static context =>
+        {
+            context.Response.StatusCode = 400;
+            return Task.FromResult(true);
+        };
+        string text = (await CheckAsync()).Text;
+        Assert.That(text, Does.Contain("HTTP status 400"));
+        Assert.That(text.Contains("ManualDNSEntry", StringComparison.Ordinal), Is.EqualTo(isAdvised));
+    }
+
     private RedfishFence Create(TimeProvider time, int pollMs = 1)
     {
         var power = new RedfishPower(Limit, time)
