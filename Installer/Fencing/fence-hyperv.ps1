@@ -3,14 +3,17 @@
 # "Fence with a program" in the manual. It needs the Hyper-V module for PowerShell.
 # scoutfs-fence-check: 1
 $ErrorActionPreference = 'Stop'
-$pending = [Collections.Generic.List[object]]::new()
-$failures = [Collections.Generic.List[string]]::new()
+$pending = @{}
+$failures = @()
+
+# Application control runs scripts that it does not trust in this mode, which forbids most calls of .NET.
+$isConstrained = $ExecutionContext.SessionState.LanguageMode -ne 'FullLanguage'
 
 function Read-Settings {
     $folder = $env:SCOUTFS_CONFIG_DIR
     if (-not $folder) { $folder = Join-Path $env:ProgramData 'ScoutFs' }
     $file = Join-Path $folder 'fence-hyperv.json'
-    try { $settings = [IO.File]::ReadAllText($file) | ConvertFrom-Json }
+    try { $settings = Get-Content -LiteralPath $file -Raw -Encoding UTF8 | ConvertFrom-Json }
     catch { throw "$file cannot be read: $($_.Exception.Message)" }
     $unknown = @($settings.PSObject.Properties.Name | Where-Object { $_ -notin 'hosts', 'nodes', 'powerOn' })
     if ($unknown) { throw "$file has the unknown key $($unknown[0]). Valid keys are hosts, nodes and powerOn." }
@@ -26,34 +29,75 @@ function Read-Settings {
 # A saved or paused VM does not count: it can resume, and complete its writes.
 function Test-Off($vm) { "$($vm.State)" -in 'Off', 'OffCritical' }
 
+# Constrained language mode has no runspaces, and often no jobs. There a process asks whether the host has the VM.
+function Start-Query($computer) {
+    if (-not $isConstrained) {
+        $shell = [powershell]::Create().AddCommand('Get-VM').AddParameter('ComputerName', $computer)
+        return @{ Shell = $shell; Call = $shell.BeginInvoke() }
+    }
+
+    # It becomes one quoted argument, so it needs semicolons and must have no double quotes.
+    $command = {
+        $session = $ExecutionContext.SessionState;
+        if ($session.LanguageMode -eq 'FullLanguage') { $session.LanguageMode = 'ConstrainedLanguage' };
+        $reply = try {
+            @(Get-VM -ComputerName $env:SCOUTFS_QUERY_HOST -ErrorAction Stop |
+                Where-Object { $env:SCOUTFS_QUERY_VM -in $_.Name, [string] $_.Id }).Count
+        }
+        catch { $_.Exception.Message };
+        Set-Content -LiteralPath $env:SCOUTFS_QUERY_FILE -Value $reply -Encoding UTF8
+    } -replace '\s+', ' '
+    $file = (New-TemporaryFile).FullName
+    $env:SCOUTFS_QUERY_HOST, $env:SCOUTFS_QUERY_VM, $env:SCOUTFS_QUERY_FILE = $computer, $name, $file
+    $program = Join-Path $PSHOME $(if ($PSEdition -eq 'Core') { 'pwsh' } else { 'powershell' })
+    $process = Start-Process $program "-NoProfile -NonInteractive -Command `"$command`"" -NoNewWindow -PassThru
+    @{ Process = $process; File = $file }
+}
+
+function Receive-Query($computer, $query) {
+    if (-not $isConstrained) {
+        $query.Shell.EndInvoke($query.Call)
+        if ($query.Shell.Streams.Error.Count) { throw $query.Shell.Streams.Error[0] }
+        return
+    }
+
+    $reply = "$(Get-Content -LiteralPath $query.File)"
+    Remove-Item -LiteralPath $query.File -ErrorAction SilentlyContinue
+    if (-not $reply) { throw 'PowerShell exited without a result.' }
+    if ($reply -notmatch '^\d+$') { throw $reply }
+    if ($reply -ne '0') { Get-VM -ComputerName $computer -ErrorAction Stop }
+}
+
 # Queries all hosts concurrently, because a request to one that hangs can take longer than the fence may. Once a fence
 # has found the VM running, the other hosts get 3 more seconds.
 function Find-Vm($computers) {
     $end = [DateTime]::MaxValue
-    foreach ($computer in $computers) {
-        $shell = [powershell]::Create().AddCommand('Get-VM').AddParameter('ComputerName', $computer)
-        $pending.Add(@{ Computer = $computer; Shell = $shell; Call = $shell.BeginInvoke() })
-    }
+    foreach ($computer in $computers | Sort-Object -Unique) { $pending[$computer] = Start-Query $computer }
     while ($pending.Count -and [DateTime]::UtcNow -lt $end) {
         Start-Sleep -Milliseconds 20
-        foreach ($query in @($pending | Where-Object { $_.Call.IsCompleted })) {
-            $null = $pending.Remove($query)
+        foreach ($computer in @($pending.Keys)) {
+            $query = $pending[$computer]
+            if (-not ($query.Call.IsCompleted -or $query.Process.HasExited)) { continue }
+            $pending.Remove($computer)
             try {
-                $vms = @($query.Shell.EndInvoke($query.Call) | Where-Object { $name -in $_.Name, "$($_.Id)" })
-                if ($query.Shell.Streams.Error.Count) { throw $query.Shell.Streams.Error[0] }
+                $vms = @(Receive-Query $computer $query | Where-Object { $name -in $_.Name, "$($_.Id)" })
                 $isRunning = $vms | Where-Object { "$($_.State)" -eq 'Running' }
                 if ($isRunning -and -not $isCheck) { $end = [DateTime]::UtcNow.AddSeconds(3) }
                 $vms
             }
-            catch { $failures.Add("$($query.Computer) cannot be queried: $($_.Exception.Message)") }
+            catch { $script:failures += "$computer cannot be queried: $($_.Exception.Message)" }
         }
     }
-    foreach ($query in $pending) { $failures.Add("$($query.Computer) does not respond.") }
+    foreach ($computer in $pending.Keys) { $script:failures += "$computer does not respond." }
 }
 
-# PowerShell would wait for a query that hangs.
+# PowerShell would wait for a runspace that hangs, and leave a process running.
 function Exit-Script($status) {
-    if ($pending.Count) { [Environment]::Exit($status) }
+    if ($pending.Count -and -not $isConstrained) { [Environment]::Exit($status) }
+    foreach ($query in $pending.Values) {
+        Stop-Process -InputObject $query.Process -Force -ErrorAction SilentlyContinue
+        Remove-Item -LiteralPath $query.File -ErrorAction SilentlyContinue
+    }
     exit $status
 }
 
@@ -112,6 +156,7 @@ try {
     Exit-Script 0
 }
 catch {
-    [Console]::Error.WriteLine(($_.Exception.Message -replace '\s+', ' '))
+    $message = $_.Exception.Message -replace '\s+', ' '
+    if ($isConstrained) { $message } else { [Console]::Error.WriteLine($message) }
     Exit-Script 1
 }

@@ -20,6 +20,10 @@ internal static partial class PowerShellHost
         + $"$script = $ExecutionContext.InvokeCommand.GetCommand($env:{ScriptVariable}, 'ExternalScript'); "
         + "$null = $script.get_ScriptBlock(); $script.ValidateScriptInfo($Host) }";
 
+    // Constrained language mode forbids the console's methods, so there the message goes to standard output.
+    private const string Fail = @"$message = $_.Exception.Message -replace '\s+', ' '; "
+        + "try { [Console]::Error.WriteLine($message) } catch { $message }; exit 1";
+
     /// <summary>Why a script cannot be run, as a message; null if no cause is known.</summary>
     public static string? FindFault(string script) => string.IsNullOrWhiteSpace(ReadText(script))
         ? $"The fence program {script} is empty or not readable."
@@ -47,8 +51,7 @@ internal static partial class PowerShellHost
         ArgumentList =
         {
             "-NoLogo", "-NoProfile", "-NonInteractive", "-ExecutionPolicy", "Bypass", "-Command",
-            "$ErrorActionPreference = 'Stop'; try { " + (isOnlyLoaded ? Load : Run)
-            + @" } catch { [Console]::Error.WriteLine(($_.Exception.Message -replace '\s+', ' ')); exit 1 }",
+            $"$ErrorActionPreference = 'Stop'; try {{ {(isOnlyLoaded ? Load : Run)} }} catch {{ {Fail} }}",
         },
         Environment = { [ScriptVariable] = script, ["POWERSHELL_TELEMETRY_OPTOUT"] = "1" },
     };

@@ -1,7 +1,10 @@
 using System;
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.IO;
+using System.Linq;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -73,7 +76,22 @@ internal sealed class PowerShellFenceTests
         Assert.That(PowerShellHost.NeedsPwsh(text), Is.EqualTo(expected));
 
     [Test]
-    public async Task HyperV_EachSituation_SucceedsOnlyWhenTheRightVmIsOff()
+    public async Task StartOf_ScriptFailsInConstrainedLanguageMode_PrintsItsMessage()
+    {
+        var start = PowerShellHost.StartOf(Create("throw 'no such VM'").FilePath, isOnlyLoaded: false);
+        start.ArgumentList[^1] =
+            "$ExecutionContext.SessionState.LanguageMode = 'ConstrainedLanguage'; " + start.ArgumentList[^1];
+        start.RedirectStandardOutput = true;
+        using var process = Process.Start(start)!;
+        string output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        Assert.That((process.ExitCode, output), Is.EqualTo((1, "no such VM\n")));
+    }
+
+    // In constrained language mode, each situation starts two more processes.
+    [TestCase("FullLanguage", ".*")]
+    [TestCase("ConstrainedLanguage", "saved|startFails|ownHostDown|check")]
+    public async Task HyperV_EachSituation_SucceedsOnlyWhenTheRightVmIsOff(string languageMode, string selection)
     {
         string shipped = Path.Combine(AppContext.BaseDirectory, "Fencing");
         string script = Path.Combine(_folder.FullName, "fence-hyperv.ps1");
@@ -83,7 +101,8 @@ internal sealed class PowerShellFenceTests
         Assert.That(alone.Text, Does.Contain("fence-hyperv.json cannot be read"));
 
         _output.Clear();
-        var cases = Create(await File.ReadAllTextAsync(Path.Combine(shipped, "FakeHyperV.ps1")));
+        var cases = Create($"$languageMode = '{languageMode}'; $selection = '{selection}'\n"
+            + await File.ReadAllTextAsync(Path.Combine(shipped, "FakeHyperV.ps1")));
         Assert.That(await cases.FenceAsync(Request, CancellationToken.None), Is.Null);
         const string Off = "Hyper-V reports that the VM node2 on hv1 is off.";
         const string Down = "hv2 cannot be queried: The RPC server is unavailable.";
@@ -112,6 +131,7 @@ internal sealed class PowerShellFenceTests
             $"checkHostDown 1 [] {Down}",
             "Hyper-V reports that the VM node2 on hv2 is off.",
         ];
+        expected = [languageMode, .. expected.Where(line => Regex.IsMatch(line, $"^({selection}|Hyper-V) "))];
         Assert.That(() => _output, Is.EqualTo(expected).After(30_000, 20));
     }
 
