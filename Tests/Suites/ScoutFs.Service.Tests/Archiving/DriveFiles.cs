@@ -82,6 +82,9 @@ internal sealed class DriveFiles
         return Encoding.UTF8.GetString(buffer, 0, bytes);
     }
 
+    /// <summary>Reads the first byte of a file, and returns the Win32 error.</summary>
+    public uint TryRead(string path) => With(path, Rights.AllRead, file => _calls.ReadFile(file, new byte[1], out _));
+
     public FileInformation Stat(string path)
     {
         Assert.That(_calls.GetFileAttributesEx(Verbatim(path), out var stat), Is.Zero, path);
