@@ -18,7 +18,7 @@ internal sealed record SigningSettings(string Certificate, string? PasswordFile,
     public static bool NeedsSignature(string path) => Path.GetExtension(path) switch
     {
         ".exe" or ".dll" => !ProgramHeaders.IsSigned(path),
-        ".psd1" or ".ps1xml" => true,
+        ".ps1" or ".psm1" or ".psd1" or ".ps1xml" => true,
         _ => false,
     };
 
