@@ -29,6 +29,7 @@ int run(const wchar_t *program)
 {
     wchar_t library[MAX_PATH + 32];
     GetModuleFileNameW(NULL, library, MAX_PATH);
+    SetEnvironmentVariableW(L"SIMULATED_WINFSP_LAUNCHER", library);
     wcscpy(wcsrchr(library, '\\'), L"\\drive-redirect.dll");
 
     STARTUPINFOW startup = { .cb = sizeof(startup) };

@@ -90,5 +90,6 @@ BOOL WINAPI DllMain(HINSTANCE module, DWORD reason, void *reserved)
     hook_files();
     hook_win32();
     hook_streams();
+    hook_processes();
     return TRUE;
 }

@@ -134,3 +134,4 @@ BOOL set_error(NTSTATUS status);
 
 void hook_files(void);
 void hook_streams(void);
+void hook_processes(void);
