@@ -40,6 +40,12 @@ internal static class SelfTestCommand
         var seed = CliNumbers.NumberOption("NUMBER", "--seed");
         seed.Description = "Seed of the random operations and data, to repeat a run. [default: random]";
         var json = CliJson.Option("Print one JSON object instead of the table.");
+        var report = new Option<string?>("--report")
+        {
+            HelpName = "FILE",
+            Description = "Write the results, versions and mount options to this new file, for a bug report. "
+                + "[default without --json: a temporary file, if a check fails]",
+        };
         var command = new CliCommand(
             "selftest", "Checks that a mounted volume behaves like NTFS or a POSIX filesystem, and measures its speed.")
         {
@@ -58,7 +64,7 @@ internal static class SelfTestCommand
                 "Exit code 0: no check failed; 1: a check failed or timed out; 2: the checks could not start.",
             },
         };
-        foreach (var option in new Option[] { only, skip, noSpeed, list, diskFull, timeout, seed, json })
+        foreach (var option in new Option[] { only, skip, noSpeed, list, diskFull, timeout, seed, json, report })
             command.Add(option);
         command.Add(directory);
         command.Add(second);
@@ -79,9 +85,10 @@ internal static class SelfTestCommand
                     NamesOf(parse.GetValue(skip), skip.Name),
                     settings.SecondDirectory is not null,
                     !parse.GetValue(noSpeed));
+                bool isJson = parse.GetValue(json);
                 if (!parse.GetValue(list))
-                    return RunAsync(console, settings, checks, parse.GetValue(json), cancellationToken);
-                SelfTestReport.PrintNames(console, checks, parse.GetValue(json));
+                    return RunAsync(console, settings, checks, isJson, parse.GetValue(report), cancellationToken);
+                SelfTestReport.PrintNames(console, checks, isJson);
                 return Task.FromResult(0);
             },
             ExitCannotRun);
@@ -122,17 +129,31 @@ internal static class SelfTestCommand
         SelfTestSettings settings,
         List<Check> checks,
         bool isJson,
+        string? reportPath,
         CancellationToken cancellationToken)
     {
         var report = new SelfTestReport(console, settings, isJson);
         var run = new SelfTestRun(settings, console.Time, report.Add, console.Note);
-
-        // The table grows line by line, so a progress bar is needed only where the table is not seen.
-        _ = await CliProgress.RunAsync(console, isJson || !console.IsOutputTerminal, async progress =>
+        using var file = isJson && reportPath is null ? null : new ReportFile(console, settings, reportPath);
+        int? exitCode = null;
+        string? written;
+        try
         {
-            await run.RunAsync(checks, done => progress.Report("Checking", done, checks.Count), cancellationToken);
-            return true;
-        });
-        return report.Finish();
+            // The table grows line by line, so a progress bar is needed only where the table is not seen.
+            _ = await CliProgress.RunAsync(console, isJson || !console.IsOutputTerminal, async progress =>
+            {
+                await run.RunAsync(checks, done => progress.Report("Checking", done, checks.Count), cancellationToken);
+                return true;
+            });
+            exitCode = report.Finish();
+        }
+        finally
+        {
+            written = file is null ? null : await file.WriteAsync(report, isComplete: exitCode is not null);
+            if (written is not null && !isJson)
+                console.Print($"Report: {written}");
+        }
+
+        return reportPath is not null && written is null ? 1 : exitCode.Value;
     }
 }

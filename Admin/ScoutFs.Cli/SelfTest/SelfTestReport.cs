@@ -12,6 +12,11 @@ internal sealed class SelfTestReport(CliConsole console, SelfTestSettings settin
     private readonly List<CheckResult> _results = [];
     private readonly long _start = console.Time.GetTimestamp();
 
+    /// <summary>Whether a check has failed.</summary>
+    public bool HasFailures => Count(CheckOutcome.Failed) > 0;
+
+    private double Seconds => console.Time.GetElapsedTime(_start).TotalSeconds;
+
     /// <summary>Prints the names of checks.</summary>
     public static void PrintNames(CliConsole console, List<Check> checks, bool isJson)
     {
@@ -47,43 +52,21 @@ internal sealed class SelfTestReport(CliConsole console, SelfTestSettings settin
     /// <returns>The exit code.</returns>
     public int Finish()
     {
-        double seconds = console.Time.GetElapsedTime(_start).TotalSeconds;
         if (isJson)
-            CliJson.WriteDocument(console, writer => Write(writer, seconds));
+            CliJson.WriteDocument(console, Write);
         else
-            PrintSummary(seconds);
-        return Count(CheckOutcome.Failed) == 0 ? 0 : 1;
+            PrintSummary(Seconds);
+        return HasFailures ? 1 : 0;
     }
 
-    private static string NameOf(CheckOutcome outcome) => outcome.ToString().ToLowerInvariant();
-
-    private int Count(CheckOutcome outcome) => _results.Count(result => result.Outcome == outcome);
-
-    private List<Measurement> Measurements() => [.. _results.SelectMany(result => result.Measurements)];
-
-    private void PrintSummary(double seconds)
+    /// <summary>Adds the results to a JSON object.</summary>
+    public void WriteProperties(Utf8JsonWriter writer)
     {
-        var measurements = Measurements();
-        if (measurements.Count > 0)
-            console.Print(string.Empty);
-        foreach (var (name, value, unit) in measurements)
-            console.Print(value < 100 ? $"{name,-20} {value,10:F2} {unit}" : $"{name,-20} {value,10:F0} {unit}");
-        console.Print(string.Empty);
-        console.Print($"{Count(CheckOutcome.Passed)} passed, {Count(CheckOutcome.Failed)} failed, "
-            + $"{Count(CheckOutcome.Skipped)} skipped in {seconds:F1} s (--seed {settings.Seed})");
-        var failed = _results.FindAll(result => result.Outcome == CheckOutcome.Failed);
-        if (failed.Count > 0)
-            console.Print($"Failed: {string.Join(',', failed.Select(result => result.Name))}");
-    }
-
-    private void Write(Utf8JsonWriter writer, double seconds)
-    {
-        writer.WriteStartObject();
         writer.WriteString("directory", settings.Directory);
         writer.WriteString("second_directory", settings.SecondDirectory);
         writer.WriteString("os", RuntimeInformation.OSDescription);
         writer.WriteNumber("seed", settings.Seed);
-        writer.WriteNumber("seconds", double.Round(seconds, 3));
+        writer.WriteNumber("seconds", double.Round(Seconds, 3));
         foreach (var outcome in new[] { CheckOutcome.Passed, CheckOutcome.Failed, CheckOutcome.Skipped })
             writer.WriteNumber(NameOf(outcome), Count(outcome));
         writer.WriteStartArray("checks");
@@ -109,6 +92,33 @@ internal sealed class SelfTestReport(CliConsole console, SelfTestSettings settin
         }
 
         writer.WriteEndArray();
+    }
+
+    private static string NameOf(CheckOutcome outcome) => outcome.ToString().ToLowerInvariant();
+
+    private int Count(CheckOutcome outcome) => _results.Count(result => result.Outcome == outcome);
+
+    private List<Measurement> Measurements() => [.. _results.SelectMany(result => result.Measurements)];
+
+    private void PrintSummary(double seconds)
+    {
+        var measurements = Measurements();
+        if (measurements.Count > 0)
+            console.Print(string.Empty);
+        foreach (var (name, value, unit) in measurements)
+            console.Print(value < 100 ? $"{name,-20} {value,10:F2} {unit}" : $"{name,-20} {value,10:F0} {unit}");
+        console.Print(string.Empty);
+        console.Print($"{Count(CheckOutcome.Passed)} passed, {Count(CheckOutcome.Failed)} failed, "
+            + $"{Count(CheckOutcome.Skipped)} skipped in {seconds:F1} s (--seed {settings.Seed})");
+        var failed = _results.FindAll(result => result.Outcome == CheckOutcome.Failed);
+        if (failed.Count > 0)
+            console.Print($"Failed: {string.Join(',', failed.Select(result => result.Name))}");
+    }
+
+    private void Write(Utf8JsonWriter writer)
+    {
+        writer.WriteStartObject();
+        WriteProperties(writer);
         writer.WriteEndObject();
     }
 }

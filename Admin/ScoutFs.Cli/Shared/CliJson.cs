@@ -30,6 +30,9 @@ internal static class CliJson
     /// <summary>Creates a single-line writer over a stream, which loops can reuse to avoid allocations.</summary>
     public static Utf8JsonWriter LineWriter(System.IO.Stream stream) => new(stream, OneLine);
 
+    /// <summary>Creates an indenting writer over a stream.</summary>
+    public static Utf8JsonWriter DocumentWriter(System.IO.Stream stream) => new(stream, Indented);
+
     private static void Write(CliConsole console, JsonWriterOptions options, Action<Utf8JsonWriter> write)
     {
         console.Output.Flush();

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
@@ -49,11 +50,15 @@ internal sealed class SelfTestCommandTests
         await up.WaitForAsync("unmounts.");
         try
         {
-            var run = await CliRun.RunAsync(["selftest", "--json", selection, .. mounts]);
+            string report = Path.Combine(_directory, "report.json");
+            var run = await CliRun.RunAsync(["selftest", "--json", "--report", report, selection, .. mounts]);
             var output = new SelfTestOutput(run.Expect(0));
             Assert.That(output.NamesOf("skipped"), Is.Empty);
             Assert.That(output.NamesOf("passed"), Does.Contain(nodes == 1 ? "data.mapped" : "coherence.mapped"));
             Assert.That(Directory.GetFileSystemEntries(mounts[0]), Is.Empty);
+            var reported = JsonNode.Parse(await File.ReadAllTextAsync(report))!["mounts"]!.AsArray();
+            Assert.That(reported.Select(mount => (string?)mount!["directory"]), Is.EqualTo(mounts));
+            Assert.That(reported.Select(mount => (string?)mount!["options"]!["memory_mib"]), Has.None.Null);
         }
         finally
         {
@@ -73,6 +78,24 @@ internal sealed class SelfTestCommandTests
             @"^passed +data\.sizes +[\d.]+ s\npassed +data\.append +[\d.]+ s\n"
             + @"skipped +rename\.file +[\d.]+ s  excluded by --skip\n\n"
             + @"2 passed, 0 failed, 1 skipped in [\d.]+ s \(--seed 7\)\n$"));
+    }
+
+    [Test]
+    public async Task SelfTest_Report_HasVersionsAndResultsAndReplacesNoFile()
+    {
+        string path = Path.Combine(_directory, "report.json");
+        string[] line = ["selftest", "--only=data.sizes,rename.file", "--skip=rename", "--report", path, _directory];
+        Assert.That((await CliRun.RunAsync(line)).Expect(0).Output, Does.EndWith($"Report: {path}\n"));
+        string text = await File.ReadAllTextAsync(path);
+        var report = JsonNode.Parse(text)!;
+        Assert.That((string?)report["version"], Does.Match(@"^\d+\.\d+"));
+        Assert.That((bool?)report["complete"], Is.True);
+        Assert.That(
+            report["checks"]!.AsArray().Select(check => $"{check!["name"]} {check["result"]}"),
+            Is.EqualTo(["data.sizes passed", "rename.file skipped"]));
+
+        Assert.That((await CliRun.RunAsync(line)).Expect(2).Error, Does.Contain("the name of a new file"));
+        Assert.That(await File.ReadAllTextAsync(path), Is.EqualTo(text));
     }
 
     [TestCase("--only=dta", "there is no check or group 'dta'. Groups: data, names,")]

@@ -88,6 +88,25 @@ internal sealed class SelfTestFaultTests
         Assert.That(output.Checks["cleanup"].Detail, Does.Contain($"{left}/data.append/f: Input/output error"));
     }
 
+    [TestCase("lost-write", 1)]
+    [TestCase("none", 0)]
+    public async Task SelfTest_WithoutOptions_WritesAReportOnlyAfterAFailure(string fault, int failures)
+    {
+        string temporary = _directory.CreateSubdirectory($"report-{fault}").FullName;
+        string program = Path.Combine(AppContext.BaseDirectory, "scoutfs");
+        var run = await ExecuteAsync(new(program, ["selftest", "--only", "data.overwrite", temporary])
+        {
+            Environment = { ["LD_PRELOAD"] = Library, ["FAULT"] = fault, ["TMPDIR"] = temporary },
+        });
+        string[] reports = Directory.GetFiles(temporary, "*.json");
+        Assert.That((run.ExitCode, reports.Length), Is.EqualTo((failures, failures)));
+        foreach (string report in reports)
+        {
+            Assert.That(run.Output, Does.EndWith($"Report: {report}\n"));
+            Assert.That(await File.ReadAllTextAsync(report), Does.Contain("after overwriting 2 bytes at 4095"));
+        }
+    }
+
     private static async Task<CliRun> ExecuteAsync(ProcessStartInfo start)
     {
         start.RedirectStandardOutput = start.RedirectStandardError = true;
