@@ -104,6 +104,7 @@ internal static class Program
             TopCommand.Create(),
             ScrubCommands.Create(),
             SelfTestCommand.Create(),
+            MappedReadCommand.Create(),
             DisksCommand.Create(),
             MkfsCommand.Create(),
             PrintCommand.Create(),

@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Runtime.ExceptionServices;
 using System.Threading;
+using System.Threading.Tasks;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.SelfTest;
@@ -18,6 +19,9 @@ namespace ScoutFs.Cli.SelfTest;
 internal sealed record CheckContext(
     string Root, string SecondRoot, SelfTestSettings Settings, Prng Random, TimeProvider Time, CancellationToken Token)
 {
+    /// <summary>The interval at which checks poll or repeat a call.</summary>
+    public static TimeSpan PollInterval { get; } = TimeSpan.FromMilliseconds(50);
+
     /// <summary>The figures that the check reports.</summary>
     public List<Measurement> Measurements { get; } = [];
 
@@ -36,6 +40,11 @@ internal sealed record CheckContext(
         Random.Fill(bytes);
         return bytes;
     }
+
+    /// <summary>Waits. Throws once the check is cancelled.</summary>
+#pragma warning disable VSTHRD002 // A check runs on its own thread.
+    public void Sleep(TimeSpan duration) => Task.Delay(duration, Time, Token).GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
 
     /// <summary>Runs work on several threads that start together, and rethrows the first failure.</summary>
     /// <param name="count">How many threads.</param>

@@ -35,7 +35,16 @@ internal sealed class MappedView : IDisposable
         }
     }
 
+    public long LengthBytes => _view.Capacity;
+
     private nint Address => _view.SafeMemoryMappedViewHandle.DangerousGetHandle();
+
+    /// <summary>Maps a file and closes its handle, as Notepad does.</summary>
+    public static MappedView OfClosedFile(string path, OpenOptions options = OpenOptions.None)
+    {
+        using var file = OsFiles.Open(path, options: options);
+        return new MappedView(file, path);
+    }
 
     public byte[] Load(int offset, int count)
     {

@@ -14,18 +14,21 @@ internal static class Ntdll
     private const string Library = "ntdll.dll";
 
     /// <summary>Opens or creates a file for reading and writing. The handle is invalid on failure.</summary>
-    public static SafeFileHandle Open(string path, bool creates, long allocationBytes = 0, uint options = 0)
+    /// <remarks>With a directory handle, the path is relative to it.</remarks>
+    public static SafeFileHandle Open(
+        string path, bool creates, long allocationBytes = 0, uint options = 0, SafeFileHandle? directory = null)
     {
         const uint Synchronize = 0x100000;
         const uint SynchronousFile = 0x60;
         const int CaseInsensitive = 0x40;
-        string name = Win32.NtPath(path);
+        string name = directory is null ? Win32.NtPath(path) : path;
+        nint root = directory?.DangerousGetHandle() ?? 0;
         nint text = Marshal.StringToHGlobalUni(name);
 
         // UNICODE_STRING and OBJECT_ATTRIBUTES, as 64-bit Windows lays them out.
         nint[] unicode = GC.AllocateArray<nint>(2, pinned: true);
         (unicode[0], unicode[1]) = ((nint)(name.Length * 2L * 0x10001), text);
-        nint[] attributes = [48, 0, Marshal.UnsafeAddrOfPinnedArrayElement(unicode, 0), CaseInsensitive, 0, 0];
+        nint[] attributes = [48, root, Marshal.UnsafeAddrOfPinnedArrayElement(unicode, 0), CaseInsensitive, 0, 0];
         int status = CreateFile(
             out nint handle,
             Win32.ReadWrite | Synchronize,

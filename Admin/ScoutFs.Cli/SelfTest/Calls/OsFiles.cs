@@ -22,6 +22,9 @@ internal enum OpenOptions
 
     /// <summary>O_DSYNC or FILE_FLAG_WRITE_THROUGH.</summary>
     WriteThrough = 8,
+
+    /// <summary>FILE_FLAG_OPEN_NO_RECALL. Linux has no such flag.</summary>
+    NoRecall = 16,
 }
 
 /// <summary>File calls that both systems have, each as one native call.</summary>
@@ -54,6 +57,7 @@ internal static class OsFiles
                 : options.HasFlag(OpenOptions.ReadOnly) ? Win32.Read
                 : Win32.ReadWrite;
             uint flags = (options.HasFlag(OpenOptions.Unbuffered) ? Win32.NoBuffering : 0)
+                | (options.HasFlag(OpenOptions.NoRecall) ? Win32.NoRecall : 0)
                 | (options.HasFlag(OpenOptions.WriteThrough) ? Win32.WriteThrough : 0);
             return Win32.Open(path, access, Win32.ShareAll, mode, flags);
         }

@@ -26,6 +26,7 @@ internal static class Win32
     public const uint NoBuffering = 0x20000000;
     public const uint DeleteOnClose = 0x4000000;
     public const uint BackupSemantics = 0x2000000;
+    public const uint NoRecall = 0x100000;
     public const uint ReplaceExisting = 1;
 
     /// <summary>Opens a file, a directory or a link, but never the target of a link.</summary>

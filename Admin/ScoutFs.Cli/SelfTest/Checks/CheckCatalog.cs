@@ -17,6 +17,8 @@ internal static class CheckCatalog
             checks.AddRange(WindowsStreamChecks.All);
             checks.AddRange(WindowsLinkChecks.All);
             checks.AddRange(WindowsSecurityChecks.All);
+            checks.AddRange(WindowsRecallChecks.All);
+            checks.AddRange(WindowsClusterChecks.All);
         }
         else
         {

@@ -28,10 +28,25 @@ internal static class WindowsFileChecks
         new("attributes.temporary", Temporary),
         new("attributes.extended", ExtendedAttributes),
         new("attributes.need-ea", NeedEa),
+        new("attributes.not-sparse", NotSparse),
         new("allocation.size", AllocationSize),
         new("allocation.oversized", Oversized),
         new("notify.changes", test => Notifications(test, test.Root)),
+        new("concurrency.lookups", test => Lookups(test, test.Root)),
     ];
+
+    /// <summary>Makes more concurrent lookups in a directory than the 1,000 requests that WinFsp queues.</summary>
+    public static void Lookups(CheckContext test, string directory)
+    {
+        string existing = Path.Join(directory, "f");
+        OsFiles.Put(existing, [1]);
+        test.Concurrently(1400, number =>
+        {
+            Expect.Missing(Path.Join(directory, $"missing{number}"), "lookup of a missing name");
+            if (number % 100 == 0)
+                Expect.Contents(existing, [1], "file read during the lookups");
+        });
+    }
 
     /// <summary>Changes in the check's directory reach a watcher.</summary>
     /// <param name="test">The check.</param>
@@ -193,6 +208,23 @@ internal static class WindowsFileChecks
     {
         _ = CreateWithEa(test, flags: 0);
         Expect.Opened(Ntdll.Open(test.PathOf("f"), creates: false, options: Ntdll.NoEaKnowledge), "open").Dispose();
+    }
+
+    // Windows refuses to attach a virtual disk that has the attribute.
+    private static void NotSparse(CheckContext test)
+    {
+        using (var file = OsFiles.Open(test.PathOf("f"), FileMode.CreateNew))
+        {
+            RandomAccess.SetLength(file, 16 << 20);
+            RandomAccess.Write(file, test.Bytes(OsFiles.BlockBytes), 1 << 20);
+            Verify(File.GetAttributes(file), "by handle");
+        }
+
+        Verify(File.GetAttributes(test.PathOf("f")), "by name");
+        Verify(new DirectoryInfo(test.Root).GetFiles()[0].Attributes, "in the listing");
+
+        static void Verify(FileAttributes found, string how) => Expect.That(
+            !found.HasFlag(FileAttributes.SparseFile), $"a file that was only extended is sparse {how}");
     }
 
     private static void NeedEa(CheckContext test)

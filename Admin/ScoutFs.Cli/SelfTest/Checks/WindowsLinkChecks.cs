@@ -18,6 +18,7 @@ internal static class WindowsLinkChecks
         new("links.symbolic-directory", ToDirectory),
         new("links.junction", Junction),
         new("links.hidden", Hidden),
+        new("links.hard-while-open", LinkWhileOpen),
         new("links.reparse-point-with-data", ReparsePointWithContents),
         new("streams.link", StreamOfLink),
     ];
@@ -75,6 +76,28 @@ internal static class WindowsLinkChecks
         Expect.Contents(test.PathOf("link/f"), [1], "read through the junction");
         Expect.Succeeds(OsFiles.RemoveDirectory(link), "RemoveDirectory of the junction");
         Expect.Contents(test.PathOf("target/f"), [1], "target after the junction was removed");
+    }
+
+    // With kernel_cache=1, WinFsp has a cache and a file size for each name.
+    private static void LinkWhileOpen(CheckContext test)
+    {
+        var (path, link) = (test.PathOf("f"), test.PathOf("f2"));
+        using (var first = OsFiles.Open(path, FileMode.CreateNew, OpenOptions.Append))
+        {
+            RandomAccess.Write(first, [1], 0);
+            if (!OsFiles.Link(path, link))
+            {
+                using var agent = new AgentFile(test, "f");
+                agent.Link(suffix: "2");
+            }
+
+            using (var second = OsFiles.Open(link, options: OpenOptions.Append))
+                RandomAccess.Write(second, [2], 0);
+            RandomAccess.Write(first, [3], 0);
+        }
+
+        Expect.Contents(path, [1, 2, 3], "first name after appends through both");
+        Expect.Contents(link, [1, 2, 3], "second name after appends through both");
     }
 
     private static void Hidden(CheckContext test)
