@@ -82,6 +82,10 @@ internal sealed class OpenFile
     public bool MayMap => (HasQueriedSize || HasReadPages) && !IsDirectory
         && (Granted & (AccessRights.ReadData | AccessRights.Execute)) != 0;
 
+    /// <summary>It has the rights with which Windows opens the target directory of a rename.</summary>
+    public bool IsRenameTarget => IsDirectory && MayWriteData && !HasNoHandle
+        && (Granted & (AccessRights.ReadData | AccessRights.Delete)) == 0;
+
     /// <summary>It lets other handles write.</summary>
     public bool SharesWriting => (Shares & ShareBits.DeniesWriting) == 0;
 

@@ -34,6 +34,9 @@ internal sealed class OpenFiles(UpcaseTable upcase)
     /// </summary>
     public long Stamp => Volatile.Read(ref _stamp);
 
+    /// <summary>Whether any file was opened for reading by a <see cref="PathAlias"/>.</summary>
+    public bool HasHadAliases { get; private set; }
+
     /// <summary>Returns the key of a path.</summary>
     public PathKey KeyOf(string path)
     {
@@ -60,7 +63,9 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             {
                 Add(file);
                 InheritAllocation(file);
-                file.HasStaleCache = file.Next?.HasStaleCache == true || _replacing.Contains(file.Ino);
+                bool readsByAlias = PathAlias.LengthIn(file.Path) != 0 && file.Granted.HasFlag(AccessRights.ReadData);
+                HasHadAliases |= readsByAlias;
+                file.HasStaleCache = readsByAlias || file.Next?.HasStaleCache == true || _replacing.Contains(file.Ino);
                 file.IsCached &= !file.HasStaleCache;
                 return true;
             }
@@ -152,13 +157,13 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             return _byInode.ContainsKey(ino);
     }
 
-    /// <summary>Whether an open of the same inode by another path has read pages.</summary>
+    /// <summary>Whether an open of the same inode by another path may be mapped.</summary>
     public bool HasPagesElsewhere(OpenFile file)
     {
         lock (_mutex)
         {
             var other = _byInode.GetValueOrDefault(file.Ino);
-            while (other is not null && (other.Key == file.Key || !other.HasReadPages))
+            while (other is not null && (other.Key == file.Key || !other.MayMap))
                 other = other.Next;
             return other is not null;
         }

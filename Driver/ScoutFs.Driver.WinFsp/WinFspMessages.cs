@@ -103,7 +103,8 @@ internal static partial class WinFspMessages
         4108,
         LogLevel.Error,
         "Changes made to {Path} at offset {Offset} through a memory mapping were not written, because they would erase "
-        + "what another node wrote to the same page. Close the file, open it again, and repeat the changes")]
+        + "what was written to the same page on another node or through another link. Close the file, open it again, "
+        + "and repeat the changes")]
     public static partial void MappedWriteRefused(this ILogger log, string path, ulong offset);
 
     [LoggerMessage(

@@ -51,7 +51,7 @@ internal sealed class WinFspOperations : IDisposable
         _open = new OpenFiles(names.Upcase);
         var paths = new PathWalk(fs, names, metadata);
         Func<int, bool> isRunning = processId => _waiters.IsRunning(processId);
-        Gate = new OpenGate(fs, _open, _waiters, Unanswered, RenameLock);
+        Gate = new OpenGate(fs, _open, _waiters, Unanswered, RenameLock, time);
         Sections = new Sections(_open, Events, isRunning, time);
         var binder = new NameBinder(fs, names.Map, paths, _open, Gate, Evictions, isRunning, Events);
         if (options.IsShared)

@@ -72,7 +72,7 @@ internal sealed class FileContents(
         OpenFile file, ulong offset, Memory<byte> target, CancellationToken cancellationToken)
     {
         if (file.HasDataInXattr)
-            return await _streams.ReadStreamAsync(file, offset, target, cancellationToken);
+            return await ReadStreamAsync(file, offset, target, cancellationToken);
         bool readsPages = (offset | (uint)target.Length) % PageChecksums.PageBytes == 0;
         file.HasReadPages |= readsPages;
         var (error, bytes) = await _fs.ReadAsync(
@@ -96,6 +96,8 @@ internal sealed class FileContents(
         WriteMode mode,
         CancellationToken cancellationToken)
     {
+        if (file.HasDataInXattr && mode == WriteMode.KeepsSize && _mapped.Guards(file))
+            return await _mapped.WriteStreamAsync(file, offset, source, _streams, cancellationToken);
         if (file.HasDataInXattr)
             return await _streams.WriteStreamAsync(file, offset, source, mode, cancellationToken);
         bool keepsSize = (mode & WriteMode.KeepsSize) != 0;
@@ -261,6 +263,15 @@ internal sealed class FileContents(
         }
 
         return file is null ? default(FileStat) : await _stats.GetStatAsync(file, cancellationToken);
+    }
+
+    private async ValueTask<NtResult<int>> ReadStreamAsync(
+        OpenFile file, ulong offset, Memory<byte> target, CancellationToken cancellationToken)
+    {
+        var read = await _streams.ReadStreamAsync(file, offset, target, cancellationToken);
+        if ((offset | (uint)target.Length) % PageChecksums.PageBytes == 0)
+            _mapped.Read(file, offset, target.Span[..read.Value]);
+        return read;
     }
 
     // A multi-chunk write allocates its blocks first, so that it cannot run out of space halfway. A null offset means

@@ -51,7 +51,8 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         }
 
         // Only paging I/O follows the cleanup.
-        bool isSame = fs.TryGetAttributes(file.Ino, out var item) && item.DataVersion == file.KnownDataVersion;
+        bool isSame = !file.HasDataInXattr
+            && fs.TryGetAttributes(file.Ino, out var item) && item.DataVersion == file.KnownDataVersion;
         Record(file, offset, data, file.HasNoHandle ? PageRecord.Only : isSame ? PageRecord.Same : PageRecord.Further);
     }
 
@@ -66,8 +67,8 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         var (first, end) = (offset / PageBytes, FileIoContext.BlocksOf(offset + (ulong)length));
         if (Guards(file))
             Apply(new OwnChange(file, after.DataVersion - (end - first), after.DataVersion, first, end));
-        if ((isShared || after.Nlink > 1U) && open.HasPagesElsewhere(file))
-            sections.MarkStale(file.Ino, after.DataVersion);
+        if ((isShared || after.Nlink > 1U || open.HasHadAliases) && open.HasPagesElsewhere(file))
+            sections.MarkStale(file.Ino, Guards(file) ? after.DataVersion : (ulong?)null);
     }
 
     /// <summary>Records a change of the size.</summary>
@@ -123,11 +124,33 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
             (done, attempt) = (done + bytes, 0);
         }
 
-        if (refused is not { } first)
-            return (FsError.None, done);
+        return (refused is { } first ? Refuse(file, first) : FsError.None, done);
+    }
+
+    /// <summary>Writes the mapped pages of a stream back, unless that would erase another node's write.</summary>
+    public async ValueTask<NtResult<WrittenBytes>> WriteStreamAsync(
+        OpenFile file, ulong offset, ReadOnlyMemory<byte> source, StreamContents streams, CancellationToken end)
+    {
+        byte[] current = new byte[source.Length];
+        var (status, read) = await streams.ReadStreamAsync(file, offset, current, end);
+        if (status is not (NtStatus.Success or NtStatus.EndOfFile))
+            return status;
+        int safe = CountSafe(file, offset, source.Span, current.AsSpan(0, read));
+        var written = await streams.WriteStreamAsync(file, offset, source[..safe], WriteMode.KeepsSize, end);
+        if (written.Status != NtStatus.Success)
+            return written;
+        Record(file, offset, source.Span[..safe], PageRecord.Only);
+        offset += (ulong)safe;
+        return safe < read && PagesOf(file).TryRefuse(offset / PageBytes, source.Span[safe..])
+            ? StatusMap.Of(Refuse(file, offset))
+            : written.Value with { Bytes = read };
+    }
+
+    private FsError Refuse(OpenFile file, ulong offset)
+    {
         open.Visit(file.Ino, file.Key, static (other, key) => other.HasLostWrite |= other.Key == key && other.MayMap);
-        events.MappedWriteRefused(file.Path, first);
-        return (FsError.Stale, done);
+        events.MappedWriteRefused(file.Path, offset);
+        return FsError.Stale;
     }
 
     // Counts the leading bytes whose pages erase nothing.
@@ -138,18 +161,24 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         byte[] buffer = ArrayPool<byte>.Shared.Rent(length);
         var (error, read) = await fs.ReadAsync(
             file.Ino, offset, buffer.AsMemory(0, length), !flags.HasFlag(WriteFlags.NeverWaits), cancellationToken);
+        int safe = error == FsError.None ? CountSafe(file, offset, source.Span, buffer.AsSpan(0, read)) : 0;
+        ArrayPool<byte>.Shared.Return(buffer);
+        return (error, safe);
+    }
+
+    private int CountSafe(OpenFile file, ulong offset, ReadOnlySpan<byte> modified, ReadOnlySpan<byte> stored)
+    {
         int safe = 0;
-        while (error == FsError.None && safe < read)
+        while (safe < stored.Length)
         {
-            var current = buffer.AsSpan(safe, Math.Min(PageBytes, read - safe));
+            var current = stored.Slice(safe, Math.Min(PageBytes, stored.Length - safe));
             uint[] known = file.Pages?.Find((offset + (ulong)safe) / PageBytes) ?? [];
-            if (!source.Span[safe..].StartsWith(current) && !StemsFromCurrent(source.Span[safe..], current, known))
+            if (!modified[safe..].StartsWith(current) && !StemsFromCurrent(modified[safe..], current, known))
                 break;
             safe += current.Length;
         }
 
-        ArrayPool<byte>.Shared.Return(buffer);
-        return (error, safe);
+        return safe;
     }
 
     private bool StemsFromCurrent(ReadOnlySpan<byte> modified, ReadOnlySpan<byte> current, uint[] known)

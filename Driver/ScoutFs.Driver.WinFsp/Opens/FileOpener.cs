@@ -152,7 +152,7 @@ internal sealed class FileOpener(
             var stat = _stats.ToFileStat(found.Ino, found.ItemRef, metadata, file.IsDotName);
             if (_open.TryAdd(file, stamp, out _))
             {
-                if (_sharing.TryClaim(file, last, bits))
+                if ((file.Next is null || !_open.HasPagesElsewhere(file)) && _sharing.TryClaim(file, last, bits))
                 {
                     opened = Opened(file, found.Path, stat);
                     return true;
@@ -216,6 +216,13 @@ internal sealed class FileOpener(
                 opened = await ClaimOrCloseAsync(request.Path, found, opened.Value, bits, cancellationToken);
             else
                 _fs.Close(found.Ino, hasNoLinks: false);
+            if (opened.Status == NtStatus.Success && found.Item.OfflineBlocks != 0UL
+                && !_gate.TryJoinOffline(opened.Value.File, request))
+            {
+                _closer.Close(opened.Value.File);
+                return NtStatus.RetryByAlias;
+            }
+
             if (opened.Status == NtStatus.FileInvalid && attempt < NameLookup.MaxAttempts)
                 continue;
             if (opened.Status != NtStatus.ObjectNameCollision)
@@ -238,10 +245,8 @@ internal sealed class FileOpener(
 
     private bool NeedsNoAdmission(in OpenRequest request, in FoundPath found) =>
         _gate.IsOpen(found.Ino) && !_evictions.IsRunning && !_sections.IsStale(found.Ino)
-        && ((found.ItemRef.OfflineBlocks == 0UL && !HasLinks(found.ItemRef)) || !_open.Contains(found.Ino))
+        && (found.ItemRef.OfflineBlocks == 0UL || (request.IsQuery && !_open.Contains(found.Ino)))
         && _open.ListStaleDirectories(found, includesLast: !request.IsReadOnly) is null;
-
-    private static bool HasLinks(in InodeItem item) => item.Nlink > 1U && InodeAccess.IsRegular(item);
 
     // Decides whether the driver may have the file under this path now.
     private async ValueTask<NtResult<OpenedFile>> AdmitAsync(
@@ -259,7 +264,7 @@ internal sealed class FileOpener(
         }
 
         var key = _open.KeyOf(found.Path);
-        if ((_options.IsCached || HasLinks(found.Item)) && FindCachingOpen(request, found.Ino, key) is { } caching)
+        if (FindCachingOpen(request, found.Ino, key) is { } caching)
         {
             // A delete or rename would act on the other name.
             return request.MayRetry && caching.Key != default && (request.Granted & AccessRights.Delete) == 0
@@ -298,7 +303,7 @@ internal sealed class FileOpener(
             && file.Key != key
             && ((file is { IsCached: true, HasNoHandle: false }
                     && (file.MayWriteData || (writes && file.Shares.HasFlag(ShareBits.Reads))))
-                || (writes && file is { HasQueriedSize: true, MayHaveDirtyPages: true })));
+                || (writes && file.MayHaveDirtyPages && (file.HasQueriedSize || file.IsCached))));
     }
 
     /// <summary>Opens an inode that the caller has found or created, and taken into use. Claims nothing.</summary>

@@ -107,6 +107,10 @@ internal sealed class FileRenamer(
         if (target.Directory != from.Directory && IsBareName(file, newPath, target.Directory))
             return NtStatus.ObjectPathNotFound;
 
+        // Another node may have replaced the target's directory since Windows has opened it.
+        if (_open.ListStaleDirectories(target, includesLast: false)?.Exists(static old => old.IsRenameTarget) == true)
+            return NtStatus.SharingViolation;
+
         // The new name as it will be stored. The existing entry may differ in case.
         byte[] wanted = new byte[NameLookup.BufferBytes];
         int start = PathParts.NameStart(newPath);

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.WinFsp.Waiting;
@@ -16,8 +17,14 @@ namespace ScoutFs.Driver.WinFsp.Waiting;
 /// <param name="recalls">The requests that wait for offline data.</param>
 /// <param name="unanswered">All pending requests.</param>
 /// <param name="monitor">Reports queued renames.</param>
+/// <param name="time">The clock.</param>
 internal sealed class OpenGate(
-    FileSystem fs, OpenFiles open, RecallWaiters recalls, PendingRequests unanswered, RenameLockMonitor monitor)
+    FileSystem fs,
+    OpenFiles open,
+    RecallWaiters recalls,
+    PendingRequests unanswered,
+    RenameLockMonitor monitor,
+    TimeProvider time)
 {
     // How long after the start of a recall an open still waits for its end.
     private static readonly TimeSpan KernelTimeout = TimeSpan.FromSeconds(1);
@@ -27,15 +34,44 @@ internal sealed class OpenGate(
     // Allowance for disk latency.
     private static readonly TimeSpan DiskTimeout = TimeSpan.FromMilliseconds(250);
 
+    // The driver handles a notification later, and does not say when.
+    private static readonly TimeSpan NotificationDelay = TimeSpan.FromSeconds(2);
+
+    private readonly (PathKey Key, long Timestamp)[] _notified = new (PathKey, long)[4096];
+
     /// <summary>Whether no request of the file waits long, or is about to.</summary>
-    public bool IsOpen(ulong ino) => recalls.AgeOf(ino) is null && !unanswered.IsStalled(ino, DiskTimeout);
+    public bool IsOpen(ulong ino) => recalls.AgeOf(ino) is null && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
+        || !(unanswered.IsStalled(ino, DiskTimeout)
+            || (fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks != 0UL)));
+
+    /// <summary>Checks a registered open of an offline file. Programs read right after they open, so a request of
+    /// another reader would often overtake it in the driver.</summary>
+    /// <returns>False if it must use an alias. It shares the path of a writer, for the locks and pages.</returns>
+    public bool TryJoinOffline(OpenFile file, OpenRequest request)
+    {
+        var uses = ShareBits.None;
+        foreach (var other in open.ListOf(file.Ino))
+            uses |= other != file && other.Key == file.Key && !other.HasNoHandle ? UsesOf(other) : 0;
+        if (UsesOf(file) != ShareBits.None)
+            recalls.NoteOpen(file.Ino);
+
+        // Its own read could overtake a notification.
+        var (key, timestamp) = LastNotification(file.Key);
+        if (key == file.Key && time.GetElapsedTime(timestamp) < NotificationDelay)
+            uses |= UsesOf(file);
+        return !request.MayUseAlias || uses != ShareBits.Reads;
+
+        static ShareBits UsesOf(OpenFile file) =>
+            file.Stream is null ? ShareClaims.BitsOf(file.Granted) & ~ShareBits.Deletes : ShareBits.None;
+    }
 
     /// <summary>Whether a request for a path, or for one below it, waits for a recall.</summary>
     public bool IsRecalling(string path) => recalls.Any(file => open.IsAtOrBelow(file, path));
 
     /// <summary>Whether an eviction may take its path from an open now.</summary>
     public bool MayEvict(OpenFile file) =>
-        !IsRecalling(file.Path) && !(file.IsDirectory && monitor.HasYieldedBelow(file.Path));
+        !IsRecalling(file.Path) && !(file.IsDirectory && (monitor.HasYieldedBelow(file.Path)
+            || open.ListOf(file.Ino).Exists(static other => other.IsRenameTarget)));
 
     /// <summary>Whether Windows may hold modified pages for an open that need a recall before they are written.
     /// </summary>
@@ -47,10 +83,16 @@ internal sealed class OpenGate(
     /// <param name="flushes">It then writes the modified pages, as for a notification.</param>
     public bool TryPass(string path, bool flushes = true)
     {
-        if (open.FindHolder(open.KeyOf(path)) is not { } holder)
+        var key = open.KeyOf(path);
+        LastNotification(key) = (key, time.GetTimestamp());
+        if (open.FindHolder(key) is not { } holder)
             return path.Length > 1 || IsOpen(FormatConstants.RootIno);
-        if (!IsOpen(holder.Ino) || (flushes && open.ListOf(holder.Ino).Exists(WouldWritebackWait)))
+        if (!IsOpen(holder.Ino) || recalls.IsAboutToWait(holder.Ino)
+            || (flushes && open.ListOf(holder.Ino).Exists(WouldWritebackWait)))
+        {
             return false;
+        }
+
         recalls.NoteAdmission(holder.Ino);
         return true;
     }
@@ -64,6 +106,9 @@ internal sealed class OpenGate(
             recalls.NoteAdmission(ino);
         return status;
     }
+
+    private ref (PathKey Key, long Timestamp) LastNotification(PathKey key) =>
+        ref _notified[(uint)key.GetHashCode() % _notified.Length];
 
     private async Task<NtStatus> WaitAsync(ulong ino, OpenRequest request, CancellationToken cancellationToken)
     {

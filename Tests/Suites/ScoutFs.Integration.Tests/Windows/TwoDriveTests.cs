@@ -126,6 +126,22 @@ internal sealed class TwoDriveTests
     }
 
     [Test]
+    public void MappedStream_AfterARemoteWrite_DoesNotEraseIt()
+    {
+        Write(P, "f:s", 0, "...");
+        var file = Open(Q, "f:s", ReadWrite);
+        using (var view = MapCurrent(file, "."))
+        {
+            Assert.That(view.Write(2, "q"u8.ToArray()) | view.Flush(), Is.Zero);
+            Write(P, "f:s", 0, "P");
+            Assert.That(view.Write(1, "q"u8.ToArray()) | view.Flush(), Is.Not.Zero);
+        }
+
+        Expect(Q.CloseHandle(file));
+        Assert.That(Read(P, "f:s", 0, 3), Is.EqualTo("P.q"));
+    }
+
+    [Test]
     public void DirectoryHandle_ThatAnotherNodeRenames_FollowsIt()
     {
         Expect(P.CreateDirectory(At("c")));

@@ -54,6 +54,25 @@ internal sealed class LinkedWriterTests(bool isCached) : DriveFixture(isCached)
         Assert.That(extents, Options.IsCached ? Is.Not.Empty : Is.Empty);
     }
 
+    [Test]
+    public async Task Write_ThroughANewLinkOfAFileThatIsOnlyMapped_IsKeptOrRefused([Values] bool isReplaced)
+    {
+        Write(@"X:\f", "..");
+        var file = Open(@"X:\f", ReadWrite);
+        Assert.That(Kernel.Map(file, out var view).Status | view!.Read(0, 1, out _), Is.Zero);
+        Expect(Calls.CloseHandle(file));
+        await LinkAsync("g");
+        if (isReplaced)
+        {
+            Assert.That(Kernel.Rename(Open(@"X:\tmp", Rights.Delete, FileMode.CreateNew), "f", 3).Status, Is.Zero);
+            Assert.That(TryOpen(@"X:\g", out _, ReadWrite), Is.EqualTo(SharingViolation));
+            return;
+        }
+
+        Write(@"X:\g", "g", FileMode.Open);
+        Assert.That((view.Write(1, Name("f")) | view.Flush(), Read(@"X:\g")), Is.EqualTo((0, "gf")));
+    }
+
     private async Task LinkAsync(string name)
     {
         Assert.That(await Mount.LinkAsync(await InoAsync("f"), name, None), Is.EqualTo(FsError.None));

@@ -122,6 +122,19 @@ internal sealed class ReplacedNameTests : DriveFixture
     }
 
     [Test]
+    public async Task Rename_WhoseOpenTargetDirectoryWasReplaced_ReplacesNothingInTheNewOne()
+    {
+        Expect(Calls.CreateDirectory(@"X:\c"), Calls.CreateDirectory(@"X:\n"));
+        Write(@"X:\n\f", "new");
+        Write(@"X:\tmp", "saved");
+        _ = Callbacks.Open(@"\tmp", 0, Rights.Delete, out _, out object? file, out _, out _);
+        _ = Open(@"X:\c", Rights.WriteContents, flags: OpenFlags.BackupSemantics);
+        await RenameAsync("c", "v");
+        await RenameAsync("n", "c");
+        Assert.That(Callbacks.Rename(null, file, @"\tmp", @"\c\f", true), Is.EqualTo(STATUS_SHARING_VIOLATION));
+    }
+
+    [Test]
     public async Task PosixRename_ToTheStalePathOfADirectoryHandle_IsRefused()
     {
         Expect(Calls.CreateDirectory(@"X:\c"), Calls.CreateDirectory(@"X:\n"));

@@ -117,6 +117,17 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
     }
 
     [Test]
+    public async Task Readers_ThatOpenAnOfflineFileTogether_ShareNoDriverLock()
+    {
+        var offline = await MakeOfflineAsync("f");
+        var (first, second) = (Open(@"X:\f"), Open(@"X:\f"));
+        var reading = ReadAsync(first, offline);
+        Expect(Clock.Promptly(() => Calls.CloseHandle(second)));
+        await StageAsync(offline);
+        Expect(await reading);
+    }
+
+    [Test]
     public async Task SecondReader_OfAFileThatWaitsForMinutes_GetsItsData()
     {
         var offline = await MakeOfflineAsync("f");
