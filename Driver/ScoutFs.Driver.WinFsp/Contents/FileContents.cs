@@ -56,6 +56,7 @@ internal sealed class FileContents(
     private readonly FileStats _stats = stats;
     private readonly StreamContents _streams = streams;
     private readonly MappedWrites _mapped = mapped;
+    private readonly WriteQueues _writes = new();
 
     private long _readBytes;
     private long _writtenBytes;
@@ -88,8 +89,30 @@ internal sealed class FileContents(
     }
 
     /// <summary>Writes file data. The whole file must be online, so offline data is recalled first.</summary>
+    public ValueTask<NtResult<WrittenBytes>> WriteAsync(
+        OpenFile file, ulong offset, ReadOnlyMemory<byte> source, WriteMode mode, CancellationToken end) =>
+        _mapped.Guards(file) && !file.HasDataInXattr
+            ? WriteInTurnAsync(file, offset, source, mode, end)
+            : WriteNowAsync(file, offset, source, mode, end);
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<NtResult<WrittenBytes>> WriteAsync(
+    private async ValueTask<NtResult<WrittenBytes>> WriteInTurnAsync(
+        OpenFile file, ulong offset, ReadOnlyMemory<byte> source, WriteMode mode, CancellationToken cancellationToken)
+    {
+        ulong ino = file.Ino;
+        await _writes.EnterAsync(ino);
+        try
+        {
+            return await WriteNowAsync(file, offset, source, mode, cancellationToken);
+        }
+        finally
+        {
+            _writes.Exit(ino);
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<NtResult<WrittenBytes>> WriteNowAsync(
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,

@@ -1,4 +1,5 @@
 using System;
+using System.Buffers;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -286,6 +287,29 @@ internal sealed class WinFspContentTests : WinFspFixture
     }
 
     [Test]
+    public async Task Writeback_DuringAWriteThroughAnotherLink_KeepsBoth()
+    {
+        ulong ino = await MakeFileAsync("f", new byte[8192]);
+        _ = await Windows.HardLinks.LinkAsync(ino, @"\g", None);
+        var (mapped, other) = (await OpenAsync(@"\f"), await OpenAsync(@"\g"));
+        byte[] page = new byte[4096];
+        _ = await Windows.Contents.ReadAsync(mapped, 0, page, None);
+        _ = await Windows.Contents.WriteAsync(other, 4096, Name("x"), WriteMode.None, None);
+        page[0] = (byte)'m';
+
+        // The writeback first looks at its page after it has read the version on disk.
+        Task? writing = null;
+        using var memory = new ObservedMemory(
+            page, () => writing ??= Windows.Contents.WriteAsync(other, 1, Name("w"), WriteMode.None, None).AsTask());
+        _ = await Windows.Contents.WriteAsync(mapped, 0, memory.Memory, WriteMode.KeepsSize, None);
+        await writing!;
+        _ = await Fs.ReadAsync(ino, 0, page, None);
+        Assert.That(page[..2], Is.EqualTo(Name("mw")));
+        await CloseAsync(mapped);
+        await CloseAsync(other);
+    }
+
+    [Test]
     public async Task Pages_ThatCannotBeWrittenOut_AreNotLostInSilence()
     {
         string lost = "";
@@ -352,5 +376,26 @@ internal sealed class WinFspContentTests : WinFspFixture
         var (status, written) = await Windows.Contents.WriteAsync(file, offset, contents, forms, None);
         Assert.That(status, Is.EqualTo(NtStatus.Success));
         return written.Bytes;
+    }
+
+    private sealed class ObservedMemory(byte[] bytes, Action accessed) : MemoryManager<byte>
+    {
+        public override Memory<byte> Memory => CreateMemory(bytes.Length);
+
+        public override Span<byte> GetSpan()
+        {
+            accessed();
+            return bytes;
+        }
+
+        public override MemoryHandle Pin(int elementIndex = 0) => bytes.AsMemory(elementIndex).Pin();
+
+        public override void Unpin()
+        {
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+        }
     }
 }
