@@ -218,7 +218,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         if (FileDesc is not OpenFile file)
             return;
         file.HasNoHandle = true;
-        _operations.Sections.PurgeIfStale(file.Ino);
+        if (file.MayMap)
+            _operations.Sections.PurgeIfStale(file.Ino);
         if (FileCloser.HasNothingToCleanUp(file, (CleanupTasks)Flags))
         {
             _operations.Sharing.ReleaseClaim(file);
