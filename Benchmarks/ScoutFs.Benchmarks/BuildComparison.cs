@@ -8,8 +8,10 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Runs today's <see cref="WindowsRates"/> on an earlier build of the product and on this one, in alternating
-/// processes, and prints the ratios of the medians.</summary>
+/// <summary>Runs today's <see cref="WindowsRates"/> on an earlier build of the product and on this one, and prints the
+/// ratios of the medians.</summary>
+/// <remarks>The two processes take turns several times in each line, because the speed of a shared host changes
+/// within seconds.</remarks>
 internal static class BuildComparison
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
@@ -19,6 +21,19 @@ internal static class BuildComparison
     public const string ResultsHeading = "median of the later half of the rounds, per second of CPU time";
 
     private const string ProgramFile = "ScoutFs.Benchmarks.dll";
+    private const string TurnsVariable = "BENCHMARK_TAKES_TURNS";
+    private const string TurnRequest = "waiting";
+
+    private static readonly bool TakesTurns = Environment.GetEnvironmentVariable(TurnsVariable) is not null;
+
+    /// <summary>Lets the other build run, if this process is part of a comparison.</summary>
+    public static void WaitForTurn()
+    {
+        if (!TakesTurns)
+            return;
+        Console.WriteLine(TurnRequest);
+        _ = Console.ReadLine() ?? throw new EndOfStreamException("The comparison has ended.");
+    }
 
     /// <summary>Runs: <c>windows-against DIRECTORY PAIRS [ROUNDS [PART]]</c>. The directory holds this program as the
     /// earlier commit built it.</summary>
@@ -43,8 +58,11 @@ internal static class BuildComparison
             for (int pair = 1; pair <= pairs; pair++)
             {
                 Figures.Print($"pair {pair} of {pairs}");
-                before.AddRange(await MeasureAsync(earlier.FullName, args[2..]));
-                after.AddRange(await MeasureAsync(AppContext.BaseDirectory, args[2..]));
+                using var old = Start(earlier.FullName, args[2..]);
+                using var current = Start(AppContext.BaseDirectory, args[2..]);
+                await AlternateAsync(pair % 2 == 0 ? [old, current] : [current, old]);
+                before.AddRange(await ReadResultsAsync(old));
+                after.AddRange(await ReadResultsAsync(current));
             }
 
             Figures.Print($"  {"per second of CPU time",-28} {"before",11} {"after",11}  CPU time, after / before");
@@ -65,23 +83,44 @@ internal static class BuildComparison
     private static double MedianOf(List<(string What, double Rate)> lines, string what) =>
         Figures.Median([.. lines.Where(line => line.What == what).Select(static line => line.Rate)]);
 
-    private static async Task<IEnumerable<(string What, double Rate)>> MeasureAsync(string directory, string[] args)
+    private static Process Start(string directory, string[] args)
     {
         var start = new ProcessStartInfo("dotnet", [Path.Combine(directory, ProgramFile), WindowsRates.Verb, .. args])
         {
+            RedirectStandardInput = true,
             RedirectStandardOutput = true,
 
             // As in scoutfsd.
-            Environment = { ["DOTNET_TieredPGO"] = "0" },
+            Environment = { ["DOTNET_TieredPGO"] = "0", [TurnsVariable] = "1" },
         };
-        using var process = Process.Start(start)!;
+        return Process.Start(start)!;
+    }
+
+    // Returns when the processes have printed the heading of their results.
+    private static async Task AlternateAsync(List<Process> running)
+    {
+        for (bool isWaiting = false; running.Count > 0; isWaiting = true)
+        {
+            foreach (var process in running.ToArray())
+            {
+                if (isWaiting)
+                    await process.StandardInput.WriteLineAsync();
+                string? line = "";
+                while (line is not (null or TurnRequest or ResultsHeading))
+                    line = await process.StandardOutput.ReadLineAsync();
+                if (line != TurnRequest)
+                    _ = running.Remove(process);
+            }
+        }
+    }
+
+    private static async Task<IEnumerable<(string What, double Rate)>> ReadResultsAsync(Process process)
+    {
         string output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
         if (process.ExitCode != 0)
-            throw new InvalidOperationException($"The benchmark in {directory} exited with {process.ExitCode}.");
+            throw new InvalidOperationException($"The benchmark exited with {process.ExitCode}.");
         return output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .SkipWhile(static line => line != ResultsHeading)
-            .Skip(1)
             .Select(static line => (
                 line[..line.LastIndexOf(' ')].TrimEnd(),
                 double.Parse(line[line.LastIndexOf(' ')..], CultureInfo.InvariantCulture)));

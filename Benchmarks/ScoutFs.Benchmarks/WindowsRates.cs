@@ -28,6 +28,7 @@ internal static class WindowsRates
 
     // The first rounds warm up the JIT compiler.
     private const int DefaultRounds = 8;
+    private const int Slices = 10;
     private const int Files = 50_000;
     private const int FilesPerDirectory = 10_000;
     private const int LargeBytes = 1 << 20;
@@ -60,7 +61,9 @@ internal static class WindowsRates
     {
         int rounds = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : DefaultRounds;
         _part = args.Length > 1 ? args[1] : "";
-        var (meta, data) = await TestNode.FormatAsync(1_000_000, 30_000_000);
+        await using var meta = new RamDisk("meta", 1_000_000L * FormatConstants.LargeBlockBytes);
+        await using var data = new RamDisk("data", 30_000_000L * FormatConstants.SmallBlockBytes);
+        await TestNode.FormatAsync(meta, data);
         SimulatedHost.Install();
         for (int round = 1; round <= rounds; round++)
         {
@@ -274,14 +277,23 @@ internal static class WindowsRates
     {
         if (!isNeeded && !what.StartsWith(_part, StringComparison.Ordinal))
             return;
+
+        // Otherwise a random line would pay for collecting what the earlier ones have allocated.
+        GC.Collect();
         long bytes = GC.GetAllocatedBytesForCurrentThread();
         var processors = Environment.CpuUsage.TotalTime;
         var watch = Stopwatch.StartNew();
-        for (int i = 0; i < count; i++)
-            work(i);
+        for (int slice = 1, i = 0; slice <= Slices; slice++)
+        {
+            BuildComparison.WaitForTurn();
+            for (int end = count * slice / Slices; i < end; i++)
+                work(i);
+        }
+
         double seconds = watch.Elapsed.TotalSeconds;
         double used = (Environment.CpuUsage.TotalTime - processors).TotalSeconds;
         bytes = GC.GetAllocatedBytesForCurrentThread() - bytes;
+        BuildComparison.WaitForTurn();
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"  {what,-28} {count / seconds,11:n0}/s, {count / used,11:n0} a second of processor time, "
