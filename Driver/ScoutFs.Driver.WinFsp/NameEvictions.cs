@@ -90,7 +90,7 @@ internal sealed class NameEvictions(RenameLockMonitor monitor, TimeProvider time
         await either.WaitAsync(isEarly ? FirstSlice + age : Timeout.InfiniteTimeSpan, time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return request.MayRetry && !eviction.Ended.Task.IsCompleted
-            && (isEarly || (contention.IsCompleted && monitor.TryYield(request.Path, isAbsolute: true)));
+            && (isEarly || (contention.IsCompleted && monitor.TryYield(request.Path)));
     }
 
     /// <summary>The eviction that the current request belongs to; null for every other request.</summary>

@@ -112,6 +112,16 @@ internal sealed class OpenFile
     /// <summary><see cref="OpenFiles"/> has counted it as a directory.</summary>
     public bool IsCountedDirectory { get; set; }
 
+    /// <summary>The path that its <see cref="Names.PathAlias"/> stands for; the default value if it has none.</summary>
+    public PathKey AliasOf
+    {
+        get => _rare?.AliasOf ?? default;
+        set => Rare.AliasOf = value;
+    }
+
+    /// <summary>It is an eviction that the front end has refused.</summary>
+    public bool IsRefused { get; set; }
+
     /// <summary>The parent directory; 0 if there is none.</summary>
     public ulong Directory => Entry?.Directory ?? 0;
 
@@ -296,6 +306,8 @@ internal sealed class OpenFile
         public Task? CleaningUp { get; set; }
 
         public ForeignViews? Views { get; set; }
+
+        public PathKey AliasOf { get; set; }
 
         public int LastError { get; set; }
 

@@ -20,6 +20,9 @@ internal sealed class OpenFiles(UpcaseTable upcase)
     private readonly Dictionary<ulong, OpenFile> _byInode = [];
     private readonly Dictionary<PathKey, (ulong Ino, int Count)> _byName = [];
 
+    // The opens by an alias, under the path that it stands for.
+    private readonly Dictionary<PathKey, List<OpenFile>> _byAlias = [];
+
     // The inodes whose contents agents are replacing, once for each call.
     private readonly List<ulong> _replacing = [];
 
@@ -27,15 +30,16 @@ internal sealed class OpenFiles(UpcaseTable upcase)
     private readonly long[] _forgottenAt = new long[256];
     private long _stamp;
 
-    // The opens of directories other than the root. Read without the lock.
+    // The opens of directories other than the root, and those by an alias. Read without the lock.
     private volatile int _directoryCount;
+    private volatile int _aliasCount;
 
     /// <summary>Counts the names that open files have lost. Read it before the lookup for <see cref="TryAdd"/>.
     /// </summary>
     public long Stamp => Volatile.Read(ref _stamp);
 
-    /// <summary>Whether any file was opened for reading by a <see cref="PathAlias"/>.</summary>
-    public bool HasHadAliases { get; private set; }
+    /// <summary>Whether any file is open by a <see cref="PathAlias"/>.</summary>
+    public bool HasAliases => _aliasCount != 0;
 
     /// <summary>Returns the key of a path.</summary>
     public PathKey KeyOf(string path)
@@ -63,8 +67,7 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             {
                 Add(file);
                 InheritAllocation(file);
-                bool readsByAlias = PathAlias.LengthIn(file.Path) != 0 && file.Granted.HasFlag(AccessRights.ReadData);
-                HasHadAliases |= readsByAlias;
+                bool readsByAlias = file.AliasOf != default && file.Granted.HasFlag(AccessRights.ReadData);
                 file.HasStaleCache = readsByAlias || file.Next?.HasStaleCache == true || _replacing.Contains(file.Ino);
                 file.IsCached &= !file.HasStaleCache;
                 return true;
@@ -157,17 +160,21 @@ internal sealed class OpenFiles(UpcaseTable upcase)
             return _byInode.ContainsKey(ino);
     }
 
-    /// <summary>Whether an open of the same inode by another path may be mapped.</summary>
-    public bool HasPagesElsewhere(OpenFile file)
+    /// <summary>Whether another open of the same inode, which is the condition's first argument, meets it.</summary>
+    public bool HasOther(OpenFile file, Func<OpenFile, OpenFile, bool> matches)
     {
         lock (_mutex)
         {
             var other = _byInode.GetValueOrDefault(file.Ino);
-            while (other is not null && (other.Key == file.Key || !other.MayMap))
+            while (other is not null && (other == file || !matches(other, file)))
                 other = other.Next;
             return other is not null;
         }
     }
+
+    /// <summary>Whether an open of the same inode by another path may be mapped.</summary>
+    public bool HasPagesElsewhere(OpenFile file) =>
+        HasOther(file, static (other, own) => other.Key != own.Key && other.MayMap);
 
     /// <summary>Whether any stream of an inode is open.</summary>
     public bool HasStreams(ulong ino)
@@ -203,6 +210,7 @@ internal sealed class OpenFiles(UpcaseTable upcase)
                 return false;
             if (file.IsCountedDirectory)
                 _directoryCount--;
+            RemoveAlias(file);
             if (GiveName(file.Key) && file.MayMap)
                 Visit(file.Ino, file, static (other, closed) => other.InheritViews(closed));
             return true;
@@ -241,10 +249,11 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         lock (_mutex)
         {
             string old = file.Path;
-            var moved = (file.IsDirectory ? ListAll() : ListOf(file.Ino)).FindAll(other => IsAtOrBelow(other, old));
+            var moved = ListAtOrBelow(file);
             foreach (var other in moved)
             {
                 _ = GiveName(other.Key);
+                RemoveAlias(other);
                 other.Key = default;
                 if (other.Ino == file.Ino)
                     other.Entry = entry ?? other.Entry;
@@ -384,28 +393,29 @@ internal sealed class OpenFiles(UpcaseTable upcase)
     /// outermost first; null if there are none.</summary>
     public List<OpenFile>? ListStaleDirectories(in FoundPath found, bool includesLast)
     {
-        if (_directoryCount == 0 || found.Ancestors is not { } ancestors)
+        if (_directoryCount == 0 || found.Ancestors is null)
             return null;
         List<OpenFile>? stale = null;
-        var path = found.Path.AsSpan();
+        int aliasLength = PathAlias.LengthIn(found.Path);
+        var path = found.Path.AsSpan(aliasLength);
+        var ancestors = found.Ancestors.AsSpan(aliasLength == 0 ? 0 : 1);
         for (int depth = 0, start = 1; depth < ancestors.Length + (includesLast ? 1 : 0); depth++)
         {
             bool isLast = depth == ancestors.Length;
             int end = isLast ? path.Length : start + path[start..].IndexOf('\\');
             var key = new PathKey(upcase.Hash(path[..start]), upcase.Hash(path[start..end]));
             start = end + 1;
-            lock (_mutex)
-            {
-                if (!_byName.TryGetValue(key, out var use) || use.Ino == (isLast ? found.Ino : ancestors[depth]))
-                    continue;
-                for (var file = _byInode[use.Ino]; file is not null; file = file.Next)
-                {
-                    if (file.Key == key && file is { IsDirectory: true, HasNoHandle: false, IsEviction: false })
-                        (stale ??= []).Add(file);
-                }
-            }
+            AddStale(key, isLast ? found.Ino : ancestors[depth], onlyDirectories: true, ref stale);
         }
 
+        return stale;
+    }
+
+    /// <summary>Lists the handles of other inodes that the driver knows by a path; null if there are none.</summary>
+    public List<OpenFile>? ListStale(string path, ulong ino)
+    {
+        List<OpenFile>? stale = null;
+        AddStale(KeyOf(PathAlias.Strip(path)), ino, onlyDirectories: false, ref stale);
         return stale;
     }
 
@@ -413,6 +423,13 @@ internal sealed class OpenFiles(UpcaseTable upcase)
     public bool IsAtOrBelow(OpenFile file, string path) => file.Key != default && file.Path.Length >= path.Length
         && file.Path.AsSpan(path.Length) is [] or ['\\' or ':', ..]
         && upcase.AreEqual(file.Path.AsSpan(0, path.Length), path);
+
+    /// <summary>Lists the opens whose paths change when an open is renamed.</summary>
+    public List<OpenFile> ListAtOrBelow(OpenFile file)
+    {
+        lock (_mutex)
+            return (file.IsDirectory ? ListAll() : ListOf(file.Ino)).FindAll(other => IsAtOrBelow(other, file.Path));
+    }
 
     /// <summary>Removes and returns all files that Windows did not close.</summary>
     public List<OpenFile> Clear()
@@ -450,8 +467,50 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         file.IsCountedDirectory = file.IsDirectory && file.Key != default;
         if (file.IsCountedDirectory)
             _directoryCount++;
+        if (PathAlias.LengthIn(file.Path) != 0)
+            AddAlias(file);
         file.Next = last;
         last = file;
+    }
+
+    private void AddAlias(OpenFile file)
+    {
+        if ((file.AliasOf = KeyOf(PathAlias.Strip(file.Path))) == default)
+            return;
+        (CollectionsMarshal.GetValueRefOrAddDefault(_byAlias, file.AliasOf, out _) ??= []).Add(file);
+        _aliasCount++;
+    }
+
+    private void RemoveAlias(OpenFile file)
+    {
+        if (_aliasCount == 0 || !_byAlias.TryGetValue(file.AliasOf, out var files))
+            return;
+        if (files.Remove(file) && files.Count == 0)
+            _ = _byAlias.Remove(file.AliasOf);
+        file.AliasOf = default;
+        _aliasCount--;
+    }
+
+    // A path and its aliases count as one, because a relative open can be redirected from either to the other.
+    private void AddStale(PathKey key, ulong ino, bool onlyDirectories, ref List<OpenFile>? stale)
+    {
+        lock (_mutex)
+        {
+            var first = _byName.TryGetValue(key, out var use) && use.Ino != ino ? _byInode[use.Ino] : null;
+            for (var file = first; file is not null; file = file.Next)
+            {
+                if (file.Key == key && IsHandle(file))
+                    (stale ??= []).Add(file);
+            }
+
+            foreach (var file in CollectionsMarshal.AsSpan(_byAlias.GetValueOrDefault(key)))
+            {
+                if (file.Ino != ino && file.Key != default && IsHandle(file))
+                    (stale ??= []).Add(file);
+            }
+        }
+
+        bool IsHandle(OpenFile file) => !file.HasNoHandle && !file.IsEviction && (file.IsDirectory || !onlyDirectories);
     }
 
     private bool TryTakeOut(OpenFile file)
@@ -486,22 +545,18 @@ internal sealed class OpenFiles(UpcaseTable upcase)
         // The root, or a file whose name was removed.
         if (key == default)
             return true;
-        var (known, count) = _byName.GetValueOrDefault(key);
-        if (count > 0 && known != ino)
+        ref var use = ref CollectionsMarshal.GetValueRefOrAddDefault(_byName, key, out _);
+        if (use.Count > 0 && use.Ino != ino)
             return false;
-        _byName[key] = (ino, count + 1);
+        use = (ino, use.Count + 1);
         return true;
     }
 
     // Returns whether other opens still have the name.
     private bool GiveName(PathKey key)
     {
-        if (!_byName.TryGetValue(key, out var use))
-            return false;
-        if (use.Count > 1)
+        if (_byName.Remove(key, out var use) && use.Count > 1)
             _byName[key] = use with { Count = use.Count - 1 };
-        else
-            _ = _byName.Remove(key);
         return use.Count > 1;
     }
 }

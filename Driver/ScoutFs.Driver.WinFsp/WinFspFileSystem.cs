@@ -122,6 +122,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             _operations.Opener.GetSecurityByNameAsync(FileName, checksAccess, call.Token));
         if (status == NtStatus.Retry)
             OpenReparse.Request(FileName, FileName);
+        if (status != NtStatus.Success && checksAccess)
+            NoteArrival(FileName);
         FileAttributes = (uint)stat.Attributes;
         if (SecurityDescriptor is not null && status == NtStatus.Success)
             SecurityDescriptor = stat.Descriptor;
@@ -162,6 +164,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             MayRetry = OpenReparse.IsPossible,
         };
 
+        NoteArrival(FileName);
+
         // A canceled create removes its file again, but not its stream.
         using var call = _waits.BeginLocked(
             FileOperation.Create, creation.MayRetry && PathParts.StreamOf(FileName).IsEmpty ? FileName : null);
@@ -181,6 +185,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out string? NormalizedName)
     {
         FileNode = null;
+        NoteArrival(FileName);
         using var call = _waits.BeginLocked(FileOperation.Open, OpenReparse.IsPossible ? FileName : null);
         var opened = call.Finish(_operations.Opener.OpenAsync(
             FileName, (OpenOptions)CreateOptions, (AccessRights)GrantedAccess, GetOperationProcessId(), call.Token,
@@ -350,6 +355,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         IntPtr Buffer,
         IntPtr PSize)
     {
+        if (OpenReparse.IsResolving)
+            _operations.Gate.Resent.Add(FileName, GetOperationProcessId());
         return OpenReparse.IsResolving
             ? (int)OpenReparse.Resolve(FileName, out IoStatus, Buffer, PSize)
             : base.ResolveReparsePoints(
@@ -463,6 +470,12 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     }
 
     private static OpenFile FileOf(object? fileDesc) => (OpenFile)fileDesc!;
+
+    private void NoteArrival(string path)
+    {
+        if (_operations.Gate.Resent.HasOpens)
+            _operations.Gate.Resent.Remove(path, GetOperationProcessId());
+    }
 
     private async Task CleanUpAsync(OpenFile file, CleanupTasks tasks)
     {

@@ -50,10 +50,9 @@ internal sealed class WinFspOperations : IDisposable
         var names = CreateNameLookup(options);
         _open = new OpenFiles(names.Upcase);
         var paths = new PathWalk(fs, names, metadata);
-        Func<int, bool> isRunning = processId => _waiters.IsRunning(processId);
         Gate = new OpenGate(fs, _open, _waiters, Unanswered, RenameLock, time);
-        Sections = new Sections(_open, Events, isRunning, time);
-        var binder = new NameBinder(fs, names.Map, paths, _open, Gate, Evictions, isRunning, Events);
+        Sections = new Sections(_open, Events, processId => _waiters.IsRunning(processId), time);
+        var binder = new NameBinder(fs, names.Map, paths, _open, Gate, Evictions, Events);
         if (options.IsShared)
         {
             RemoteChanges = new RemoteChangeWatcher(fs, _open, names.Map, time)

@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Threading;
 
 namespace ScoutFs.Archiver.Recalling;
 

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Platform.Threading;
 
 namespace ScoutFs.Archiver.Recalling;
 

@@ -6,6 +6,7 @@ using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Metadata;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Driver.WinFsp.Waiting;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -56,7 +57,10 @@ internal sealed class FileContents(
     private readonly FileStats _stats = stats;
     private readonly StreamContents _streams = streams;
     private readonly MappedWrites _mapped = mapped;
-    private readonly WriteQueues _writes = new();
+
+    // The driver orders the writes of one path. MappedWrites needs each write of an inode to be complete and recorded
+    // before it compares a page of another path.
+    private readonly KeyedLock<ulong> _writes = new();
 
     private long _readBytes;
     private long _writtenBytes;
@@ -74,7 +78,7 @@ internal sealed class FileContents(
     {
         if (file.HasDataInXattr)
             return await ReadStreamAsync(file, offset, target, cancellationToken);
-        bool readsPages = (offset | (uint)target.Length) % PageChecksums.PageBytes == 0;
+        bool readsPages = PageChecksums.IsAligned(offset, target.Length);
         file.HasReadPages |= readsPages;
         var (error, bytes) = await _fs.ReadAsync(
             file.Ino, offset, target, waitsForStaging: false, cancellationToken, isAccess: true);
@@ -99,15 +103,38 @@ internal sealed class FileContents(
     private async ValueTask<NtResult<WrittenBytes>> WriteInTurnAsync(
         OpenFile file, ulong offset, ReadOnlyMemory<byte> source, WriteMode mode, CancellationToken cancellationToken)
     {
-        ulong ino = file.Ino;
-        await _writes.EnterAsync(ino);
-        try
-        {
+        var (error, turn) = _writes.TryEnter(file.Ino) is { } free
+            ? (FsError.None, free)
+            : await WaitForTurnAsync(file, mode, cancellationToken);
+        if (error != FsError.None)
+            return StatusMap.Of(error);
+        using (turn)
             return await WriteNowAsync(file, offset, source, mode, cancellationToken);
-        }
-        finally
+    }
+
+    // Behind a write that waits for a recall, the caller's own recall policy and timeout apply.
+    private async ValueTask<(FsError Error, KeyedLock<ulong>.Holder Turn)> WaitForTurnAsync(
+        OpenFile file, WriteMode mode, CancellationToken cancellationToken)
+    {
+        var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
+        if (error != FsError.None)
+            return (error, default);
+        if (item.OfflineBlocks == 0UL)
+            return await EnterAsync(cancellationToken);
+        return _recalling.FindRequester(file, isWriteback: mode == WriteMode.KeepsSize) is { } requester
+            ? await _recalling.RecallAsync(file, requester, 0, needsAll: true, EnterAsync, cancellationToken)
+            : (FsError.Offline, default);
+
+        async ValueTask<(FsError, KeyedLock<ulong>.Holder)> EnterAsync(CancellationToken end)
         {
-            _writes.Exit(ino);
+            try
+            {
+                return (FsError.None, await _writes.EnterAsync(file.Ino, end));
+            }
+            catch (OperationCanceledException)
+            {
+                return (FsError.Cancelled, default);
+            }
         }
     }
 
@@ -292,7 +319,7 @@ internal sealed class FileContents(
         OpenFile file, ulong offset, Memory<byte> target, CancellationToken cancellationToken)
     {
         var read = await _streams.ReadStreamAsync(file, offset, target, cancellationToken);
-        if ((offset | (uint)target.Length) % PageChecksums.PageBytes == 0)
+        if (PageChecksums.IsAligned(offset, target.Length))
             _mapped.Read(file, offset, target.Span[..read.Value]);
         return read;
     }

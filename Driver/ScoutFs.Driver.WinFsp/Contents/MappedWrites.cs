@@ -67,7 +67,7 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         var (first, end) = (offset / PageBytes, FileIoContext.BlocksOf(offset + (ulong)length));
         if (Guards(file))
             Apply(new OwnChange(file, after.DataVersion - (end - first), after.DataVersion, first, end));
-        if ((isShared || after.Nlink > 1U || open.HasHadAliases) && open.HasPagesElsewhere(file))
+        if ((isShared || after.Nlink > 1U || open.HasAliases) && open.HasPagesElsewhere(file))
             sections.MarkStale(file.Ino, Guards(file) ? after.DataVersion : (ulong?)null);
     }
 

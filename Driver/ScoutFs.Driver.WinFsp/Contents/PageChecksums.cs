@@ -40,6 +40,9 @@ internal sealed class PageChecksums
     /// <summary>The number of chunks.</summary>
     public int ChunkCount => _chunks.Count;
 
+    /// <summary>Whether a range consists of whole pages, as that of paging I/O does.</summary>
+    public static bool IsAligned(ulong offset, int length) => (offset | (uint)length) % PageBytes == 0;
+
     /// <summary>Returns the checksum of a page, padded with zeros; never 0.</summary>
     public static uint Of(ReadOnlySpan<byte> page)
     {

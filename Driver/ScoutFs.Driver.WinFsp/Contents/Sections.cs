@@ -57,9 +57,6 @@ internal sealed class Sections : IDisposable
         }
     }
 
-    /// <summary>Whether Windows may hold outdated pages of a file.</summary>
-    public bool IsStale(ulong ino) => ListStale(ino).Length > 0;
-
     /// <summary>Purges the outdated pages of a file now, because a view may have ended.</summary>
     public void PurgeIfStale(ulong ino)
     {
@@ -68,9 +65,16 @@ internal sealed class Sections : IDisposable
     }
 
     /// <summary>Ends a leftover section with outdated pages, before a new open can map it.</summary>
-    public Task RefreshAsync(ulong ino) => IsStale(ino)
-        ? EndAsync(() => [.. ListStale(ino).Where(static file => file.HasNoHandle)], OpenTimeout)
-        : Task.CompletedTask;
+    /// <param name="ino">Inode number.</param>
+    /// <param name="dataVersion">Its data_version, if another node may have changed it unnoticed.</param>
+    public Task RefreshAsync(ulong ino, ulong? dataVersion)
+    {
+        var stale = ListStale(ino);
+        return List().Count > 0 ? EndAsync(List, OpenTimeout) : Task.CompletedTask;
+
+        List<OpenFile> List() => _open.ListOf(ino).FindAll(file => file is { HasNoHandle: true, HasReadPages: true }
+            && (stale.Contains(file) || (dataVersion is not null && file.KnownDataVersion != dataVersion)));
+    }
 
     /// <summary>Writes the pages that closed handles have left of one file, or of all.</summary>
     public Task FlushAsync(ulong? ino = null)

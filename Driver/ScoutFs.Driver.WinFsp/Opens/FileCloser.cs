@@ -63,6 +63,9 @@ internal sealed class FileCloser(
     /// it has others.</returns>
     public async ValueTask<NtStatus> MarkForDeletionAsync(OpenFile file, CancellationToken cancellationToken)
     {
+        // An eviction falls back to a delete, which is only meant for a rename that Windows has refused.
+        if (file.IsRefused)
+            return NtStatus.AccessDenied;
         file.DeletesOnClose |= file.IsEviction;
         if (file.IsEviction)
             return NtStatus.Success;

@@ -165,9 +165,9 @@ internal sealed class FileCreator(
             int bytes = _names.Map.Encode(creation.Path.AsSpan(start), name.AsSpan(0, NameLookup.BufferBytes));
             if (bytes == 0 || _options.Refuses(creation.Path.AsSpan(start)))
                 return NtStatus.ObjectNameInvalid;
-            var status = _open.ListStaleDirectories(found, includesLast: false) is null
-                ? NtStatus.Success
-                : await _binder.CheckDirectoriesAsync(creation.Request, found, cancellationToken);
+            var status = _binder.ListStaleDirectories(creation.Request, found) is not null
+                ? await _binder.CheckRootsAsync(creation.Request, found, cancellationToken)
+                : NtStatus.Success;
             if (status == NtStatus.Success)
                 status = await _binder.FreeAsync(creation.Request, cancellationToken);
             if (status != NtStatus.Success)
@@ -265,6 +265,9 @@ internal sealed class FileCreator(
         var (status, _) = await _streamStore.FindStreamAsync(found.Ino, name, cancellationToken);
         if (status != NtStatus.ObjectNameNotFound)
             return status == NtStatus.Success ? NtStatus.ObjectNameCollision : status;
+        status = await _binder.CheckRootsAsync(creation.Request, found, cancellationToken);
+        if (status != NtStatus.Success)
+            return status;
         var error = await _fs.SetXattrAsync(found.Ino, xattr, [0], XattrMode.Create, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);

@@ -144,7 +144,9 @@ internal sealed class FileOpener(
         }
 
         ref readonly var found = ref last.Found;
-        if (_stats.FindMetadata(found.Ino, found.ItemRef) is { } metadata && NeedsNoAdmission(request, found)
+        if (_stats.FindMetadata(found.Ino, found.ItemRef) is { } metadata
+            && (found.ItemRef.OfflineBlocks == 0UL || request.IsQuery)
+            && _binder.ListStaleDirectories(request, found) is null
             && CheckOptions(found.ItemRef, metadata, isStream: false, request.Options) == NtStatus.Success)
         {
             var file = NewOpenFile(request, found, EntryOf(found, last.Buffer), null, found.Path);
@@ -152,7 +154,7 @@ internal sealed class FileOpener(
             var stat = _stats.ToFileStat(found.Ino, found.ItemRef, metadata, file.IsDotName);
             if (_open.TryAdd(file, stamp, out _))
             {
-                if ((file.Next is null || !_open.HasPagesElsewhere(file)) && _sharing.TryClaim(file, last, bits))
+                if ((file.Next is null || !HasBusyPeers(file, found.ItemRef)) && _sharing.TryClaim(file, last, bits))
                 {
                     opened = Opened(file, found.Path, stat);
                     return true;
@@ -216,11 +218,14 @@ internal sealed class FileOpener(
                 opened = await ClaimOrCloseAsync(request.Path, found, opened.Value, bits, cancellationToken);
             else
                 _fs.Close(found.Ino, hasNoLinks: false);
-            if (opened.Status == NtStatus.Success && found.Item.OfflineBlocks != 0UL
-                && !_gate.TryJoinOffline(opened.Value.File, request))
+            if (opened.Status == NtStatus.Success
+                && _gate.Join(opened.Value.File, request, found.Item.OfflineBlocks != 0UL) is var joined
+                && joined != NtStatus.Success)
             {
                 _closer.Close(opened.Value.File);
-                return NtStatus.RetryByAlias;
+                if (joined == NtStatus.RetryByAlias)
+                    return joined;
+                continue;
             }
 
             if (opened.Status == NtStatus.FileInvalid && attempt < NameLookup.MaxAttempts)
@@ -243,16 +248,17 @@ internal sealed class FileOpener(
         }
     }
 
-    private bool NeedsNoAdmission(in OpenRequest request, in FoundPath found) =>
-        _gate.IsOpen(found.Ino) && !_evictions.IsRunning && !_sections.IsStale(found.Ino)
-        && (found.ItemRef.OfflineBlocks == 0UL || (request.IsQuery && !_open.Contains(found.Ino)))
-        && _open.ListStaleDirectories(found, includesLast: !request.IsReadOnly) is null;
+    // Without these, other opens of a file do not concern a new one.
+    private bool HasBusyPeers(OpenFile file, in InodeItem item) =>
+        item.OfflineBlocks != 0UL || !_gate.IsOpen(file.Ino) || _evictions.IsRunning
+        || _open.HasOther(file, static (other, own) => other.MayMap
+            && (other.Key != own.Key || (other.HasNoHandle && other.KnownDataVersion != own.KnownDataVersion)));
 
     // Decides whether the driver may have the file under this path now.
     private async ValueTask<NtResult<OpenedFile>> AdmitAsync(
         OpenRequest request, FoundPath found, CancellationToken cancellationToken)
     {
-        var status = await _binder.CheckDirectoriesAsync(request, found, cancellationToken);
+        var status = await _binder.CheckRootsAsync(request, found, cancellationToken);
         if (status != NtStatus.Success)
             return status;
 
@@ -266,6 +272,10 @@ internal sealed class FileOpener(
         var key = _open.KeyOf(found.Path);
         if (FindCachingOpen(request, found.Ino, key) is { } caching)
         {
+            // The path may have been that open's, and deleted since the lookup.
+            if ((await _fs.GetAttributesAsync(found.Ino, cancellationToken)).Item.Nlink == 0U)
+                return NtStatus.FileInvalid;
+
             // A delete or rename would act on the other name.
             return request.MayRetry && caching.Key != default && (request.Granted & AccessRights.Delete) == 0
                 && !await _binder.IsStaleAsync(caching, cancellationToken)
@@ -276,15 +286,8 @@ internal sealed class FileOpener(
         if (found.Path.Length > 1 && _open.FindHolder(key)?.Ino != found.Ino)
             return NtStatus.Success;
 
-        // A read may begin to wait before the driver has completed this open.
-        if (request.IsQuery && found.Item.OfflineBlocks != 0UL
-            && _open.ListOf(found.Ino).Exists(static file => ShareClaims.BitsOf(file.Granted) != ShareBits.None))
-        {
-            return NtStatus.RetryByAlias;
-        }
-
         if (!request.IsQuery)
-            await _sections.RefreshAsync(found.Ino);
+            await _sections.RefreshAsync(found.Ino, _options.IsShared ? found.Item.DataVersion.Value : null);
         return await _gate.PassAsync(found.Ino, request, cancellationToken);
     }
 

@@ -70,7 +70,8 @@ internal sealed class FileRenamer(
     // Changes only the path by which the driver knows a file.
     private async ValueTask<NtStatus> EvictAsync(OpenFile file, string newPath, CancellationToken cancellationToken)
     {
-        if (!_gate.MayEvict(file) || !await _binder.IsStaleAsync(file, cancellationToken))
+        file.IsRefused = !_gate.MayEvict(file) || !await _binder.IsStaleAsync(file, cancellationToken);
+        if (file.IsRefused)
             return NtStatus.AccessDenied;
         if (NameEvictions.IsUnused(newPath))
         {
@@ -90,7 +91,7 @@ internal sealed class FileRenamer(
     // The driver appends a name without a directory to the handle's path. For any other, Windows opens the directory.
     private bool IsBareName(OpenFile file, string newPath, ulong directory) =>
         _open.KeyOf(newPath).Directory == file.Key.Directory
-        && !_open.ListOf(directory).Exists(static other => other is { MayWriteData: true, HasNoHandle: false });
+        && !_open.ListOf(directory).Exists(other => other.IsRenameTarget && other.ProcessId == file.ProcessId);
 
     // Returns FileInvalid if the file or the target directory changed concurrently.
     private async ValueTask<NtStatus> TryRenameAsync(

@@ -21,7 +21,6 @@ internal sealed class NameBinder(
     OpenFiles open,
     OpenGate gate,
     NameEvictions evictions,
-    Func<int, bool> isRunning,
     WinFspEvents events)
 {
     /// <summary>Registers an open file whose path another inode holds, or held at the lookup.</summary>
@@ -54,26 +53,29 @@ internal sealed class NameBinder(
             ? FreeAsync(request, null, holder, cancellationToken)
             : new(NtStatus.Success);
 
-    /// <summary>Refuses an open that may be relative to a handle of another directory than its path leads to.</summary>
-    /// <remarks>The driver joins the handle's path and the name, and does not say that it has done so.</remarks>
+    /// <summary>Lists the directory handles that concern an open and have an outdated path; null: none.</summary>
+    /// <remarks>That includes the last component for a rename, which opens its target's directory for writing.
+    /// </remarks>
+    public List<OpenFile>? ListStaleDirectories(in OpenRequest request, in FoundPath found) =>
+        open.ListStaleDirectories(found, includesLast: found.Status == NtStatus.Success && !request.IsReadOnly);
+
+    /// <summary>Refuses an open that may be relative to a handle of another file than its path leads through.</summary>
     /// <returns>Success; Retry; SharingViolation.</returns>
-    public async ValueTask<NtStatus> CheckDirectoriesAsync(
+    public async ValueTask<NtStatus> CheckRootsAsync(
         OpenRequest request, FoundPath found, CancellationToken cancellationToken)
     {
-        // A rename opens the directory of its target for writing.
-        if (open.ListStaleDirectories(found, includesLast: !request.IsReadOnly) is not { } stale)
-            return NtStatus.Success;
-
-        // A process that has exited may have passed its handle on.
-        bool isAmbiguous = stale.Exists(file => file.ProcessId == request.ProcessId || !isRunning(file.ProcessId));
-        var eviction = await StartEvictionAsync(stale[0], isNeeded: true, mayRename: true, cancellationToken);
-        if (isAmbiguous)
+        var stale = ListStaleDirectories(request, found);
+        if (stale?.Exists(file => gate.MayBeRoot(file, request.ProcessId)) == true)
+            return await RefuseAsync(request, stale[0], cancellationToken);
+        if (!PathParts.StreamOf(found.Path).IsEmpty
+            && await FindStreamRootAsync(request, found.Ino, cancellationToken) is { } root)
         {
-            events.NameStillOpen(request.Path);
-            return NtStatus.SharingViolation;
+            return await RefuseAsync(request, root, cancellationToken);
         }
 
-        return eviction is not null && request is { MayRetry: true, IsQuery: false }
+        return stale is not null && PathAlias.LengthIn(request.Path) == 0
+            && await StartEvictionAsync(stale[0], isNeeded: true, mayRename: true, cancellationToken) is { } eviction
+            && request is { MayRetry: true, IsQuery: false }
             && await evictions.WaitAsync(eviction, request, cancellationToken)
             ? NtStatus.Retry
             : NtStatus.Success;
@@ -116,6 +118,29 @@ internal sealed class NameBinder(
     private static bool IsGone(NtStatus status) => status
         is NtStatus.ObjectNameNotFound or NtStatus.ObjectPathNotFound or NtStatus.FileInvalid or NtStatus.Reparse;
 
+    // The handle of a deleted file does not count: it keeps its path on a single node too.
+    private async ValueTask<OpenFile?> FindStreamRootAsync(
+        OpenRequest request, ulong ino, CancellationToken cancellationToken)
+    {
+        foreach (var file in open.ListStale(request.Path[..PathParts.NameEnd(request.Path)], ino) ?? [])
+        {
+            var (error, item) = await fs.GetAttributesAsync(file.Ino, cancellationToken);
+            if (gate.MayBeRoot(file, request.ProcessId) && (error != FsError.None || item.Nlink != 0U))
+                return file;
+        }
+
+        return null;
+    }
+
+    // The eviction lets the caller's next attempt succeed.
+    private async ValueTask<NtStatus> RefuseAsync(
+        OpenRequest request, OpenFile stale, CancellationToken cancellationToken)
+    {
+        _ = await StartEvictionAsync(stale, isNeeded: true, mayRename: true, cancellationToken);
+        events.NameStillOpen(request.Path);
+        return NtStatus.SharingViolation;
+    }
+
     // Success means only that the caller can try again.
     private async ValueTask<NtStatus> FreeAsync(
         OpenRequest request, VolumeEntry? entry, OpenFile holder, CancellationToken cancellationToken)
@@ -136,6 +161,10 @@ internal sealed class NameBinder(
             open.Detach(ino, key);
         if (holder.Key != key)
             return NtStatus.Success;
+
+        // The driver creates the main file of a stream before the front end sees the stream's name.
+        if (request.IsQuery && entry is null && await FindStreamRootAsync(request, 0, cancellationToken) is { } root)
+            return await RefuseAsync(request, root, cancellationToken);
 
         // The driver keeps its rename lock while it repeats the open of a stream's main file, which is a query.
         if (request.IsQuery)

@@ -34,44 +34,49 @@ internal sealed class OpenGate(
     // Allowance for disk latency.
     private static readonly TimeSpan DiskTimeout = TimeSpan.FromMilliseconds(250);
 
-    // The driver handles a notification later, and does not say when.
-    private static readonly TimeSpan NotificationDelay = TimeSpan.FromSeconds(2);
+    // The driver handles a notification later, and does not say when. A program reads soon after its open. Either can
+    // overtake the other within this time, so the two never share the path of an offline file.
+    private static readonly TimeSpan RaceWindow = TimeSpan.FromSeconds(2);
 
-    private readonly (PathKey Key, long Timestamp)[] _notified = new (PathKey, long)[4096];
+    private readonly RecentPaths _notified = new(RaceWindow, time);
+    private readonly RecentPaths _opened = new(RaceWindow, time);
+
+    /// <summary>The opens that have given way, or were redirected.</summary>
+    public ResentOpens Resent { get; } = new(time);
 
     /// <summary>Whether no request of the file waits long, or is about to.</summary>
     public bool IsOpen(ulong ino) => recalls.AgeOf(ino) is null && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
         || !(unanswered.IsStalled(ino, DiskTimeout)
             || (fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks != 0UL)));
 
-    /// <summary>Checks a registered open of an offline file. Programs read right after they open, so a request of
-    /// another reader would often overtake it in the driver.</summary>
-    /// <returns>False if it must use an alias. It shares the path of a writer, for the locks and pages.</returns>
-    public bool TryJoinOffline(OpenFile file, OpenRequest request)
+    /// <summary>Checks a registered open for the last time. A request of another open can still overtake it in the
+    /// driver, which is likely if the file is offline.</summary>
+    /// <returns>Success; RetryByAlias; Retry if it must wait at the gate again.</returns>
+    public NtStatus Join(OpenFile file, OpenRequest request, bool isOffline)
     {
-        var uses = ShareBits.None;
-        foreach (var other in open.ListOf(file.Ino))
-            uses |= other != file && other.Key == file.Key && !other.HasNoHandle ? UsesOf(other) : 0;
-        if (UsesOf(file) != ShareBits.None)
-            recalls.NoteOpen(file.Ino);
-
-        // Its own read could overtake a notification.
-        var (key, timestamp) = LastNotification(file.Key);
-        if (key == file.Key && time.GetElapsedTime(timestamp) < NotificationDelay)
-            uses |= UsesOf(file);
-        return !request.MayUseAlias || uses != ShareBits.Reads;
-
-        static ShareBits UsesOf(OpenFile file) =>
-            file.Stream is null ? ShareClaims.BitsOf(file.Granted) & ~ShareBits.Deletes : ShareBits.None;
+        if (isOffline && UsesOf(file) != ShareBits.None)
+            _opened.Add(file.Key);
+        if (isOffline && request.MayUseAlias && IsLikelyOvertaken(file, request))
+            return NtStatus.RetryByAlias;
+        if (!open.HasOther(file, static (other, own) => other.Key == own.Key))
+            return NtStatus.Success;
+        if (recalls.AgeOf(file.Ino) is not null)
+            return NtStatus.Retry;
+        recalls.NoteAdmission(file.Ino);
+        return NtStatus.Success;
     }
 
     /// <summary>Whether a request for a path, or for one below it, waits for a recall.</summary>
     public bool IsRecalling(string path) => recalls.Any(file => open.IsAtOrBelow(file, path));
 
+    /// <summary>Whether an open by a process may be relative to a handle. The driver joins the handle's path and the
+    /// name, and does not say that it has done so. A process that has exited may have passed its handle on.</summary>
+    public bool MayBeRoot(OpenFile file, int processId) => file is { HasNoHandle: false, IsEviction: false }
+        && (file.ProcessId == processId || !recalls.IsRunning(file.ProcessId));
+
     /// <summary>Whether an eviction may take its path from an open now.</summary>
-    public bool MayEvict(OpenFile file) =>
-        !IsRecalling(file.Path) && !(file.IsDirectory && (monitor.HasYieldedBelow(file.Path)
-            || open.ListOf(file.Ino).Exists(static other => other.IsRenameTarget)));
+    public bool MayEvict(OpenFile file) => !IsRecalling(file.Path)
+        && !open.ListAtOrBelow(file).Exists(root => root.IsRenameTarget || IsRootOfResentOpen(root));
 
     /// <summary>Whether Windows may hold modified pages for an open that need a recall before they are written.
     /// </summary>
@@ -84,10 +89,10 @@ internal sealed class OpenGate(
     public bool TryPass(string path, bool flushes = true)
     {
         var key = open.KeyOf(path);
-        LastNotification(key) = (key, time.GetTimestamp());
+        _notified.Add(key);
         if (open.FindHolder(key) is not { } holder)
             return path.Length > 1 || IsOpen(FormatConstants.RootIno);
-        if (!IsOpen(holder.Ino) || recalls.IsAboutToWait(holder.Ino)
+        if (!IsOpen(holder.Ino) || (_opened.Contains(key) && recalls.MayBeOffline(holder.Ino))
             || (flushes && open.ListOf(holder.Ino).Exists(WouldWritebackWait)))
         {
             return false;
@@ -97,18 +102,29 @@ internal sealed class OpenGate(
         return true;
     }
 
-    /// <summary>Waits until an open may join the other opens of its path.</summary>
+    /// <summary>Waits until no request of a file waits long.</summary>
     /// <returns>Success; Retry; RetryByAlias; FileIsOffline; Cancelled.</returns>
-    public async ValueTask<NtStatus> PassAsync(ulong ino, OpenRequest request, CancellationToken cancellationToken)
+    public ValueTask<NtStatus> PassAsync(ulong ino, OpenRequest request, CancellationToken cancellationToken) =>
+        IsOpen(ino) ? new(NtStatus.Success) : new(WaitAsync(ino, request, cancellationToken));
+
+    private static ShareBits UsesOf(OpenFile file) =>
+        file.Stream is null ? ShareClaims.BitsOf(file.Granted) & ~ShareBits.Deletes : ShareBits.None;
+
+    // A reader shares the path of a writer nevertheless, for its byte-range locks and pages.
+    private bool IsLikelyOvertaken(OpenFile file, OpenRequest request)
     {
-        var status = IsOpen(ino) ? NtStatus.Success : await WaitAsync(ino, request, cancellationToken);
-        if (status == NtStatus.Success)
-            recalls.NoteAdmission(ino);
-        return status;
+        var uses = _notified.Contains(file.Key) ? UsesOf(file) : ShareBits.None;
+        foreach (var other in open.ListOf(file.Ino))
+        {
+            if (other != file && other.Key == file.Key && (request.IsQuery || !other.HasNoHandle))
+                uses |= UsesOf(other);
+        }
+
+        return request.IsQuery ? uses != ShareBits.None : uses == ShareBits.Reads;
     }
 
-    private ref (PathKey Key, long Timestamp) LastNotification(PathKey key) =>
-        ref _notified[(uint)key.GetHashCode() % _notified.Length];
+    private bool IsRootOfResentOpen(OpenFile root) => Resent.HasOpens
+        && Resent.ListCallersBelow(PathAlias.Strip(root.Path)).Exists(processId => MayBeRoot(root, processId));
 
     private async Task<NtStatus> WaitAsync(ulong ino, OpenRequest request, CancellationToken cancellationToken)
     {

@@ -27,7 +27,6 @@ internal sealed class RecallWaiters : IDisposable
 
     // A program that has got a part of an offline file asks for the next within this time.
     private static readonly TimeSpan Gap = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan FirstRequest = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProcessCheckPeriod = TimeSpan.FromSeconds(5);
 
     private readonly FileSystem _fs;
@@ -89,6 +88,9 @@ internal sealed class RecallWaiters : IDisposable
         }
     }
 
+    /// <summary>Whether a file has offline data, or is not cached.</summary>
+    public bool MayBeOffline(ulong ino) => !_fs.TryGetAttributes(ino, out var item) || item.OfflineBlocks != 0UL;
+
     /// <summary>Notes that the driver will take a file's lock under its rename lock. A request may get there first.
     /// </summary>
     public void NoteAdmission(ulong ino)
@@ -97,23 +99,6 @@ internal sealed class RecallWaiters : IDisposable
             return;
         lock (_mutex)
             StateOf(ino).AdmittedAt = _time.GetTimestamp();
-    }
-
-    /// <summary>Notes that a program has opened an offline file for its data.</summary>
-    public void NoteOpen(ulong ino)
-    {
-        lock (_mutex)
-            StateOf(ino).OpenedAt = _time.GetTimestamp();
-    }
-
-    /// <summary>Whether an offline file was opened so recently that its first request is still to be expected.
-    /// </summary>
-    public bool IsAboutToWait(ulong ino)
-    {
-        if (!_hasFiles)
-            return false;
-        lock (_mutex)
-            return _files.TryGetValue(ino, out var state) && IsJustOpened(state) && MayBeOffline(ino);
     }
 
     /// <summary>Ends, as by a timeout, the waits that began right after an admission or meet a condition.</summary>
@@ -277,11 +262,7 @@ internal sealed class RecallWaiters : IDisposable
         }
     }
 
-    private bool IsJustOpened(FileState state) => state.OpenedAt is { } at && _time.GetElapsedTime(at) < FirstRequest;
-
     private bool IsRecent(long? timestamp) => timestamp is { } at && _time.GetElapsedTime(at) < Gap;
-
-    private bool MayBeOffline(ulong ino) => !_fs.TryGetAttributes(ino, out var item) || item.OfflineBlocks != 0UL;
 
     private FileState StateOf(ulong ino)
     {
@@ -297,8 +278,7 @@ internal sealed class RecallWaiters : IDisposable
         {
             foreach (var (ino, state) in _files)
             {
-                bool isRecent = IsJustOpened(state) || IsRecent(state.ServedAt) || IsRecent(state.AdmittedAt);
-                if (state.Count == 0 && !isRecent)
+                if (state.Count == 0 && !IsRecent(state.ServedAt) && !IsRecent(state.AdmittedAt))
                     _ = _files.Remove(ino);
             }
 
@@ -326,8 +306,6 @@ internal sealed class RecallWaiters : IDisposable
         public int Count { get; set; }
 
         public long Since { get; set; }
-
-        public long? OpenedAt { get; set; }
 
         public long? ServedAt { get; set; }
 

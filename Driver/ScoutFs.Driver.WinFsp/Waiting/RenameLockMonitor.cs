@@ -105,31 +105,16 @@ internal sealed class RenameLockMonitor : IDisposable
     }
 
     /// <summary>Whether Windows will still send the opens of a path again after the last contention.</summary>
-    /// <param name="path">The path.</param>
-    /// <param name="isAbsolute">The open is known not to be relative to a stale directory handle.</param>
-    public bool TryYield(string path, bool isAbsolute = false)
+    public bool TryYield(string path)
     {
         lock (_mutex)
         {
             var last = _yields.GetValueOrDefault(path);
             if (last.Timestamp == _contendedAt)
-                _yields[path] = last with { IsAbsolute = last.IsAbsolute || isAbsolute };
-            else if (last.Count < MaxYields)
-                _yields[path] = new Yields(last.Count + 1, _contendedAt ?? 0, isAbsolute, _releasesAtContention);
-            else
-                return false;
-            return true;
-        }
-    }
-
-    /// <summary>Whether an open that may be relative to a directory has just given way. Windows sends it again with
-    /// the directory's present path.</summary>
-    public bool HasYieldedBelow(string directory)
-    {
-        lock (_mutex)
-        {
-            return _yields.Any(pair => pair.Key.StartsWith(directory, StringComparison.OrdinalIgnoreCase)
-                && !pair.Value.IsAbsolute && _time.GetElapsedTime(pair.Value.Timestamp) < SuspectTicks * Tick);
+                return true;
+            if (last.Count < MaxYields)
+                _yields[path] = new Yields(last.Count + 1, _contendedAt ?? 0, _releasesAtContention);
+            return last.Count < MaxYields;
         }
     }
 
@@ -162,7 +147,7 @@ internal sealed class RenameLockMonitor : IDisposable
 
     private void Contend()
     {
-        foreach (var (path, (_, timestamp, _, _)) in _yields)
+        foreach (var (path, (_, timestamp, _)) in _yields)
         {
             if (_time.GetElapsedTime(timestamp) > YieldMemory)
                 _ = _yields.Remove(path);
@@ -180,7 +165,7 @@ internal sealed class RenameLockMonitor : IDisposable
         _isProbing = false;
     }
 
-    private readonly record struct Yields(int Count, long Timestamp, bool IsAbsolute, int Releases);
+    private readonly record struct Yields(int Count, long Timestamp, int Releases);
 
     /// <summary>A wait in progress.</summary>
     internal readonly struct Wait(RenameLockMonitor monitor, bool holdsLock) : IDisposable

@@ -33,7 +33,7 @@ internal sealed partial class NodeComparison
                 TrimMemory();
                 break;
             case 1 when !HasPendingDelete:
-                UseStream(Below(nodes.Count), PickPath(false) + ":s");
+                UseStream(Below(nodes.Count), PickPath(false));
                 break;
             case 2 or 3 when !HasPendingDelete && _handles.TrueForAll(static other => other.SharesAll):
                 RenameOnLinux(Below(2) == 0);
@@ -45,6 +45,9 @@ internal sealed partial class NodeComparison
             case > 4 when handle is { IsDirectory: true, IsDetached: false } && _handles.Count <= MaxHandles:
                 _ = Open(
                     handle.Node, Pick(FileNames), Pick(Accesses), ShareAll, Pick(Dispositions), 0, root: handle);
+                break;
+            case 5 when handle is { IsDirectory: false, IsDetached: false, IsDeleted: false } && !HasPendingDelete:
+                UseStream(handle.Node, DriverPathOf(handle), root: handle);
                 break;
             case > 6 when handle is { IsDirectory: false, IsDetached: false } && !HasPendingDelete:
                 Map(handle, closes: Below(3) == 0);
@@ -66,19 +69,29 @@ internal sealed partial class NodeComparison
         Compare("trim", "", default, default);
     }
 
-    private void UseStream(int node, string path)
+    private void UseStream(int node, string path, Handle? root = null)
     {
         var parameters = new CreateParameters
         {
             Access = Write,
             Disposition = Below(2) == 0 ? Disposition.Open : Disposition.OpenIf,
         };
-        var expected = Exchange(single.Kernel);
-        Compare("stream", $"{node} {path} {parameters.Disposition}", expected, OnCluster(node, Exchange));
+        bool hasStaleRoot = root is not null && IsStale(root);
+        var actual = OnCluster(node, Exchange, ListStale(node, path).Count);
+        if (root is not null)
+            Count($"relative stream{(hasStaleRoot ? " of a renamed file" : "")} {actual.Status:x8}");
+
+        // Such an open may fail, but must not reach another file.
+        if (hasStaleRoot && !actual.IsSuccess)
+            return;
+        Compare("stream", $"{node} {path} #{root?.Number} {parameters.Disposition}", Exchange(single.Kernel), actual);
 
         IoResult Exchange(NtCalls kernel)
         {
-            var result = kernel.Create(Drive + path, parameters, out var file);
+            var result = kernel.Create(
+                root is null ? $"{Drive}{path}:s" : ":s",
+                parameters with { Root = kernel == single.Kernel ? root?.One : root?.Other },
+                out var file);
             if (file is null)
                 return result;
             byte[] old = new byte[sizeof(int)];

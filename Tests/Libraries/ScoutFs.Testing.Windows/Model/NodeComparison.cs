@@ -341,9 +341,10 @@ internal sealed partial class NodeComparison(
     }
 
     // A process that has a handle to a renamed directory is refused its old path until the handle has followed.
-    private IoResult OnCluster(int node, Func<NtCalls, IoResult> call)
+    // The same holds for the streams of a renamed file, which need further tries.
+    private IoResult OnCluster(int node, Func<NtCalls, IoResult> call, int tries = 0)
     {
-        int tries = _handles.Count(handle => handle.Node == node && handle.IsDirectory && IsStale(handle));
+        tries += _handles.Count(handle => handle.Node == node && handle.IsDirectory && IsStale(handle));
         while (true)
         {
             var result = clock.Promptly(() => call(nodes[node].Kernel));

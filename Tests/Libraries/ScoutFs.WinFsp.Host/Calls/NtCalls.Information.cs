@@ -90,7 +90,7 @@ public sealed partial class NtCalls
             int valid = _volume.Names.Parse(beside, out string path, out _);
             return valid < 0 || PathNames.MainOf(path) is not null
                 ? STATUS_INVALID_PARAMETER
-                : _volume.Renamer.Rename(open, path, flags);
+                : _volume.Renamer.Rename(open, name.TrimEnd('\\'), flags);
         }
 
         int status = _volume.Queries.GetInfo(open, out var info);

@@ -56,14 +56,12 @@ internal sealed class DataTransfers(SimulatedVolume volume)
             return STATUS_FILE_LOCK_CONFLICT;
         if ((file.GrantedAccess & (Rights.WriteContents | Rights.Append)) == Rights.Append)
             offset = -1;
-        long start = offset == -1 ? (long)file.Node.FileSize : offset;
-        if (file.Node.Mapping?.Flush(start, start + data.Length, drops: true) is < 0 and int unflushed)
+        if (IsCached(file))
+            _ = volume.Queries.GetInfo(file, out _);
+        if (LockWithoutPages(file.Node, offset, data.Length) is < 0 and int unflushed)
             return unflushed;
         var buffer = new PinnedBuffer((uint)data.Length);
         data.CopyTo(buffer.Bytes);
-        if (IsCached(file))
-            _ = volume.Queries.GetInfo(file, out _);
-        file.Node.Lock.EnterExclusive();
         try
         {
             return IsCached(file)
@@ -124,6 +122,21 @@ internal sealed class DataTransfers(SimulatedVolume volume)
 
     private static bool IsCached(OpenFile file)
         => file.Node.IsCached && !file.IsUncached && (file.Options & FILE_NO_INTERMEDIATE_BUFFERING) == 0;
+
+    // The driver drops the mapped pages of a write under the file's lock, so no page fault comes in between.
+    private static int LockWithoutPages(KernelNode node, long offset, int length)
+    {
+        while (true)
+        {
+            node.Lock.EnterExclusive();
+            long start = offset == -1 ? (long)node.FileSize : offset;
+            if (node.Mapping is not { } section || !section.MayHavePages(start, start + length))
+                return STATUS_SUCCESS;
+            node.Lock.Exit();
+            if (section.Flush(start, start + length, drops: true) is < 0 and int unflushed)
+                return unflushed;
+        }
+    }
 
     private int WriteThrough(
         OpenFile file, long offset, IntPtr buffer, uint length, bool isConstrained, out uint bytesWritten)

@@ -109,6 +109,16 @@ internal sealed class MappedFile(SimulatedVolume volume, OpenFile file)
     /// <summary>Writes the modified pages, and drops all unless there is a view.</summary>
     public void Purge() => Flush(drops: !HasViews);
 
+    /// <summary>Whether a page of a range is in memory, or may be on its way.</summary>
+    public bool MayHavePages(long offset, long end)
+    {
+        if (!_lock.TryEnterShared())
+            return true;
+        bool hasPages = _pages.Keys.Any(at => at + PageSize > offset && at < end);
+        _lock.Exit();
+        return hasPages;
+    }
+
     private void EndIfUnused()
     {
         bool isClosed;

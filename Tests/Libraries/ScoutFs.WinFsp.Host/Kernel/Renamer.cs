@@ -16,13 +16,16 @@ internal sealed class Renamer(SimulatedVolume volume)
     [field: ThreadStatic]
     public static uint CurrentFlags { get; private set; }
 
-    /// <summary>Renames to a full path, whose directory the caller has open. Nothing is opened meanwhile.</summary>
+    /// <summary>Renames to a bare name, or to a full path whose directory the caller has open. Nothing is opened
+    /// meanwhile.</summary>
     public int Rename(OpenFile file, string target, uint flags)
     {
         volume.Renames.EnterExclusive();
         file.Node.Lock.EnterExclusive();
         try
         {
+            if (!target.StartsWith('\\'))
+                target = PathNames.Join(PathNames.ParentOf(file.Node.Path), target);
             return RenameLocked(file, target, flags);
         }
         finally

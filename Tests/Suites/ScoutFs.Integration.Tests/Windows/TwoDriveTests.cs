@@ -126,6 +126,34 @@ internal sealed class TwoDriveTests
     }
 
     [Test]
+    public async Task NewOpen_RightAfterARemoteWrite_EndsTheLeftoverSection()
+    {
+        var (file, view) = Map();
+        var other = Open(Q, "f", Rights.ReadAttributes);
+        Expect(Q.CloseHandle(file));
+        view.Dispose();
+
+        // The watcher would purge the pages a moment later.
+        var watcher = _cluster.Drives[1].Mount.RemoteChanges!;
+        var (written, changed) = (watcher.Written, watcher.Changed);
+        (watcher.Written, watcher.Changed) = (static (_, _) => { }, static _ => { });
+        try
+        {
+            Write(P, "f", 0, "P");
+            var next = Open(Q, "f", Rights.AllRead);
+
+            // A view would keep the pages if a busy host delayed the purge.
+            await Task.Delay(500);
+            MapCurrent(next, "P").Dispose();
+            Expect(Q.CloseHandle(other), Q.CloseHandle(next));
+        }
+        finally
+        {
+            (watcher.Written, watcher.Changed) = (written, changed);
+        }
+    }
+
+    [Test]
     public void MappedStream_AfterARemoteWrite_DoesNotEraseIt()
     {
         Write(P, "f:s", 0, "...");

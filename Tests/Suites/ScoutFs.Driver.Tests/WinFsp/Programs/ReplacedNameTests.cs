@@ -1,11 +1,15 @@
+using System;
 using System.Collections.Concurrent;
 using System.IO;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Links;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Testing.Windows.Drives;
+using ScoutFs.Testing.Windows.Model;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Kernel;
@@ -105,6 +109,79 @@ internal sealed class ReplacedNameTests : DriveFixture
         Assert.That(List($@"X:\{held}\*"), Does.Contain("f").And.Not.Contain("made"));
         if (sharesDelete && isListed)
             Assert.That(List($@"X:\v{held[1..]}\*"), Does.Contain("made").And.Not.Contain("f"));
+    }
+
+    [Test]
+    public async Task RelativeDelete_InAReplacedDirectoryThatIsOpenByAnAlias_NeverReachesTheNewOne()
+    {
+        Expect(Calls.CreateDirectory(@"X:\c"), Calls.CreateDirectory(@"X:\n"));
+        Write(@"X:\c\f", "old");
+        Write(@"X:\n\f", "new");
+        var root = Open("X:" + PathAlias.Of(@"\c"), flags: OpenFlags.BackupSemantics);
+        await RenameAsync("c", "v");
+        await RenameAsync("n", "c");
+        var deletion = new CreateParameters { Root = root, Access = Rights.Delete, Options = FILE_DELETE_ON_CLOSE };
+        Assert.That(Kernel.Create("f", deletion, out _).Status, Is.EqualTo(STATUS_SHARING_VIOLATION));
+        WaitForEvictions();
+        Assert.That(Kernel.Create("f", deletion, out var file).Status | Kernel.Close(file!).Status, Is.Zero);
+        Assert.That((List(@"X:\v\*").Length, Read(@"X:\c\f")), Is.EqualTo((0, "new")));
+    }
+
+    [Test]
+    public async Task Eviction_OfAFileThatGotItsNameBack_LeavesItsHandleAttached()
+    {
+        Write(@"X:\f", "old");
+        Write(@"X:\n", "new");
+        var old = Open(@"X:\f", Rights.Delete);
+        _ = await Fs.ExchangeAsync(Root, Name("f"), Root, Name("n"), None);
+        var evict = Mount.Evictions.EvictOnDrive;
+        Mount.Evictions.EvictOnDrive = (path, targets, isConfirmed) =>
+        {
+            if (path == @"\f")
+                _ = NodeComparison.Wait(Fs.ExchangeAsync(Root, Name("f"), Root, Name("n"), None));
+            evict(path, targets, isConfirmed);
+        };
+        _ = Read(@"X:\f");
+        WaitForEvictions();
+        Assert.That(Kernel.Rename(old, "g").Status, Is.Zero);
+    }
+
+    [Test]
+    public async Task RelativeStream_OfAFileThatWasRenamed_NeverReachesTheOldPath(
+        [Values("missing", "file", "stream")] string atOldPath, [Values] bool sharesDelete)
+    {
+        Write(@"X:\f:s", "old");
+        Write(atOldPath == "stream" ? @"X:\n:s" : @"X:\n", "new");
+        var root = Open(@"X:\f", share: sharesDelete ? ShareAll : FileShare.ReadWrite);
+        await RenameAsync("f", "f.1");
+        if (atOldPath != "missing")
+            await RenameAsync("n", "f");
+        var overwrite = new CreateParameters { Root = root, Access = ReadWrite, Disposition = Disposition.OverwriteIf };
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            if (Kernel.Create(":s", overwrite, out var stream).IsSuccess)
+                Expect(Calls.WriteFile(stream!, "own"u8, out _, 0), Calls.CloseHandle(stream!));
+            WaitForEvictions();
+        }
+
+        Expect(Calls.CloseHandle(root));
+        Assert.That(Read(@"X:\f.1:s"), Is.EqualTo(sharesDelete ? "own" : "old"));
+        if (atOldPath == "stream")
+            Assert.That(Read(@"X:\f:s"), Is.EqualTo("new"));
+        else
+            Assert.That(TryOpen(atOldPath == "file" ? @"X:\f:s" : @"X:\f", out _), Is.EqualTo(FileNotFound));
+    }
+
+    [Test]
+    public async Task BareRename_WhileAnotherProcessRenamesIntoTheNewDirectory_ReplacesNothingThere()
+    {
+        var old = await OpenInReplacedDirectoryAsync(OpenFlags.None);
+        Write(@"X:\cur\g", "new");
+        var target = new CreateParameters { Access = Rights.WriteContents, Options = FILE_DIRECTORY_FILE };
+        var other = new NtCalls(Mount.Host) { Caller = SimulatedDrive.Stranger };
+        Assert.That(other.Create(@"\??\X:\cur", target, out _).Status, Is.Zero);
+        _ = Kernel.Rename(old, "g", 1);
+        Assert.That(Read(@"X:\cur\g"), Is.EqualTo("new"));
     }
 
     [Test]
@@ -326,6 +403,9 @@ internal sealed class ReplacedNameTests : DriveFixture
         await RenameAsync("next", "cur");
         return old;
     }
+
+    private void WaitForEvictions() =>
+        Assert.That(SpinWait.SpinUntil(() => !Mount.Evictions.IsRunning, TimeSpan.FromSeconds(30)));
 
     private async Task RenameAsync(string from, string to) => Assert.That(
         await Fs.RenameAsync(Root, Name(from), Root, Name(to), isNoReplace: false, None), Is.EqualTo(FsError.None));

@@ -8,6 +8,7 @@ using Fsp.Interop;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Testing.Windows.Drives;
+using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Win32;
@@ -188,12 +189,61 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
     }
 
     [Test]
+    public async Task RelativeOpen_ThatWaitsWhileItsDirectoryIsReplaced_NeverReachesTheNewOne(
+        [Values] bool isEvicted, [Values(Rights.AllRead, ReadWrite)] uint access)
+    {
+        Expect(Calls.CreateDirectory(@"X:\c"), Calls.CreateDirectory(@"X:\n"));
+        Write(@"X:\n\f", "new");
+        var offline = await MakeOfflineAsync("f");
+        Assert.That(await Mount.LinkAsync(offline.Ino, "c/f", None), Is.EqualTo(FsError.None));
+        await Task.Yield();
+        _ = Open(@"X:\c\f", ReadWrite);
+        var relative = new CreateParameters { Root = Open(@"X:\c", flags: OpenFlags.BackupSemantics), Access = access };
+        var reading = ReadAsync(Open(@"X:\f"), offline);
+        var opening = StartAsync(() => Kernel.Create("f", relative, out var file).IsSuccess ? file : null, requests: 2);
+        await Task.Delay(50);
+        _ = await Fs.ExchangeAsync(Root, Name("c"), Root, Name("n"), None);
+        await Task.Yield();
+        if (isEvicted)
+            _ = Clock.Promptly(() => TryOpen(@"X:\c\f", out _));
+        ExpectDriveWorks();
+        await StageAsync(offline);
+        Clock.Until(() => opening.IsCompleted);
+        Expect(await reading);
+        Assert.That(await opening is { } opened ? Read(opened) : "", Is.Not.EqualTo("new"));
+    }
+
+    [Test]
+    public async Task Write_BehindAWaitingWriteThroughAnotherLink_KeepsItsOwnTimeout()
+    {
+        var offline = await MakeOfflineAsync("f");
+        Assert.That(await Mount.LinkAsync(offline.Ino, "g", None), Is.EqualTo(FsError.None));
+        await Task.Yield();
+        var patient = Open(@"X:\f", ReadWrite);
+        Kernel.Caller = SimulatedDrive.Stranger;
+        var ordinary = Open(@"X:\g", ReadWrite);
+        var first = StartAsync(() => Calls.WriteFile(patient, "f"u8, out _, 0));
+        ExpectWaiting(offline);
+        var second = StartAsync(() => Calls.WriteFile(ordinary, "g"u8, out _, 1));
+        ExpectWaiting(offline, 2);
+        Clock.Advance(Options.RecallLimit);
+        Clock.Until(() => second.IsCompleted);
+        await StageAsync(offline);
+        Assert.That((await first, await second), Is.EqualTo((Success, FileIsOffline)));
+        Expect(Clock.Promptly(() => Calls.WriteFile(ordinary, "g"u8, out _, 1)));
+    }
+
+    [Test]
     public async Task Stream_OfAReplacedMappedFile_OpensAtOnce([Values] bool isCreated)
     {
         Write(@"X:\f", "old");
         Assert.That(Kernel.Map(Open(@"X:\f"), out var view).Status | view!.Read(0, 3, out _), Is.Zero);
         _ = await Fs.RenameAsync(Root, Name(isCreated ? "f" : "other"), Root, Name(isCreated ? "g" : "f"), false, None);
         await Task.Yield();
+
+        // The process that holds the renamed file could mean a stream of that one, and would be refused.
+        if (isCreated)
+            Kernel.Caller = SimulatedDrive.Stranger;
         uint error = Clock.Promptly(
             () => TryOpen(@"X:\f:Zone.Identifier", out _, mode: isCreated ? FileMode.CreateNew : FileMode.Open));
         Assert.That(error, Is.EqualTo(isCreated ? Success : FileNotFound));
