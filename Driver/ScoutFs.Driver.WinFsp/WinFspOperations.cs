@@ -72,7 +72,7 @@ internal sealed class WinFspOperations : IDisposable
         Security = new FileDescriptors(fs, metadata, _ids, Events, Stats);
         Attributes = new BasicAttributes(fs, Stats);
         Eas = new FileEas(fs, _ids, Stats, Security);
-        var mapped = new MappedWrites(fs, _open, Events, Sections, options.IsShared);
+        var mapped = new MappedWrites(fs, options, _open, Events, Sections);
         Contents = new FileContents(fs, options, metadata, _open, _waiters, Events, Recalls, Stats, Streams, mapped);
         Lister = new DirectoryLister(fs, names, Stats);
         var planner = new InodePlanner(_ids, Security);

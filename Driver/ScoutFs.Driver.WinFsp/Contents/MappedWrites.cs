@@ -19,11 +19,12 @@ namespace ScoutFs.Driver.WinFsp.Contents;
 /// page, the contents show which one Windows has modified. Thread-safe.</para>
 /// </remarks>
 /// <param name="fs">The filesystem.</param>
+/// <param name="options">The mount options.</param>
 /// <param name="open">The open files.</param>
 /// <param name="events">Receives refusals.</param>
 /// <param name="sections">Purges outdated pages.</param>
-/// <param name="isShared">Whether there may be other nodes.</param>
-internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents events, Sections sections, bool isShared)
+internal sealed class MappedWrites(
+    FileSystem fs, WinFspOptions options, OpenFiles open, WinFspEvents events, Sections sections)
 {
     private const int PageBytes = PageChecksums.PageBytes;
     private const int MaxChunks = (16 << 20) / PageChecksums.ChunkBytes;
@@ -38,7 +39,7 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
     private int _chunkCount;
 
     /// <summary>Whether the file can change without Windows updating the pages of an open.</summary>
-    public bool Guards(OpenFile file) => isShared || !file.HadOneLink;
+    public bool Guards(OpenFile file) => options.IsShared || !file.HadOneLink;
 
     /// <summary>Records the result of a page-aligned read.</summary>
     public void Read(OpenFile file, ulong offset, ReadOnlySpan<byte> data)
@@ -67,8 +68,7 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         var (first, end) = (offset / PageBytes, FileIoContext.BlocksOf(offset + (ulong)length));
         if (Guards(file))
             Apply(new OwnChange(file, after.DataVersion - (end - first), after.DataVersion, first, end));
-        if ((isShared || after.Nlink > 1U || open.HasAliases) && open.HasPagesElsewhere(file))
-            sections.MarkStale(file.Ino, Guards(file) ? after.DataVersion : (ulong?)null);
+        OutdateOtherPaths(file, after);
     }
 
     /// <summary>Records a change of the size.</summary>
@@ -78,6 +78,7 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         ulong first = after.Size < before.Size ? after.Size / PageBytes : FileIoContext.BlocksOf(before.Size);
         if (Guards(file))
             Apply(new OwnChange(file, before.DataVersion, after.DataVersion, first, long.MaxValue));
+            OutdateOtherPaths(file, after);
     }
 
     /// <summary>Frees the checksums of a closed file.</summary>
@@ -151,6 +152,22 @@ internal sealed class MappedWrites(FileSystem fs, OpenFiles open, WinFspEvents e
         open.Visit(file.Ino, file.Key, static (other, key) => other.HasLostWrite |= other.Key == key && other.MayMap);
         events.MappedWriteRefused(file.Path, offset);
         return FsError.Stale;
+    }
+
+    // Windows updates only the pages and the cached size of the path through which a file changes.
+    private void OutdateOtherPaths(OpenFile file, in InodeItem after)
+    {
+        if (!Guards(file) && after.Nlink <= 1U && !open.HasAliases && file.Key != default)
+            return;
+        if (open.HasPagesElsewhere(file))
+            sections.MarkStale(file.Ino, Guards(file) ? after.DataVersion : (ulong?)null);
+        if (!options.IsCached)
+            return;
+        open.Visit(file.Ino, (file.Key, Events: events), static (other, own) =>
+        {
+            if (other.Key != own.Key && other.Key != default && other.Stream is null)
+                own.Events.PurgeWanted(other.Path);
+        });
     }
 
     // Counts the leading bytes whose pages erase nothing.

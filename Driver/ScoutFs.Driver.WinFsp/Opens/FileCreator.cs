@@ -94,6 +94,10 @@ internal sealed class FileCreator(
     {
         if (creation.Request.MustLeaveAlias)
             return OpenedFile.RetryAt(PathAlias.Strip(creation.Path));
+
+        // The open is relative to an evicted handle, whose path leads nowhere.
+        if (NameEvictions.IsUnused(PathAlias.Strip(creation.Path)))
+            return NtStatus.ObjectPathNotFound;
         var list = new List<ExtendedAttribute>();
         var status = ExtendedAttributes.Read(creation.ExtendedAttributes.Span, list);
         if (status != NtStatus.Success)

@@ -72,6 +72,7 @@ internal sealed class FileOpener(
     private readonly NameBinder _binder = binder;
     private readonly ShareClaims _sharing = sharing;
     private readonly Sections _sections = sections;
+    private readonly LinkPaths _links = new(fs, options, open, binder);
 
     /// <summary>Looks up a path for the access check that precedes an open.</summary>
     /// <returns>The attributes and, if requested, the descriptor; ObjectNameNotFound, ObjectPathNotFound; Reparse if
@@ -270,18 +271,9 @@ internal sealed class FileOpener(
         }
 
         var key = _open.KeyOf(found.Path);
-        if (FindCachingOpen(request, found.Ino, key) is { } caching)
-        {
-            // The path may have been that open's, and deleted since the lookup.
-            if ((await _fs.GetAttributesAsync(found.Ino, cancellationToken)).Item.Nlink == 0U)
-                return NtStatus.FileInvalid;
-
-            // A delete or rename would act on the other name.
-            return request.MayRetry && caching.Key != default && (request.Granted & AccessRights.Delete) == 0
-                && !await _binder.IsStaleAsync(caching, cancellationToken)
-                ? OpenedFile.RetryAt(caching.Path)
-                : NtStatus.SharingViolation;
-        }
+        (status, string? shared) = await _links.ChooseAsync(request, found.Ino, key, cancellationToken);
+        if (status != NtStatus.Success)
+            return shared is null ? status : OpenedFile.RetryAt(shared);
 
         if (found.Path.Length > 1 && _open.FindHolder(key)?.Ino != found.Ino)
             return NtStatus.Success;
@@ -289,24 +281,6 @@ internal sealed class FileOpener(
         if (!request.IsQuery)
             await _sections.RefreshAsync(found.Ino, _options.IsShared ? found.Item.DataVersion.Value : null);
         return await _gate.PassAsync(found.Ino, request, cancellationToken);
-    }
-
-    // Finds an open from the time when the file had one link, whose pages nothing protects from an open by another.
-    private OpenFile? FindCachingOpen(in OpenRequest request, ulong ino, PathKey key)
-    {
-        var uses = ShareClaims.BitsOf(request.Granted) & ~ShareBits.Deletes;
-        if (_options.IsShared || uses == ShareBits.None || !PathParts.StreamOf(request.Path).IsEmpty
-            || PathAlias.LengthIn(request.Path) != 0 || !_open.Contains(ino))
-        {
-            return null;
-        }
-
-        bool writes = uses.HasFlag(ShareBits.Writes);
-        return _open.ListOf(ino).Find(file => file is { HadOneLink: true, Stream: null, IsDirectory: false }
-            && file.Key != key
-            && ((file is { IsCached: true, HasNoHandle: false }
-                    && (file.MayWriteData || (writes && file.Shares.HasFlag(ShareBits.Reads))))
-                || (writes && file.MayHaveDirtyPages && (file.HasQueriedSize || file.IsCached))));
     }
 
     /// <summary>Opens an inode that the caller has found or created, and taken into use. Claims nothing.</summary>

@@ -1,5 +1,7 @@
+using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Volume.Data;
@@ -26,6 +28,30 @@ internal sealed class LinkedWriterTests(bool isCached) : DriveFixture(isCached)
         Expect(Calls.WriteFile(second, "1"u8, out _, -1), Calls.CloseHandle(second));
         Expect(Calls.WriteFile(first, "2"u8, out _, -1), Calls.DeleteFile(@"X:\d\g"), Calls.CloseHandle(first));
         Assert.That(Read(@"X:\f"), Is.EqualTo("012"));
+    }
+
+    [Test]
+    public async Task Writers_ThatSeekToTheEndThroughTwoLinks_OverwriteNothing([Values] bool closes)
+    {
+        Write(@"X:\f", "0");
+        await LinkAsync("g");
+        string[] paths = [@"X:\f", @"X:\g"];
+        var readers = Array.ConvertAll(paths, path => Open(path));
+        foreach (int number in Enumerable.Range(1, 6))
+        {
+            var file = Open(paths[number % 2], ReadWrite);
+            Expect(Calls.WriteFile(file, Name($"{number}"), out _, SizeOf(file)));
+            Expect(closes ? Calls.CloseHandle(file) : Success);
+        }
+
+        Assert.That(Read(@"X:\f"), Is.EqualTo("0123456"));
+        Assert.That(() => readers.Select(SizeOf).ToArray(), Is.All.EqualTo(7).After(20_000, 10));
+
+        long SizeOf(NtFile file)
+        {
+            Expect(Calls.GetFileInformationByHandle(file, out var information));
+            return (long)information.Size;
+        }
     }
 
     [Test]

@@ -173,6 +173,20 @@ internal sealed class ReplacedNameTests : DriveFixture
     }
 
     [Test]
+    public async Task RelativeStream_OfAHandleThatCannotFollow_CreatesNoFile()
+    {
+        Write(@"X:\f", "old");
+        var root = Open(@"X:\f");
+        await RenameAsync("f", "g");
+        _ = Open(@"X:\g");
+        Write(@"X:\f", "new");
+        var creation = new CreateParameters { Root = root, Disposition = Disposition.OpenIf };
+        for (int attempt = 0; attempt < 2; attempt++, WaitForEvictions())
+            Assert.That(Kernel.Create(":s", creation, out _).IsSuccess, Is.False);
+        Assert.That(List(@"X:\*"), Is.EquivalentTo(new[] { "f", "g" }));
+    }
+
+    [Test]
     public async Task BareRename_WhileAnotherProcessRenamesIntoTheNewDirectory_ReplacesNothingThere()
     {
         var old = await OpenInReplacedDirectoryAsync(OpenFlags.None);
