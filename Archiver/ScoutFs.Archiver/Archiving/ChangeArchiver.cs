@@ -128,11 +128,11 @@ internal sealed class ChangeArchiver(
 
             // A batch with more data runs alone. It is parallel in itself, and containers must not wait long for their
             // records: cleaning would take them for abandoned.
-            bool isAlone = !FitsOneContainer(batch);
-            await DrainAsync(isAlone ? 0 : Math.Min(MaxBatchesInFlight, settings.ParallelCount) - 1);
+            bool runsExclusively = !FitsOneContainer(batch);
+            await DrainAsync(runsExclusively ? 0 : Math.Min(MaxBatchesInFlight, settings.ParallelCount) - 1);
             var before = previous;
             inFlight.Enqueue(previous = Task.Run(() => FinishAsync(batch, position, before), CancellationToken.None));
-            if (isAlone)
+            if (runsExclusively)
                 await DrainAsync(0);
         }
 

@@ -249,7 +249,7 @@ internal sealed class RecallServer : IDisposable
         ulong ino = request.Ino;
         try
         {
-            bool isAlone = false;
+            bool needsAllSpace = false;
             while (true)
             {
                 if (await FindChangeAsync(ino, cancellationToken) is not { } change
@@ -261,12 +261,12 @@ internal sealed class RecallServer : IDisposable
 
                 // A small file does not wait for the recall of a large one, unless the volume is full.
                 ulong free = inode.Size <= ContentsPiece.MaxBytes ? ulong.MaxValue : space.FreeBlocks;
-                if (Space.TryHold(ino, inode.OfflineBlocks, isAlone ? 0 : free))
+                if (Space.TryHold(ino, inode.OfflineBlocks, needsAllSpace ? 0 : free))
                 {
                     if (await RecallHeldAsync(request, cancellationToken) is { } fits)
                         return fits;
                     Space.EndHold(ino);
-                    isAlone = true;
+                    needsAllSpace = true;
                 }
 
                 Detach(request);

@@ -32,7 +32,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
 
         if (isLinux == true)
         {
-            NodeListener.Explain(connection);
+            NodeListener.SuppressCloseLog(connection);
             await ServeAsync(connection);
         }
     }
@@ -49,7 +49,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
                 var result = await input.ReadAsync(timeout.Token);
                 if (PortProbes.IsProbe(result.Buffer))
                 {
-                    NodeListener.Explain(connection);
+                    NodeListener.SuppressCloseLog(connection);
                     input.AdvanceTo(result.Buffer.End);
                     return null;
                 }

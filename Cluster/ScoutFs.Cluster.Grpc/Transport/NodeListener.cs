@@ -23,7 +23,7 @@ namespace ScoutFs.Cluster.Grpc.Transport;
 internal sealed class NodeListener : IAsyncDisposable
 {
     // Marks connections whose close needs no log message.
-    private static readonly object Explained = new();
+    private static readonly object CloseLogSuppressed = new();
 
     private readonly WebApplication _app;
 
@@ -62,15 +62,15 @@ internal sealed class NodeListener : IAsyncDisposable
 
     /// <summary>Marks a connection as a node's, because a call has arrived on it.</summary>
     /// <returns>The peer's address, for messages.</returns>
-    public static string Greet(HttpContext context)
+    public static string MarkAsPeer(HttpContext context)
     {
         if (context.Features.Get<IConnectionItemsFeature>() is { } connection)
-            connection.Items[Explained] = true;
+            connection.Items[CloseLogSuppressed] = true;
         return context.Connection.RemoteIpAddress?.ToString() ?? "an unknown address";
     }
 
     /// <summary>Suppresses the generic log message when a connection closes.</summary>
-    public static void Explain(ConnectionContext connection) => connection.Items[Explained] = true;
+    public static void SuppressCloseLog(ConnectionContext connection) => connection.Items[CloseLogSuppressed] = true;
 
     /// <summary>Closes all connections immediately.</summary>
     public async ValueTask DisposeAsync()
@@ -130,7 +130,7 @@ internal sealed class NodeListener : IAsyncDisposable
             OnConnection = context => ValueTask.FromResult(credentials.CreateServerOptions((_, certificate, _, _) =>
             {
                 // A peer with a valid certificate is a node, even if it times out before its first call.
-                Explain(context.Connection);
+                SuppressCloseLog(context.Connection);
                 if (credentials.FaultOf(certificate, address: null) is not { } fault)
                     return true;
                 errorLog.Refuse(AddressOf(context.Connection), fault);
@@ -142,7 +142,7 @@ internal sealed class NodeListener : IAsyncDisposable
         ConnectionDelegate next, ConnectionContext connection, bool isProtected, NetworkErrorLog errorLog)
     {
         await next(connection);
-        if (connection.Items.ContainsKey(Explained))
+        if (connection.Items.ContainsKey(CloseLogSuppressed))
             return;
         string expected = isProtected ? "TLS" : "HTTP/2";
         errorLog.Refuse(

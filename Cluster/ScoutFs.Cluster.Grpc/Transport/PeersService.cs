@@ -24,7 +24,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog erro
         ServerCallContext context)
     {
         var http = context.GetHttpContext();
-        string address = NodeListener.Greet(http);
+        string address = NodeListener.MarkAsPeer(http);
         var link = new GrpcFrameLink(address, errorLog, NetworkTiming.Connect);
 
         // Unregister before the response ends, because Kestrel then reuses the context.
@@ -51,7 +51,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog erro
     /// <inheritdoc/>
     public override Task<QuorumReceipt> Deliver(QuorumDatagram request, ServerCallContext context)
     {
-        string address = NodeListener.Greet(context.GetHttpContext());
+        string address = NodeListener.MarkAsPeer(context.GetHttpContext());
         if (!network.TryReceive(request.Datagram.Span))
         {
             errorLog.Refuse(address, GrpcNodeNetwork.DamagedMessage, Counter.QuorumRecvInvalid);
@@ -63,7 +63,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog erro
     /// <inheritdoc/>
     public override Task<FenceReport> ReportFences(FenceReport request, ServerCallContext context)
     {
-        string address = NodeListener.Greet(context.GetHttpContext());
+        string address = NodeListener.MarkAsPeer(context.GetHttpContext());
         if (network.IsClosed || network.FenceReportHandler is not { } answer)
             throw new RpcException(new Status(StatusCode.Unimplemented, "This node sends no fence reports."));
         if (!network.AcceptsFence(address, request.Fence))
@@ -74,13 +74,13 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog erro
 
     /// <inheritdoc/>
     public override Task<StorageState> ReportStorage(StorageState request, ServerCallContext context) =>
-        Task.FromResult(network.Respond(request, NodeListener.Greet(context.GetHttpContext()))
+        Task.FromResult(network.Respond(request, NodeListener.MarkAsPeer(context.GetHttpContext()))
             ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, "This node is not running.")));
 
     /// <inheritdoc/>
     public override Task<DiskComparisonResult> CompareDisks(DiskComparison request, ServerCallContext context)
     {
-        _ = NodeListener.Greet(context.GetHttpContext());
+        _ = NodeListener.MarkAsPeer(context.GetHttpContext());
         if (!network.ComparesDisks)
             return base.CompareDisks(request, context);
         return network.Receiver is { } receiver
@@ -91,7 +91,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog erro
     /// <inheritdoc/>
     public override Task<FenceCheckReply> CheckFences(FenceCheckRequest request, ServerCallContext context)
     {
-        _ = NodeListener.Greet(context.GetHttpContext());
+        _ = NodeListener.MarkAsPeer(context.GetHttpContext());
         return network is { IsClosed: false, FenceCheckHandler: { } check }
             ? check(request, context.CancellationToken)
             : throw new RpcException(new Status(StatusCode.Unimplemented, "This node makes no fence checks."));
@@ -100,7 +100,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog erro
     /// <inheritdoc/>
     public override async Task<AdminPayload> Administer(AdminPayload request, ServerCallContext context)
     {
-        _ = NodeListener.Greet(context.GetHttpContext());
+        _ = NodeListener.MarkAsPeer(context.GetHttpContext());
         var receiver = network.Receiver
             ?? throw new RpcException(new Status(StatusCode.Unavailable, "This node is starting or stopping."));
         var response = await receiver.AdministerAsync(AdminMessage.Read(request.Payload.Span));

@@ -12,7 +12,7 @@ public enum FileLockWait : byte
     Holder = 1,
 
     /// <summary>A mount that was asked for its locks on the file, and has neither responded nor been fenced.</summary>
-    Recall = 2,
+    HolderReply = 2,
 
     /// <summary>Mounts that have neither reported their locks to a new leader nor been fenced.</summary>
     Recovery = 3,
@@ -24,5 +24,5 @@ public enum FileLockWait : byte
 /// <summary>A file lock that an application on this mount holds or waits for.</summary>
 /// <param name="Lock">The lock.</param>
 /// <param name="Wait">What the call is waiting for.</param>
-/// <param name="Blocker">The conflicting lock for Holder; only its mount is set for Recall.</param>
+/// <param name="Blocker">The conflicting lock for Holder; only its mount is set for HolderReply.</param>
 public readonly record struct FileLockEntry(FileLock Lock, FileLockWait Wait, FileLock Blocker);

@@ -188,7 +188,7 @@ internal sealed class FileLockServer(IFileLockServerPort port)
             if (_isHeld)
                 wait = FileLockWait.Recovery;
             else if (file.Delegations.Find(static one => one.IsRecalled) is { } recalled)
-                (wait, blocker) = (FileLockWait.Recall, blocker with { Rid = recalled.Rid });
+                (wait, blocker) = (FileLockWait.HolderReply, blocker with { Rid = recalled.Rid });
             else if (file.TryFindConflict(pending.Lock, out blocker))
                 wait = FileLockWait.Holder;
         }

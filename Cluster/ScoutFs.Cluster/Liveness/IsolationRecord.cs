@@ -47,5 +47,5 @@ internal static class IsolationRecord
     /// <summary>Whether a mount has recorded that it will never write again.</summary>
     public static bool Exists(QuorumSnapshot snapshot, ulong rid) => snapshot.Slots.Any(slot =>
         QuorumSnapshot.Event(slot.Block, QuorumEventKind.End) is var end
-        && end.Rid == rid && end.Pad == QuorumEvent.MarkOf(rid, isAlone: false));
+        && end.Rid == rid && end.Pad == QuorumEvent.MarkOf(rid, isStandalone: false));
 }

@@ -246,13 +246,13 @@ public sealed class LockServer
     private bool Invalidate(ServerLock served, LockEntry request)
     {
         // Recovery can leave two conflicting holders. Neither may keep a read lock before the other has flushed.
-        bool isAlone = served.Granted.First is { Next: null };
+        bool hasOneHolder = served.Granted.First is { Next: null };
         for (var held = served.Granted.First; held is not null;)
         {
             var next = held.Next;
             if (!AreCompatible(held, request))
             {
-                held.Target = isAlone && held.Mode == LockMode.Write && request.Mode == LockMode.Read
+                held.Target = hasOneHolder && held.Mode == LockMode.Write && request.Mode == LockMode.Read
                     ? LockMode.Read
                     : LockMode.Null;
                 Move(held, LockStage.Invalidated);

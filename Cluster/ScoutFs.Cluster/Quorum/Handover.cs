@@ -18,7 +18,7 @@ public readonly record struct Handover(int From, int To, ulong Term)
     internal static Handover? Of(int slot, in QuorumBlock block)
     {
         var stop = QuorumSnapshot.Event(block, QuorumEventKind.Stop);
-        uint marker = QuorumEvent.MarkOf(stop.Rid, isAlone: false);
+        uint marker = QuorumEvent.MarkOf(stop.Rid, isStandalone: false);
         int successor = (int)((stop.Pad.Value ^ marker) >> SlotShift) - 1;
         return successor is >= 0 and < FormatConstants.QuorumSlots && stop.Pad == Mark(marker, successor)
             ? new(slot, successor, stop.Term)

@@ -104,7 +104,7 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
     public static bool HasNode(in QuorumBlock block)
     {
         var begin = Event(block, QuorumEventKind.Begin);
-        return QuorumLiveness.IsTaken(block) && begin.Pad == QuorumEvent.MarkOf(begin.Rid, isAlone: false);
+        return QuorumLiveness.IsTaken(block) && begin.Pad == QuorumEvent.MarkOf(begin.Rid, isStandalone: false);
     }
 
     /// <summary>Whether a kernel-module node occupies a slot. It may have crashed.</summary>
@@ -114,8 +114,8 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
     public static bool WasLastUsedByLinux(in QuorumBlock block)
     {
         var begin = Event(block, QuorumEventKind.Begin);
-        return begin.WriteNr != 0UL && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isAlone: false)
-            && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isAlone: true);
+        return begin.WriteNr != 0UL && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isStandalone: false)
+            && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isStandalone: true);
     }
 
     /// <summary>An event of a block.</summary>
@@ -129,7 +129,7 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
     private static QuorumLeader LeaderOf(QuorumSlot slot, in QuorumEvent found) =>
         new(slot, found.Rid, found.Term, TimeOf(found))
         {
-            IsInCluster = found.Pad == QuorumEvent.MarkOf(found.Rid, isAlone: false),
-            IsStandalone = found.Pad == QuorumEvent.MarkOf(found.Rid, isAlone: true),
+            IsInCluster = found.Pad == QuorumEvent.MarkOf(found.Rid, isStandalone: false),
+            IsStandalone = found.Pad == QuorumEvent.MarkOf(found.Rid, isStandalone: true),
         };
 }

@@ -88,18 +88,18 @@ internal sealed partial class FuseOperations
         var wanted = request.Arguments<FuseWriteIn>();
         var bytes = request.Payload[..(int)wanted.Length];
         ulong ino = request.Header.Node;
-        bool isOfPages = (wanted.WriteFlags & FuseWriteIn.IsWriteBack) != 0;
+        bool isWriteback = (wanted.WriteFlags & FuseWriteIn.IsWriteBack) != 0;
 
         // Direct writes bypass the page cache.
-        bool isDirect = IsDirectWrite(wanted.FileFlags) && !isOfPages;
-        long change = isDirect ? 0 : _inFlight.Begin(ino, wanted.Offset, bytes, isOfPages);
-        var file = isOfPages ? _kernelCaches.BeginWriteback(ino) : null;
-        ulong? sectors = isOfPages ? FindSectors(ino) : null;
+        bool isDirect = IsDirectWrite(wanted.FileFlags) && !isWriteback;
+        long change = isDirect ? 0 : _inFlight.Begin(ino, wanted.Offset, bytes, isWriteback);
+        var file = isWriteback ? _kernelCaches.BeginWriteback(ino) : null;
+        ulong? sectors = isWriteback ? FindSectors(ino) : null;
         FsError error;
         int written;
         try
         {
-            (error, written) = isOfPages
+            (error, written) = isWriteback
                 ? (await WriteBackAsync(ino, wanted.Offset, bytes, request.Interrupted), bytes.Length)
                 : await WriteForCallerAsync(request, wanted, bytes);
         }
@@ -110,7 +110,7 @@ internal sealed partial class FuseOperations
             file?.OnWritebackEnded();
         }
 
-        if (!isOfPages && written < bytes.Length)
+        if (!isWriteback && written < bytes.Length)
             _kernelCaches.OnWriteIncomplete(request);
         if (error != FsError.None)
         {
@@ -122,7 +122,7 @@ internal sealed partial class FuseOperations
         request.Reply(new FuseWriteOut { Length = (uint)written });
 
         // After writeback the kernel invalidates st_blocks, but then still caches the reply to an earlier GETATTR.
-        if (isOfPages && (sectors is null || sectors != FindSectors(ino)))
+        if (isWriteback && (sectors is null || sectors != FindSectors(ino)))
             _caches.DropAttributes(ino);
     }
 
@@ -135,7 +135,7 @@ internal sealed partial class FuseOperations
         bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
         if (!_recalls.IsForAll && await IsRefusedChangeAsync(request))
             return (FsError.Offline, 0);
-        if (await _deferred.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
+        if (await _deferred.DrainAsync(ino, blocksWriters: true, request.Interrupted) == FsError.Cancelled)
             return (FsError.Cancelled, 0);
 
         // With FOPEN_DIRECT_IO, the kernel also leaves the removal of file capabilities to us.
@@ -249,7 +249,7 @@ internal sealed partial class FuseOperations
         ulong ino = request.Header.Node;
         if (!_recalls.IsForAll && await IsRefusedChangeAsync(request))
             return FsError.Offline;
-        if (await _deferred.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
+        if (await _deferred.DrainAsync(ino, blocksWriters: true, request.Interrupted) == FsError.Cancelled)
             return FsError.Cancelled;
         return keepsBlocks
             ? await _fs.ZeroAsync(
@@ -310,7 +310,7 @@ internal sealed partial class FuseOperations
         }
 
         ulong ino = request.Header.Node;
-        var error = await _deferred.DrainAsync(ino, isAlone: true, request.Interrupted);
+        var error = await _deferred.DrainAsync(ino, blocksWriters: true, request.Interrupted);
         if (error == FsError.None)
             error = _deferred.TakeLoss(ino);
         if (error == FsError.None)

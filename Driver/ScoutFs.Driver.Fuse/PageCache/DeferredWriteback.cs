@@ -118,10 +118,10 @@ internal sealed class DeferredWriteback
 
     /// <summary>Waits until the engine has accepted all deferred writes of a file.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="isAlone">The caller excludes all other writers of the file while it waits.</param>
+    /// <param name="blocksWriters">The caller excludes all other writers of the file while it waits.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>None, Cancelled.</returns>
-    public async ValueTask<FsError> DrainAsync(ulong ino, bool isAlone, CancellationToken cancellationToken)
+    public async ValueTask<FsError> DrainAsync(ulong ino, bool blocksWriters, CancellationToken cancellationToken)
     {
         if (_count == 0)
             return FsError.None;
@@ -130,7 +130,7 @@ internal sealed class DeferredWriteback
         {
             if (!_deferred.TryGetValue(ino, out file))
                 return FsError.None;
-            if (isAlone)
+            if (blocksWriters)
                 file.Waiter = ++_lastWaiter | (1UL << 63);
         }
 
@@ -145,7 +145,7 @@ internal sealed class DeferredWriteback
         }
         finally
         {
-            if (isAlone)
+            if (blocksWriters)
             {
                 lock (_mutex)
                     file.Waiter = 0;
@@ -167,7 +167,7 @@ internal sealed class DeferredWriteback
                 ended = file.Ended.Task;
             }
 
-            if (_fs.FindWaiting(ino, isAlone: false) != 0)
+            if (_fs.FindWaiting(ino, blocksWriters: false) != 0)
                 return false;
             _ = await Task.WhenAny(ended, Task.Delay(1));
         }

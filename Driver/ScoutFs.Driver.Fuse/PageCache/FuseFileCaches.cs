@@ -281,7 +281,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
         // An agent may name any inode. Opening a FIFO blocks, and opening a device may move a tape.
         bool isSpecial = await _fs.GetAttributesAsync(ino, default) is (FsError.None, var item)
             && !InodeAccess.IsRegular(item);
-        ulong waiter = FindWaiter(ino, hold.IsOfWriters);
+        ulong waiter = FindWaiter(ino, hold.OnlyWritersBlock);
         if ((isSpecial || waiter != 0) && hold.TryBegin())
             return await RunBesideAsync(ino, hold, waiter);
         var used = _files.UseAsync(
@@ -292,8 +292,8 @@ internal sealed class FuseFileCaches : IPageCacheControl
         {
             // The lock holder may be waiting for a recall that depends on this call. Or, before it sends any request,
             // it may be waiting for a page whose READ is blocked on a recall.
-            hold.IsOfWriters &= polls < MaxPolls;
-            waiter = FindWaiter(ino, hold.IsOfWriters);
+            hold.OnlyWritersBlock &= polls < MaxPolls;
+            waiter = FindWaiter(ino, hold.OnlyWritersBlock);
             if (waiter != 0 && hold.TryBegin())
                 return await RunBesideAsync(ino, hold, waiter);
         }
@@ -310,7 +310,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     {
         await hold.RunAsync();
         await hold.Ended;
-        return FindWaiter(ino, hold.IsOfWriters) == waiter ? HoldResult.Beside : HoldResult.Disturbed;
+        return FindWaiter(ino, hold.OnlyWritersBlock) == waiter ? HoldResult.Beside : HoldResult.Disturbed;
     }
 
     private ulong FindWaiter(ulong ino, bool isWriter) => _deferred.FindWaiter(ino) is var waiter and not 0

@@ -32,18 +32,18 @@ internal sealed class InFlightWrites
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="bytes">The data. That of a write(2) may be replaced by newer bytes until <see cref="End"/>.</param>
-    /// <param name="isOfPages">True for mmap writeback of whole pages.</param>
+    /// <param name="isWriteback">True for mmap writeback of whole pages.</param>
     /// <returns>An ID for <see cref="End"/>.</returns>
-    public long Begin(ulong ino, ulong offset, Memory<byte> bytes, bool isOfPages)
+    public long Begin(ulong ino, ulong offset, Memory<byte> bytes, bool isWriteback)
     {
-        var change = new Change(Interlocked.Increment(ref _lastId), ino, offset, bytes, isOfPages);
+        var change = new Change(Interlocked.Increment(ref _lastId), ino, offset, bytes, isWriteback);
         var group = _groups[ino % GroupCount];
         lock (group.SyncRoot)
         {
             foreach (var other in group.Changes)
             {
-                if (other.Ino == ino && other.IsOfPages != isOfPages)
-                    Renew(isOfPages ? other : change, isOfPages ? change : other);
+                if (other.Ino == ino && other.IsWriteback != isWriteback)
+                    Renew(isWriteback ? other : change, isWriteback ? change : other);
             }
 
             group.Changes.Add(change);
@@ -82,7 +82,7 @@ internal sealed class InFlightWrites
         public readonly List<Change> Changes = [];
     }
 
-    private readonly record struct Change(long Id, ulong Ino, ulong Offset, Memory<byte> Bytes, bool IsOfPages)
+    private readonly record struct Change(long Id, ulong Ino, ulong Offset, Memory<byte> Bytes, bool IsWriteback)
     {
         public ulong End => Offset + (ulong)Bytes.Length;
     }

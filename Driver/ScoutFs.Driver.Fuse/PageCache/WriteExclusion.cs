@@ -21,7 +21,7 @@ internal sealed class WriteExclusion(Func<ValueTask> step)
         init
         {
             field = value;
-            IsOfWriters = false;
+            OnlyWritersBlock = false;
         }
     }
 
@@ -29,7 +29,7 @@ internal sealed class WriteExclusion(Func<ValueTask> step)
     public Action<int>? After { get; init; }
 
     /// <summary>True if, of the processes that wait for a recall, only writers can block the step.</summary>
-    public bool IsOfWriters { get; set; } = true;
+    public bool OnlyWritersBlock { get; set; } = true;
 
     /// <summary>Writes back dirty mmap pages before the step; null if there are none.</summary>
     public Func<Task>? WriteOut { get; set; }

@@ -71,13 +71,21 @@ internal static partial class FileLockStatus
         {
             Ino = entry.Lock.Ino,
             Lock = Describe(entry.Lock),
-            WaitsFor = entry.Wait == FileLockWait.None ? "" : entry.Wait.ToString().ToLowerInvariant(),
+            WaitsFor = NameOf(entry.Wait),
             Blocker = entry.Wait == FileLockWait.Holder ? Describe(entry.Blocker) : null,
             BlockingRid = entry.Blocker.Rid,
         });
         await AddPathsAsync(node, states, time, cancellationToken);
         return states;
     }
+
+    /// <summary>Returns the value of <c>waits_for</c> in admin.proto, which scripts depend on.</summary>
+    public static string NameOf(FileLockWait wait) => wait switch
+    {
+        FileLockWait.None => "",
+        FileLockWait.HolderReply => "recall",
+        _ => wait.ToString().ToLowerInvariant(),
+    };
 
     // WinFsp keeps byte-range locks in its driver.
     private static bool AreForwarded(NodeOptions options) =>

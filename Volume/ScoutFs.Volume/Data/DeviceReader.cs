@@ -65,11 +65,11 @@ public sealed class DeviceReader : IDisposable
         int bytes = 0;
         foreach (var read in reads)
             bytes += read.Bytes;
-        bool isAlone = _latency.Begin();
+        bool isOnlyRead = _latency.Begin();
         bool waits = _latency.MustWait(bytes);
         if (waits)
             await _latency.WaitAsync();
-        bool isProbe = isAlone && _latency.TryBeginProbes(bytes);
+        bool isProbe = isOnlyRead && _latency.TryBeginProbes(bytes);
         long start = _latency.Now;
         for (int i = 0; i < reads.Count && result == FsError.None; i++)
         {
@@ -107,7 +107,7 @@ public sealed class DeviceReader : IDisposable
             result = result == FsError.None ? error : result;
         }
 
-        _latency.End(start, bytes, isAlone);
+        _latency.End(start, bytes, isOnlyRead);
         return result;
     }
 

@@ -220,7 +220,7 @@ public sealed class FileIoContext : IDisposable
             return false;
         if (block == ulong.MaxValue)
             return true;
-        context.Need(Waiters.Add(inode.Ino, block, op, isAlone: true), releasesLocks: true);
+        context.Need(Waiters.Add(inode.Ino, block, op, blocksWriters: true), releasesLocks: true);
         return false;
     }
 

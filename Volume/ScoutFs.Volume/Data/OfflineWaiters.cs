@@ -74,13 +74,13 @@ public sealed class OfflineWaiters
     /// <param name="ino">Inode number.</param>
     /// <param name="block">First offline block that it needs.</param>
     /// <param name="op">The kind of operation.</param>
-    /// <param name="isAlone">True if the OS blocks all other writers of the file during the wait.</param>
-    public IPrerequisite Add(ulong ino, ulong block, DataWaitOp op, bool isAlone = false)
+    /// <param name="blocksWriters">True if the OS blocks all other writers of the file during the wait.</param>
+    public IPrerequisite Add(ulong ino, ulong block, DataWaitOp op, bool blocksWriters = false)
     {
         var waiter = new Waiter(this, op, _time.GetUtcNow().ToUnixTimeMilliseconds());
         waiter.Place = new Place(ino, block, ++_lastId, waiter);
         _ = _waiters.Add(waiter.Place);
-        if (isAlone)
+        if (blocksWriters)
             _ = _exclusive.Add(waiter.Place);
         _next?.SetResult();
         _next = null;
@@ -108,11 +108,11 @@ public sealed class OfflineWaiters
 
     /// <summary>Finds an operation that waits for an inode.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="isAlone">True to find only a waiter that blocks all other writers of the file.</param>
+    /// <param name="blocksWriters">True to find only a waiter that blocks all other writers of the file.</param>
     /// <returns>The unique ID of the wait, or 0 if there is none.</returns>
-    public ulong Find(ulong ino, bool isAlone)
+    public ulong Find(ulong ino, bool blocksWriters)
     {
-        var waiters = isAlone ? _exclusive : _waiters;
+        var waiters = blocksWriters ? _exclusive : _waiters;
         return waiters.Count == 0 ? 0 : Between(waiters, ino, 0, ino, ulong.MaxValue).Min.Id;
     }
 

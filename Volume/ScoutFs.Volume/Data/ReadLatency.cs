@@ -97,14 +97,14 @@ public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
     /// <summary>Ends a read.</summary>
     /// <param name="start">When it started.</param>
     /// <param name="bytes">Its length.</param>
-    /// <param name="isAlone">The result of <see cref="Begin"/>.</param>
-    public void End(long start, int bytes, bool isAlone)
+    /// <param name="isOnlyRead">The result of <see cref="Begin"/>.</param>
+    public void End(long start, int bytes, bool isOnlyRead)
     {
         long sample = SampleOf(start, bytes);
         long ticks = Volatile.Read(ref _ticks);
 
         // A request that was queued behind others does not show that the device is slow.
-        if (bytes <= MaxSmallBytes && (isAlone || sample < ticks))
+        if (bytes <= MaxSmallBytes && (isOnlyRead || sample < ticks))
             Volatile.Write(ref _ticks, ticks + ((sample - ticks) / Smoothing));
         _ = Interlocked.Decrement(ref _inFlight);
     }

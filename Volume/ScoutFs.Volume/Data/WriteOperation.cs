@@ -145,8 +145,8 @@ public struct WriteOperation : IOperation
 
             if (block != ulong.MaxValue)
             {
-                bool isAlone = !Has(WriteFlags.IsWriteBack);
-                context.Need(_data.Waiters.Add(_ino, block, DataWaitOp.Write, isAlone), releasesLocks: true);
+                bool blocksWriters = !Has(WriteFlags.IsWriteBack);
+                context.Need(_data.Waiters.Add(_ino, block, DataWaitOp.Write, blocksWriters), releasesLocks: true);
                 return false;
             }
         }

@@ -58,11 +58,11 @@ public struct QuorumEvent
     /// <summary>Computes the marker of a user-mode mount. It depends on the rid, because Linux scoutfs may leave the
     /// marker of the slot's previous user in place.</summary>
     /// <param name="rid">The mount's rid.</param>
-    /// <param name="isAlone">Whether the mount is standalone and exchanges no messages with other nodes.</param>
-    public static uint MarkOf(ulong rid, bool isAlone)
+    /// <param name="isStandalone">Whether the mount is standalone and exchanges no messages with other nodes.</param>
+    public static uint MarkOf(ulong rid, bool isStandalone)
     {
         uint mark = (uint)((rid * 0x9e3779b97f4a7c15) >> 32) | 2;
-        return isAlone ? mark | 1 : mark & ~1u;
+        return isStandalone ? mark | 1 : mark & ~1u;
     }
 }
 

@@ -212,12 +212,12 @@ public sealed partial class FileSystem
 
     /// <summary>Finds an operation on a file that waits for staging.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="isAlone">True to find only a waiter that blocks all other writers of the file.</param>
+    /// <param name="blocksWriters">True to find only a waiter that blocks all other writers of the file.</param>
     /// <returns>The unique ID of the wait, or 0 if there is none.</returns>
-    public ulong FindWaiting(ulong ino, bool isAlone)
+    public ulong FindWaiting(ulong ino, bool blocksWriters)
     {
         lock (_mount.Gate)
-            return _mount.Data.Waiters.Find(ino, isAlone);
+            return _mount.Data.Waiters.Find(ino, blocksWriters);
     }
 
     /// <summary>Fails waiting operations with an error.</summary>
@@ -247,7 +247,7 @@ public sealed partial class FileSystem
         lock (_mount.Gate)
         {
             int count = _mount.Data.Waiters.Fail(ino, BlockOf(offset), BlockOf(offset + length - 1), ops, error);
-            if (count > 0 || _mount.Data.Waiters.Find(ino, isAlone: false) != 0)
+            if (count > 0 || _mount.Data.Waiters.Find(ino, blocksWriters: false) != 0)
                 return (FsError.None, count);
             bool isKnown = _runner.Items.Find(Keys.Inode(ino), out var value) == ItemLookup.Found;
             if (!isKnown)

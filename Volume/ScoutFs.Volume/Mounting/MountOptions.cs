@@ -48,7 +48,8 @@ public sealed partial record MountOptions
     /// <summary>Memory for readahead and the read cache of file data, bytes, at least 1 MiB; 0 disables both.</summary>
     public long FileCacheBytes { get; init; }
 
-    /// <summary>Receives the address and size of each of those two pools, to tell the OS how it is used.</summary>
+    /// <summary>Receives the address and size of the write-back buffers and of the file cache, to tell the OS how they
+    /// are used.</summary>
     public Action<nint, long>? AdviseDataMemory { get; init; }
 
     /// <summary>Whether file data stays cached after it was read. If false, the cache holds only readahead.</summary>

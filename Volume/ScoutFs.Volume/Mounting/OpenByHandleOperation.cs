@@ -27,7 +27,7 @@ internal struct OpenByHandleOperation(ulong ino, OpenInodes openInodes, OfflineW
         if (!InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error))
             return false;
         bool isHidden = error == FsError.None && inode.Item.Nlink == 0U
-            && (waiters is null || !openInodes.KeepRecalling(ino, waiters.Find(ino, isAlone: false) != 0));
+            && (waiters is null || !openInodes.KeepRecalling(ino, waiters.Find(ino, blocksWriters: false) != 0));
         Error = isHidden ? FsError.NotFound : error;
         Item = inode.Item;
         if (Error == FsError.None && waiters is null)

@@ -55,7 +55,7 @@ internal sealed class Invocation : ArchiverHost
     public List<StoreCall>? Calls { get; init; }
 
     /// <summary>No other process has run at the same time.</summary>
-    public bool IsAlone { get; set; }
+    public bool RanAlone { get; set; }
 
     /// <summary>The objects that it has opened.</summary>
     public HashSet<SimObject> Opened { get; } = [];

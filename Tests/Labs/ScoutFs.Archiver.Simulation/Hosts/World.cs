@@ -58,9 +58,9 @@ internal sealed class World
 
     public Invocation Start(Node node, string[] args, (int, Fault) plan = default, List<StoreCall>? calls = null)
     {
-        var command = new Invocation(this, node, ++_lastPid, args) { Plan = plan, Calls = calls, IsAlone = true };
+        var command = new Invocation(this, node, ++_lastPid, args) { Plan = plan, Calls = calls, RanAlone = true };
         foreach (var other in Running)
-            other.IsAlone = command.IsAlone = false;
+            other.RanAlone = command.RanAlone = false;
         _started.Add(command);
         command.Job.Log(EventTrace.Steps, "$", string.Join(' ', args));
         command.Job.Start(signal =>

@@ -25,7 +25,7 @@ internal sealed record Request(Node Node, params string[] Args)
         var command = world.Start(Node, Args, plan, calls);
         var (changeCount, inodes) = (CountChanges(), command.Volume.Inodes);
         await world.WaitAsync(command);
-        if (Args.Contains("--dry-run") && command.IsAlone
+        if (Args.Contains("--dry-run") && command.RanAlone
             && command.Suffered is not (Fault.PowerLoss or Fault.Stale)
             && world.Damaged is [] && (changeCount != CountChanges() || inodes != command.Volume.Inodes))
             throw new ViolationException($"{Args[0]} --dry-run changes something", $"{command}");
@@ -40,7 +40,7 @@ internal sealed record Request(Node Node, params string[] Args)
 
     private static bool IsUndisturbed(Invocation command) => command is
     {
-        IsAlone: true,
+        RanAlone: true,
         Suffered: Fault.None,
         Volume.Problems: [],
         World: { AreStoresWorking: true, Damaged: [], Guarantees.HasExcusedLoss: false },

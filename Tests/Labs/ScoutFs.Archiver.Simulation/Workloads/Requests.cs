@@ -26,7 +26,7 @@ internal static class Requests
         MayFail = true,
         Refute = command =>
             from file in FilesOf(command, path)
-            where command.IsAlone && file.Offline == 0 && Prints(command, $"\"ino\":{file.Ino},", "\"released\"")
+            where command.RanAlone && file.Offline == 0 && Prints(command, $"\"ino\":{file.Ino},", "\"released\"")
             select $"inode {file.Ino} is online",
     };
 
@@ -35,7 +35,7 @@ internal static class Requests
         {
             Refute = command =>
                 from file in FilesOf(command, path)
-                where command.IsAlone && file.Offline != 0
+                where command.RanAlone && file.Offline != 0
                 select $"inode {file.Ino} is offline",
         };
 
@@ -87,7 +87,7 @@ internal static class Requests
             Announces = true,
             Refute = command => state.ListMissing("", command.Volume, "").Concat(
                 from file in command.Volume.Files
-                where command.World.Damaged is [] && command.IsAlone && !command.World.Guarantees.CanRecall(file)
+                where command.World.Damaged is [] && command.RanAlone && !command.World.Guarantees.CanRecall(file)
                 select $"inode {file.Ino} has no copy"),
         };
 
@@ -98,7 +98,7 @@ internal static class Requests
         var dry = await (node.Clean(["--dry-run", .. options]) with { MayFail = mayFail }).RunAsync(world);
         var before = store.Objects.Keys.Where(ManualRecovery.IsFileData).ToList();
         var real = await (node.Clean(options) with { MayFail = mayFail }).RunAsync(world);
-        if (!dry.IsAlone || dry.Job.ExitCode != 0 || real.Job.ExitCode != 0 || world.Damaged is not []
+        if (!dry.RanAlone || dry.Job.ExitCode != 0 || real.Job.ExitCode != 0 || world.Damaged is not []
             || !world.AreStoresWorking)
             return;
         foreach (string key in before.Where(key => !key.EndsWith(".map", StringComparison.Ordinal)))
@@ -109,7 +109,7 @@ internal static class Requests
     }
 
     /// <summary>Whether no other archiver can have had a share of the files: none ran, or had just failed.</summary>
-    public static bool HasAllShares(Invocation command) => command.IsAlone && command.World.Started.All(other =>
+    public static bool HasAllShares(Invocation command) => command.RanAlone && command.World.Started.All(other =>
         other.Args[0] != "run" || other.Node.Mount == command.Node.Mount
         || (other.Job.ExitCode == 0 && other.Suffered == Fault.None && !other.IsService)
         || (command.World.ClockErrors.Count == 0 && other.Job.ExitTime < command.Job.StartTime.AddMinutes(-1)));
@@ -122,7 +122,7 @@ internal static class Requests
 
     private static IEnumerable<string> ListUnarchived(Invocation command, string path) =>
         from store in command.World.Site.Stores
-        where command is { IsAlone: true, World: { Damaged: [], Guarantees.HasExcusedLoss: false } }
+        where command is { RanAlone: true, World: { Damaged: [], Guarantees.HasExcusedLoss: false } }
             && command.Suffered != Fault.Stale
         let records = ManualRecovery.ListRecords(store)
         from file in FilesOf(command, path)
@@ -134,7 +134,7 @@ internal static class Requests
     private static IEnumerable<string> ListBadCopies(Invocation command) =>
         from file in command.Volume.Files
         let copy = file is { Tag.IsBorrowed: true, Offline: 0 } ? null : file.Tag?.Copy
-        where command.IsAlone && copy?.Version == file.State.DataVersion
+        where command.RanAlone && copy?.Version == file.State.DataVersion
             && !command.World.Guarantees.IsExcused(file.Content!)
         from store in command.World.Site.Stores
         where ManualRecovery.Locate(store, ManualRecovery.CopyOf(copy), file.Content!) is null
@@ -146,7 +146,7 @@ internal static class Requests
             from command in status.World.Started
             where command.Node.Volume == status.Node.Volume && command.Job.ExitCode is 0 or 1
                 && command.Suffered is Fault.None or Fault.Corrupt or Fault.Unreadable
-                && status.IsAlone
+                && status.RanAlone
             from met in command.DamageMet
             where met.Store[met.Key] == met.Object && IsInUse(status, met.Key)
             select $"{command.Job.Name} has read the damaged {met.Key} of {met.Store.Name}");

@@ -94,7 +94,7 @@ internal sealed class MountSoak
 
             _volume.Unmount();
             Directory.Delete(_directory, recursive: true);
-            Say($"{_countCrashes} crashes, nothing lost.");
+            WriteLog($"{_countCrashes} crashes, nothing lost.");
             return 0;
         }
         catch (Exception exception)
@@ -169,12 +169,12 @@ internal sealed class MountSoak
         _volume.Mount();
         _countCrashes++;
         string what = kind == CrashKind.Node ? "node" : "machine";
-        Say(string.Create(
+        WriteLog(string.Create(
             CultureInfo.InvariantCulture,
             $"{name} (seed {seed}): {what} killed after {time.TotalSeconds:f2} s{again}; "
             + $"back in {mounted.TotalSeconds:f1} s; {found}; volume clean"));
     }
 
-    private void Say(string text) =>
+    private void WriteLog(string text) =>
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{_watch.Elapsed.TotalSeconds:f0} s: {text}"));
 }

@@ -34,7 +34,7 @@ internal sealed class SimulatedArchive
 
     public ReleaseSettings Release { get; set; } = new(0, 0, TimeSpan.Zero, 0, false);
 
-    public MoverReport Report => new(Time, Say);
+    public MoverReport Report => new(Time, WriteLog);
 
     public ContentsArchive Contents => new(Volume, Store, Archive.ReadsBack);
 
@@ -57,7 +57,7 @@ internal sealed class SimulatedArchive
     public async Task<(long Faults, long Repaired)> VerifyAsync()
     {
         Volume.Commit();
-        var check = new ArchiveCheck(Volume, Store, SimulatedVolume.Fsid, Archive, Say, Time);
+        var check = new ArchiveCheck(Volume, Store, SimulatedVolume.Fsid, Archive, WriteLog, Time);
         await check.RunAsync(Positions, CancellationToken.None);
         return (check.FaultCount, check.RepairedCount);
     }
@@ -69,7 +69,7 @@ internal sealed class SimulatedArchive
     public Task<ulong?> RecallAsync(ulong ino) => new ContentsRecall(Volume, Contents).RecallAsync(
         ino, 0, ulong.MaxValue / 2, CancellationToken.None);
 
-    private void Say(string message)
+    private void WriteLog(string message)
     {
         lock (Said)
             Said.Add(message);

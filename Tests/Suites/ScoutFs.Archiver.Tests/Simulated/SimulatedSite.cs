@@ -64,7 +64,7 @@ internal sealed class SimulatedSite
 
     public (long MinBytes, long MaxBytes) Reserve { get; set; }
 
-    public MoverReport Report => new(Time, Say);
+    public MoverReport Report => new(Time, WriteLog);
 
     /// <summary>The first store, as a new process has it.</summary>
     public ContentsArchive Contents =>
@@ -144,7 +144,7 @@ internal sealed class SimulatedSite
     /// <summary>Replicates, and returns whether all stores are up to date.</summary>
     public async Task<bool> ReplicateAsync()
     {
-        using var replicator = new Replicator(Volume, Fsid, Contents, Archive, Say, Time);
+        using var replicator = new Replicator(Volume, Fsid, Contents, Archive, WriteLog, Time);
         return (await replicator.SyncAsync(None)).Count == 0;
     }
 
@@ -196,8 +196,8 @@ internal sealed class SimulatedSite
     public async Task<(long Faults, long Repaired)> VerifyAsync()
     {
         var contents = Contents;
-        using var replicator = new Replicator(Volume, Fsid, contents, Archive, Say, Time);
-        var check = new ArchiveCheck(Volume, contents.Store, Fsid, Archive, Say, Time)
+        using var replicator = new Replicator(Volume, Fsid, contents, Archive, WriteLog, Time);
+        var check = new ArchiveCheck(Volume, contents.Store, Fsid, Archive, WriteLog, Time)
         {
             Replicator = replicator,
             ToleratesCorruption = true,
@@ -210,7 +210,7 @@ internal sealed class SimulatedSite
     public async Task<ScrubState> ScrubAsync(int inodes = int.MaxValue)
     {
         var contents = Contents;
-        using var replicator = new Replicator(Volume, Fsid, contents, Archive, Say, Time);
+        using var replicator = new Replicator(Volume, Fsid, contents, Archive, WriteLog, Time);
         var scrubber = new Scrubber(Volume, Fsid, contents, replicator, new(TimeSpan.FromDays(1), 0), Report, Time);
         _ = await scrubber.StepAsync(() => inodes-- > 0, None);
         return await ScrubState.ReadAsync(contents.Store, Fsid, None);
@@ -248,7 +248,7 @@ internal sealed class SimulatedSite
     /// <summary>Runs the work of another process before a later call to any store; null: cancels that.</summary>
     public void Interleave(int calls, Func<Task>? work) => (_callsUntilWork, _work) = (calls, work);
 
-    private void Say(string message)
+    private void WriteLog(string message)
     {
         lock (Said)
             Said.Add(message);

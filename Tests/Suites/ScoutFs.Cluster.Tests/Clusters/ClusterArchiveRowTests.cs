@@ -92,7 +92,7 @@ internal sealed class ClusterArchiveRowTests
             Assert.That((error, staged), Is.EqualTo((FsError.None, contents.Length)));
             Assert.That(await reading, Sequence.EqualTo(contents));
             Assert.That(await CountsAsync(agent, ino), Is.EqualTo(((ulong)Blocks, 0UL)));
-            Assert.That(reader.Node.Fs.FindWaiting(ino, isAlone: false), Is.Zero);
+            Assert.That(reader.Node.Fs.FindWaiting(ino, blocksWriters: false), Is.Zero);
         }
 
         Assert.That(

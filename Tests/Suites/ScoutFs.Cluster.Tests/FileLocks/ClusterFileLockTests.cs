@@ -152,7 +152,7 @@ internal sealed class ClusterFileLockTests
             var entry = (await nodes[2].Node.FileLocks.ListAsync(9, None)).Single();
             Assert.That(
                 (entry.Wait, entry.Blocker.Rid),
-                Is.EqualTo((isDelegated ? FileLockWait.Recall : FileLockWait.Holder, nodes[1].Node.Rid)));
+                Is.EqualTo((isDelegated ? FileLockWait.HolderReply : FileLockWait.Holder, nodes[1].Node.Rid)));
 
             // It grants nothing by itself any more, and can still close files.
             var late = LockAsync(nodes[1], Write(2) with { Start = 100, End = 100 });

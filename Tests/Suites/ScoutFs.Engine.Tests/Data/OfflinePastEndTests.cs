@@ -166,12 +166,12 @@ internal sealed class OfflinePastEndTests : MountedFixture
         byte[] read = new byte[Bytes];
         var reading = Fs.ReadAsync(ino, 0, read, None).AsTask();
         _ = await WaitersAsync(1);
-        ulong waiter = Fs.FindWaiting(ino, isAlone: false);
+        ulong waiter = Fs.FindWaiting(ino, blocksWriters: false);
 
         // Allocating waits for nobody.
         Assert.That(await Fs.FallocateAsync(ino, 0, 4 * Block, true, None), Is.EqualTo(FsError.None));
         Assert.That((await InodeAsync(ino)).OfflineBlocks.Value, Is.EqualTo(1));
-        Assert.That(Fs.FindWaiting(ino, isAlone: false), Is.EqualTo(waiter));
+        Assert.That(Fs.FindWaiting(ino, blocksWriters: false), Is.EqualTo(waiter));
         Assert.That(
             await Fs.StageAsync(ino, Block, Random(Bytes).AsMemory(4096, 4096), version, None),
             Is.EqualTo((FsError.None, 4096)));

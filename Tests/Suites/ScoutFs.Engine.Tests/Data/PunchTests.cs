@@ -84,7 +84,7 @@ internal sealed class PunchTests : MountedFixture
         ulong version = await VersionAsync(ino);
         Assert.That(await Fs.ReleaseAsync(ino, 0, 4 * Block, version, None), Is.EqualTo(FsError.None));
         var punching = Fs.PunchAsync(ino, 0, Block, None).AsTask();
-        Assert.That(SpinWait.SpinUntil(() => Fs.FindWaiting(ino, isAlone: true) != 0, 10_000), Is.True);
+        Assert.That(SpinWait.SpinUntil(() => Fs.FindWaiting(ino, blocksWriters: true) != 0, 10_000), Is.True);
         Assert.That(Fs.ListWaiting(0, 0, 10).Single().Op, Is.EqualTo(DataWaitOp.Write));
         Assert.That((await Fs.StageAsync(ino, 0, contents, version, None)).Error, Is.EqualTo(FsError.None));
         Assert.That(await punching, Is.EqualTo(FsError.None));

@@ -83,11 +83,11 @@ internal sealed class CopyIdentity
         quorum.Header.Fsid = quorum.Header.Fsid ^ _fsidChange;
         foreach (ref var written in quorum.Events)
         {
-            bool isAlone = written.Pad == QuorumEvent.MarkOf(written.Rid, isAlone: true);
-            bool isMarked = isAlone || written.Pad == QuorumEvent.MarkOf(written.Rid, isAlone: false);
+            bool isStandalone = written.Pad == QuorumEvent.MarkOf(written.Rid, isStandalone: true);
+            bool isMarked = isStandalone || written.Pad == QuorumEvent.MarkOf(written.Rid, isStandalone: false);
             Rewrite(ref written.Rid);
             if (isMarked)
-                written.Pad = QuorumEvent.MarkOf(written.Rid, isAlone);
+                written.Pad = QuorumEvent.MarkOf(written.Rid, isStandalone);
         }
     }
 
