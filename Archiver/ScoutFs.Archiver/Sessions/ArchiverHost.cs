@@ -28,7 +28,7 @@ internal class ArchiverHost
     /// <summary>Connects to the daemon of a mount point, for the archive with some ID.</summary>
     public virtual async Task<IArchiveVolume> OpenVolumeAsync(
         string mountPoint, string archiveId, CancellationToken cancellationToken) =>
-        await MountedVolume.OpenAsync(mountPoint, archiveId, cancellationToken);
+        await ClientVolume.OpenAsync(mountPoint, archiveId, cancellationToken);
 
     /// <inheritdoc cref="NameLock.Take"/>
     public virtual IDisposable? TakeNameLock(string name, ulong fsid, string store) =>

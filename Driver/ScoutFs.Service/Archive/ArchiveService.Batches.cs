@@ -114,7 +114,7 @@ internal sealed partial class ArchiveService
             return reply;
         });
 
-    private static async Task<Description> DescribeAsync(MountedVolume volume, FileState state)
+    private static async Task<Description> DescribeAsync(VolumeCall volume, FileState state)
     {
         ulong ino = state.Ino;
         var file = new Description { State = state };
@@ -138,7 +138,7 @@ internal sealed partial class ArchiveService
 
     // After the first pin, every write changes data and data_version atomically, so the second pin detects it.
     private static async Task<int> ReadSmallFileAsync(
-        MountedVolume volume, VersionedFile file, bool isWrittenBack, Memory<byte> buffer)
+        VolumeCall volume, VersionedFile file, bool isWrittenBack, Memory<byte> buffer)
     {
         var request = new ReadRequest { DataVersion = file.DataVersion };
         var before = await volume.Files.PinVersionAsync(file.Ino, isWrittenBack, volume.Cancelled);
@@ -162,7 +162,7 @@ internal sealed partial class ArchiveService
         _ => throw ArchiveFailure.Of(FsError.Invalid, "This node does not support this type of change."),
     };
 
-    private static async Task<bool> ApplyAsync(MountedVolume volume, FileChange change)
+    private static async Task<bool> ApplyAsync(VolumeCall volume, FileChange change)
     {
         switch (change.ChangeCase)
         {

@@ -106,7 +106,7 @@ internal sealed partial class ArchiveService
 
     // The buffer can be reused once the messages are written.
     private static async Task SendAsync(
-        MountedVolume volume, Memory<byte> data, IServerStreamWriter<ContentsPiece> responseStream)
+        VolumeCall volume, Memory<byte> data, IServerStreamWriter<ContentsPiece> responseStream)
     {
         for (int sent = 0; sent < data.Length; sent += MessageBytes)
         {
@@ -151,7 +151,7 @@ internal sealed partial class ArchiveService
         }));
 
     private static async Task ChangeXattrAsync(
-        MountedVolume volume, ulong ino, ByteString name, byte[]? value, bool mayMiss = false)
+        VolumeCall volume, ulong ino, ByteString name, byte[]? value, bool mayMiss = false)
     {
         // Archivers of earlier releases restore the lost volume's settings, and would leave the root unfinished.
         if (value is not null && StoredSettings.Includes(ino, name.Span))

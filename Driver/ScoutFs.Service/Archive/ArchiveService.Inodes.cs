@@ -92,7 +92,7 @@ internal sealed partial class ArchiveService
     public override Task<SpecialFile> ReadSpecialFile(FileRequest request, ServerCallContext context) => RunAsync(
         context, volume => volume.UseAsync(request.Ino, item => ReadSpecialAsync(volume, request.Ino, item)));
 
-    private static async Task<SpecialFile> ReadSpecialAsync(MountedVolume volume, ulong ino, InodeItem item)
+    private static async Task<SpecialFile> ReadSpecialAsync(VolumeCall volume, ulong ino, InodeItem item)
     {
         if (!InodeAccess.IsSymlink(item))
             return new SpecialFile { Device = ToLinuxDevice(item.Rdev) };
@@ -101,7 +101,7 @@ internal sealed partial class ArchiveService
         return new SpecialFile { Target = ToBytes(target) };
     }
 
-    private static async Task<ulong> FindSameAsync(MountedVolume volume, CreateInodeRequest request)
+    private static async Task<ulong> FindSameAsync(VolumeCall volume, CreateInodeRequest request)
     {
         var (error, ino, item) = await volume.Fs.LookupAsync(
             request.DirectoryIno, request.Name.Memory, volume.Cancelled);
@@ -114,7 +114,7 @@ internal sealed partial class ArchiveService
             : throw ArchiveFailure.Of(FsError.Exists, "The name exists with a different file type or target.");
     }
 
-    private static Task DropNameAsync(MountedVolume volume, ulong directory, ByteString name) =>
+    private static Task DropNameAsync(VolumeCall volume, ulong directory, ByteString name) =>
         volume.FrontEnd.Caches.DropNameAsync(directory, name.ToByteArray()).WaitAsync(volume.Cancelled);
 
     // The volume stores a 12-bit major above a 20-bit minor; makedev(3) puts the major between the minor's bits.

@@ -383,7 +383,7 @@ internal sealed partial class ArchiveService
             }
         });
 
-    private Task<bool> ListAsync(ServerCallContext context, Func<MountedVolume, Task> run) => RunAsync(
+    private Task<bool> ListAsync(ServerCallContext context, Func<VolumeCall, Task> run) => RunAsync(
         context,
         async volume =>
         {
@@ -423,7 +423,7 @@ internal sealed partial class ArchiveService
         : throw ArchiveFailure.Of(FsError.Invalid, "The major of an index key must be 0 to 255.");
 
     // Yields at least one batch, and reuses one list for all of them.
-    private static async IAsyncEnumerable<List<InodeLink>> ListLinksAsync(MountedVolume volume, ulong ino)
+    private static async IAsyncEnumerable<List<InodeLink>> ListLinksAsync(VolumeCall volume, ulong ino)
     {
         var links = new List<InodeLink>();
         var (directory, position) = (0UL, 0UL);

@@ -210,7 +210,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             return new RecallReply();
         }));
 
-    private static async Task<FileState> ReadStateAsync(MountedVolume volume, ulong ino)
+    private static async Task<FileState> ReadStateAsync(VolumeCall volume, ulong ino)
     {
         var (error, item) = await volume.Files.PinVersionAsync(ino, volume.Cancelled);
         ArchiveFailure.Require(error);
@@ -227,7 +227,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
     private static ulong EndOf(ulong offset, ulong length) =>
         length == 0 || length > ulong.MaxValue - offset ? ulong.MaxValue : offset + length;
 
-    private static async Task ReleaseAsync(MountedVolume volume, ReleaseRequest request)
+    private static async Task ReleaseAsync(VolumeCall volume, ReleaseRequest request)
     {
         var error = await volume.Files.ReleaseAsync(
             request.Ino, request.Offset, request.Length, request.DataVersion, volume.Cancelled);
@@ -258,7 +258,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
 
     // Returns the number of bytes staged, which is short if the volume runs out of space.
     private static async Task<int> StageAsync(
-        MountedVolume volume, StagePiece first, ulong offset, ReadOnlyMemory<byte> contents)
+        VolumeCall volume, StagePiece first, ulong offset, ReadOnlyMemory<byte> contents)
     {
         var (error, staged) = await volume.Files.StageAsync(
             first.Ino, offset, contents, first.DataVersion, volume.Cancelled);
@@ -277,7 +277,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             return new QuotaRuleReply();
         });
 
-    private Task<T> ChangeAsync<T>(ServerCallContext context, Func<MountedVolume, Task<T>> run) => RunAsync(
+    private Task<T> ChangeAsync<T>(ServerCallContext context, Func<VolumeCall, Task<T>> run) => RunAsync(
         context,
         volume =>
         {
@@ -286,7 +286,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             return run(volume);
         });
 
-    private async Task<T> RunAsync<T>(ServerCallContext context, Func<MountedVolume, Task<T>> run)
+    private async Task<T> RunAsync<T>(ServerCallContext context, Func<VolumeCall, Task<T>> run)
     {
         if (node.Mounted is not { } mounted || !node.Calls.TryBegin())
             throw ArchiveFailure.Of(FsError.Isolated, $"No volume is mounted at {node.MountPoint} at the moment.");
@@ -295,7 +295,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         {
             RequireVolume(mounted.Fs, context);
             using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, ending);
-            return await run(new MountedVolume(mounted.Fs, mounted.FrontEnd, cancelled.Token));
+            return await run(new VolumeCall(mounted.Fs, mounted.FrontEnd, cancelled.Token));
         }
         catch (Exception exception) when (ending.IsCancellationRequested
             && exception is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled })

@@ -14,8 +14,8 @@ internal sealed class ChangeFeedTests
     [Test]
     public async Task ReadChanges_ResumedFromTheStoredText_TellsEachChangeOnce(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (_, first) = await MountedVolume.MakeFileAsync(volume, "feed-1", [1]);
+        using var volume = await SharedMount.OpenAsync();
+        var (_, first) = await SharedMount.MakeFileAsync(volume, "feed-1", [1]);
         string stored = "";
         await foreach (var batch in volume.ReadChangesAsync(ChangeKind.Contents, cancellationToken: cancellationToken))
         {
@@ -25,8 +25,8 @@ internal sealed class ChangeFeedTests
         }
 
         Assert.That(first, Is.Zero, "The first file did not come.");
-        var (_, second) = await MountedVolume.MakeFileAsync(volume, "feed-2", [1]);
-        var (_, third) = await MountedVolume.MakeFileAsync(volume, "feed-3", [1]);
+        var (_, second) = await SharedMount.MakeFileAsync(volume, "feed-2", [1]);
+        var (_, third) = await SharedMount.MakeFileAsync(volume, "feed-3", [1]);
         var found = new List<ulong>();
         await foreach (var batch in volume.ReadChangesAsync(
             ChangeKind.Contents, ChangeCursor.Parse(stored), follows: true, cancellationToken))
@@ -42,7 +42,7 @@ internal sealed class ChangeFeedTests
     [Test]
     public async Task ReadChanges_FromAPlaceOfAnotherFeed_IsRefused(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         var ofContents = ChangeCursor.Parse($"{volume.Fsid:x16}-Contents-5-0");
         var ofAnotherVolume = ChangeCursor.Parse($"{volume.Fsid + 1:x16}-Anything-5-0");
         foreach (var cursor in new[] { ofContents, ofAnotherVolume })

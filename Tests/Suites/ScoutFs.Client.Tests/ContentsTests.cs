@@ -14,9 +14,9 @@ internal sealed class ContentsTests
     [Test]
     public async Task Cycle_CopyReleaseReadStage_GivesReadersTheirContents(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         byte[] contents = RandomBytes((3 << 20) + 777);
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "cycle", contents);
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "cycle", contents);
         var state = await volume.GetFileAsync(ino, cancellationToken);
         Assert.That((state.Size, state.OfflineBytes), Is.EqualTo(((long)contents.Length, 0L)));
         using var copy = new MemoryStream();
@@ -55,9 +55,9 @@ internal sealed class ContentsTests
     [Test]
     public async Task File_ThatIsWrittenContinuously_IsListedAndRead(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         byte[] contents = RandomBytes(100_000);
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "busy", contents);
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "busy", contents);
         File.SetLastAccessTimeUtc(path, DateTime.UnixEpoch.AddSeconds(77));
         Assert.That((await volume.GetFileAsync(ino, cancellationToken)).AccessTime, Is.EqualTo(new FileTime(77, 0)));
         ulong committed = (await volume.GetStateAsync(cancellationToken)).CommittedSeq;
@@ -75,8 +75,8 @@ internal sealed class ContentsTests
     [Test]
     public async Task AnyCall_WithTheVersionOfOlderContents_DoesNothing(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "changed", RandomBytes(100_000));
+        using var volume = await SharedMount.OpenAsync();
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "changed", RandomBytes(100_000));
         var old = (await volume.GetFileAsync(ino, cancellationToken)).Version;
         byte[] contents = RandomBytes(100_000);
         await File.WriteAllBytesAsync(path, contents, cancellationToken);
@@ -98,9 +98,9 @@ internal sealed class ContentsTests
     [Test]
     public async Task OpenContents_ReadWithoutAsync_HasTheSameBytes(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         byte[] contents = RandomBytes(50_000);
-        var (_, ino) = await MountedVolume.MakeFileAsync(volume, "part", contents);
+        var (_, ino) = await SharedMount.MakeFileAsync(volume, "part", contents);
         var version = (await volume.GetFileAsync(ino, cancellationToken)).Version;
         using var source = volume.OpenContents(version, offset: 5, length: 40_000);
         using var copy = new MemoryStream();
@@ -113,8 +113,8 @@ internal sealed class ContentsTests
     [Test]
     public async Task OpenContents_OfWhatIsInTheArchiveAlone_FailsAtOnce(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (_, ino) = await MountedVolume.MakeFileAsync(volume, "offline", RandomBytes(8192));
+        using var volume = await SharedMount.OpenAsync();
+        var (_, ino) = await SharedMount.MakeFileAsync(volume, "offline", RandomBytes(8192));
         var version = (await volume.GetFileAsync(ino, cancellationToken)).Version;
         await volume.ReleaseAsync(version, 4096, 4096, cancellationToken);
         var failure = await Calls.CatchAsync(async () => await volume.OpenContents(version).CopyToAsync(Stream.Null));
@@ -124,11 +124,11 @@ internal sealed class ContentsTests
     [Test]
     public async Task FailWaiting_OfAReader_GivesHimTheError(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "lost", RandomBytes(4096));
+        using var volume = await SharedMount.OpenAsync();
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "lost", RandomBytes(4096));
         await volume.ReleaseAsync((await volume.GetFileAsync(ino, cancellationToken)).Version, cancellationToken);
         var reading = Task.Run(() => File.ReadAllBytes(path), cancellationToken);
-        await MountedVolume.UntilAsync(
+        await SharedMount.UntilAsync(
             async () => (await Calls.ToListAsync(volume.ListWaitingAsync(cancellationToken: cancellationToken)))
                 .Any(waiting => waiting.Ino == ino),
             cancellationToken);
@@ -139,7 +139,7 @@ internal sealed class ContentsTests
     [Test]
     public async Task Calls_ThatMakeNoSense_AreRefusedBeforeAnythingIsDone(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         var version = new FileVersion(1, 1);
         Assert.That(() => volume.OpenContents(version, -1), Throws.InstanceOf<ArgumentOutOfRangeException>());
         Assert.That(

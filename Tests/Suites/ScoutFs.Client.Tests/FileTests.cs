@@ -14,7 +14,7 @@ internal sealed class FileTests
     [Test]
     public async Task Open_OfAPathBelowTheMount_FindsTheVolume(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         string directory = Path.Combine(volume.MountPoint, "below");
         _ = Directory.CreateDirectory(directory);
         using var same = await ScoutFsVolume.OpenAsync(directory, cancellationToken);
@@ -39,14 +39,14 @@ internal sealed class FileTests
     [Test]
     public async Task Calls_WhileTheVolumeIsNotThere_FailAndWorkAgainWhenItIs(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (_, ino) = await MountedVolume.MakeFileAsync(volume, "stays", [1]);
+        using var volume = await SharedMount.OpenAsync();
+        var (_, ino) = await SharedMount.MakeFileAsync(volume, "stays", [1]);
         var version = (await volume.GetFileAsync(ino, cancellationToken)).Version;
         using var oneMount = volume.ForMount((await volume.GetStateAsync(cancellationToken)).MountId);
         Assert.That((await oneMount.GetFileAsync(ino, cancellationToken)).Version, Is.EqualTo(version));
         var following = Calls.CatchAsync(
             () => Calls.ToListAsync(volume.ListWaitingAsync(follows: true, cancellationToken)));
-        await MountedVolume.UnmountAsync();
+        await SharedMount.UnmountAsync();
         try
         {
             Assert.That((await following).Error, Is.EqualTo(ScoutFsError.NotMounted));
@@ -56,7 +56,7 @@ internal sealed class FileTests
         }
         finally
         {
-            await MountedVolume.MountAgainAsync();
+            await SharedMount.MountAgainAsync();
         }
 
         Assert.That((await volume.GetFileAsync(ino, cancellationToken)).Version, Is.EqualTo(version));
@@ -68,8 +68,8 @@ internal sealed class FileTests
     [Test]
     public async Task Glance_AtAFileThatWasWrittenAgain_HasAnotherVersion(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "glanced", [1]);
+        using var volume = await SharedMount.OpenAsync();
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "glanced", [1]);
         var told = (await volume.GetFileAsync(ino, cancellationToken)).Version;
         var seen = await Calls.ToListAsync(volume.GlanceAtFilesAsync([1UL << 40, ino], cancellationToken));
         Assert.That((seen.Count, seen[0].State.Version, seen[0].Names[0].Name), Is.EqualTo((1, told, "glanced")));
@@ -81,7 +81,7 @@ internal sealed class FileTests
     [Test]
     public async Task Sync_AfterAChange_HasItCommitted(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         await volume.SetXattrAsync(1, "user.synced", new byte[1], cancellationToken);
         ulong seq = (await volume.GetFileAsync(1, cancellationToken)).MetaSeq;
         await volume.SyncAsync(cancellationToken);
@@ -91,9 +91,9 @@ internal sealed class FileTests
     [Test]
     public async Task ListLinks_OfAFileWithTwoNames_HasBothPaths(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         _ = Directory.CreateDirectory(Path.Combine(volume.MountPoint, "names"));
-        var (first, ino) = await MountedVolume.MakeFileAsync(volume, "names/first", [1]);
+        var (first, ino) = await SharedMount.MakeFileAsync(volume, "names/first", [1]);
         string second = Path.Combine(volume.MountPoint, "second");
         _ = await Programs.RunAsync("ln", first, second);
         var links = await Calls.ToListAsync(volume.ListLinksAsync(ino, cancellationToken));
@@ -107,8 +107,8 @@ internal sealed class FileTests
     [Test]
     public async Task SetFile_OfANewFile_RestoresOneWhoseContentsAreInTheArchive(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "restored", []);
+        using var volume = await SharedMount.OpenAsync();
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "restored", []);
         var made = FileTime.FromDateTimeOffset(new DateTimeOffset(2001, 2, 3, 4, 5, 6, 789, TimeSpan.FromHours(2)));
         var changes = new FileChanges
         {

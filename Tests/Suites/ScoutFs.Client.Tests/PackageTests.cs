@@ -68,8 +68,8 @@ internal sealed class PackageTests
     [Test]
     public async Task Package_FromAFolder_WorksInAProjectOfSomebodyElse()
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "package", [1]);
+        using var volume = await SharedMount.OpenAsync();
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "package", [1]);
 
         // Other packages come from where this build has them; this one must not go there.
         string known = Environment.GetEnvironmentVariable("NUGET_PACKAGES")

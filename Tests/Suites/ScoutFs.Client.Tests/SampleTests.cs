@@ -21,10 +21,10 @@ internal sealed class SampleTests
     [Test]
     public async Task Samples_Together_ArchiveFilesAndBringThemBack(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         byte[] contents = new byte[1_500_000];
         new Random(3).NextBytes(contents);
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "sampled", contents);
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "sampled", contents);
         string first = await RunAsync("CopyChanges", volume.MountPoint, _archive.FullName);
         Assert.That(first, Does.Contain($"{ino}."));
         Assert.That((await volume.GetFileAsync(ino, cancellationToken)).OnlineBytes, Is.Zero);

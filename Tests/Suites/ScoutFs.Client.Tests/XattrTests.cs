@@ -12,8 +12,8 @@ internal sealed class XattrTests
     [Test]
     public async Task Tags_OfAFile_AreFoundSummedAndIndexed(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
-        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "tagged", [1]);
+        using var volume = await SharedMount.OpenAsync();
+        var (path, ino) = await SharedMount.MakeFileAsync(volume, "tagged", [1]);
         string tag = XattrName.Tagged(XattrTags.Hidden | XattrTags.Searchable, "test.copied");
         string total = XattrName.InTotal("test.bytes", new TotalName(1, 2, 3));
         string place = XattrName.InIndex("test.place", 200, 5, XattrTags.Hidden);
@@ -37,11 +37,11 @@ internal sealed class XattrTests
 
         // These two may be ten seconds old.
         var sum = new XattrTotal(new TotalName(1, 2, 3), 1000, 1);
-        await MountedVolume.UntilAsync(
+        await SharedMount.UntilAsync(
             async () => (await Calls.ToListAsync(volume.ListTotalsAsync(cancellationToken))).Contains(sum),
             cancellationToken);
         var indexed = new XattrIndexPlace(200, 5, ino);
-        await MountedVolume.UntilAsync(
+        await SharedMount.UntilAsync(
             async () => (await Calls.ToListAsync(volume.ListXattrIndexAsync(cancellationToken: cancellationToken)))
                 .Contains(indexed),
             cancellationToken);
@@ -68,7 +68,7 @@ internal sealed class XattrTests
     [Test]
     public async Task QuotaRules_AddedAndDeleted_AreListed(CancellationToken cancellationToken)
     {
-        using var volume = await MountedVolume.OpenAsync();
+        using var volume = await SharedMount.OpenAsync();
         var rule = new QuotaRule
         {
             Priority = 7,

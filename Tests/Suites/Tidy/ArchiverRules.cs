@@ -17,7 +17,7 @@ public static class ArchiverRules
     private static readonly Dictionary<string, string[]> Symbols = new()
     {
         ["IArchiveVolume.ReleaseAsync"] = ["Releasing/ReleaseGate.cs"],
-        ["MountedVolume"] = ["Volumes/", "Sessions/ArchiverHost.cs"],
+        ["ClientVolume"] = ["Volumes/", "Sessions/ArchiverHost.cs"],
         ["ArchiveView.EraseAsync"] = ["Deleting/DeletionExecutor.cs"],
         ["ArchiveStore.EraseAsync"] = ["Deleting/DeletionExecutor.cs"],
         ["IObjectStore.DeleteAsync"] = ["Stores/", "StoreSets/"],

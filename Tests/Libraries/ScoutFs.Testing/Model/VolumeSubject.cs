@@ -126,7 +126,7 @@ public sealed class VolumeSubject : ICrashSubject
     }
 
     /// <inheritdoc/>
-    public async Task<IFsUnderTest> MountAsync(CrashWorld world) => await MountedVolume.MountAsync(world, this);
+    public async Task<IFsUnderTest> MountAsync(CrashWorld world) => await EngineUnderTest.MountAsync(world, this);
 
     /// <summary>Counts a volume that is about to be unmounted.</summary>
     internal void Count(in SuperBlock super, long checkpoints)

@@ -182,7 +182,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
         var stores = await StoreSet.OpenAsync(_settings.Stores, store => store.Open(), TimeProvider.System, None);
         var node = await ScoutFsVolume.ConnectAsync(_drive.Service.Plan.SocketPath);
         return new ArchiverSession(
-            _settings, await MountedVolume.OpenAsync(node, stores.ArchiveId, isWindows, None), stores);
+            _settings, await ClientVolume.OpenAsync(node, stores.ArchiveId, isWindows, None), stores);
     }
 
     private async Task MountAsync()

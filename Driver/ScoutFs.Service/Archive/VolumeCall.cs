@@ -12,7 +12,7 @@ namespace ScoutFs.Service.Archive;
 /// <param name="Fs">The filesystem.</param>
 /// <param name="FrontEnd">Its front end.</param>
 /// <param name="Cancelled">Canceled when the client cancels the call or the volume is being unmounted.</param>
-internal sealed record MountedVolume(FileSystem Fs, IFrontEnd FrontEnd, CancellationToken Cancelled)
+internal sealed record VolumeCall(FileSystem Fs, IFrontEnd FrontEnd, CancellationToken Cancelled)
 {
     /// <summary>Archive operations on its files.</summary>
     public ArchiveFiles Files { get; } = new(Fs, FrontEnd.Caches);

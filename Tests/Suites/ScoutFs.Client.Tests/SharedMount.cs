@@ -8,7 +8,7 @@ namespace ScoutFs.Client.Tests;
 
 /// <summary>A volume that a real node has mounted, one for all tests of this program.</summary>
 [SetUpFixture]
-internal sealed class MountedVolume
+internal sealed class SharedMount
 {
     private static string _directory = "";
 
@@ -22,7 +22,7 @@ internal sealed class MountedVolume
     /// <summary>Where it is mounted.</summary>
     private static string MountPoint => Path.Combine(_directory, "mnt");
 
-    /// <summary>The volume, as a program gets it that knows a path in it.</summary>
+    /// <summary>Opens the volume by path.</summary>
     public static async Task<ScoutFsVolume> OpenAsync()
     {
         if (_fault is not null)

@@ -20,8 +20,8 @@ using Session = ScoutFs.Cluster.Grpc.Admin.Session;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>A volume that is mounted on this host.</summary>
-internal sealed class MountedVolume : IArchiveVolume
+/// <summary>A volume that is mounted on this host, accessed through ScoutFs.Client.</summary>
+internal sealed class ClientVolume : IArchiveVolume
 {
     private const long BlockBytes = 4096;
 
@@ -47,7 +47,7 @@ internal sealed class MountedVolume : IArchiveVolume
 
     private volatile CachedNames? _names;
 
-    private MountedVolume(ScoutFsVolume volume, string archive, bool isWindows, VolumeState state)
+    private ClientVolume(ScoutFsVolume volume, string archive, bool isWindows, VolumeState state)
     {
         (_anyMount, _archive, _isWindows) = (volume, archive, isWindows);
         Bind(state);
@@ -64,7 +64,7 @@ internal sealed class MountedVolume : IArchiveVolume
     /// <param name="archive">The archive's <see cref="StoreMark.Id"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NodeException">It is a metadump, whose xattrs may name the archive of the original.</exception>
-    public static async Task<MountedVolume> OpenAsync(
+    public static async Task<ClientVolume> OpenAsync(
         string mountPoint, string archive, CancellationToken cancellationToken)
     {
         var volume = await RunAsync(ScoutFsVolume.OpenAsync(mountPoint, cancellationToken));
@@ -80,7 +80,7 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <summary>Takes over a connection to the node of a Linux mount or a Windows drive.</summary>
-    public static async Task<MountedVolume> OpenAsync(
+    public static async Task<ClientVolume> OpenAsync(
         ScoutFsVolume volume, string archive, bool isWindows, CancellationToken cancellationToken) =>
         new(volume, archive, isWindows, await RunAsync(volume.GetStateAsync(cancellationToken)));
 

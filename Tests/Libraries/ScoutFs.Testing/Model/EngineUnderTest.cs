@@ -9,7 +9,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Testing.Model;
 
 /// <summary>Our engine, mounted on simulated disks by a node that plays all parts.</summary>
-public sealed class MountedVolume : IFsUnderTest
+public sealed class EngineUnderTest : IFsUnderTest
 {
     private const int DiscardsAtOnce = 3;
 
@@ -18,7 +18,7 @@ public sealed class MountedVolume : IFsUnderTest
     private readonly FileSystemDriver _driver;
     private StandaloneNode _node;
 
-    private MountedVolume(CrashWorld world, VolumeSubject subject, StandaloneNode node)
+    private EngineUnderTest(CrashWorld world, VolumeSubject subject, StandaloneNode node)
     {
         _world = world;
         _subject = subject;
@@ -34,7 +34,7 @@ public sealed class MountedVolume : IFsUnderTest
 
     /// <summary>Mounts a volume, also one that was not unmounted: whoever had it is known to be dead.</summary>
     /// <exception cref="VolumeException">It cannot be mounted.</exception>
-    public static async Task<MountedVolume> MountAsync(CrashWorld world, VolumeSubject subject) =>
+    public static async Task<EngineUnderTest> MountAsync(CrashWorld world, VolumeSubject subject) =>
         new(world, subject, await StartAsync(world, subject));
 
     /// <inheritdoc/>
