@@ -10,10 +10,10 @@ namespace Fsp;
 public class FileSystemHost : IDisposable
 {
     private readonly FileSystemBase _fileSystem;
-    private MountedVolume? _volume;
+    private NativeVolume? _volume;
 
     /// <summary>The native volume; available from shortly before Mounted is called.</summary>
-    internal MountedVolume? Native => _volume;
+    internal NativeVolume? Native => _volume;
 
     public FileSystemHost(FileSystemBase FileSystem) => _fileSystem = FileSystem;
 
@@ -49,7 +49,7 @@ public class FileSystemHost : IDisposable
     public string? Prefix { get; set; }
     public string? FileSystemName { get; set; }
 
-    private MountedVolume Volume => _volume ?? throw new InvalidOperationException("The file system is not mounted.");
+    private NativeVolume Volume => _volume ?? throw new InvalidOperationException("The file system is not mounted.");
 
     public static Version Version() => NativeSide.Current.Version;
 

@@ -30,7 +30,7 @@ internal abstract class NativeSide
     /// <summary>Mounts a file system with the properties that its host has after Init.</summary>
     /// <param name="volume">The mounted volume; null when the status is an error.</param>
     public abstract int Mount(
-        FileSystemHost host, string? mountPoint, uint threadCount, bool synchronized, out MountedVolume? volume);
+        FileSystemHost host, string? mountPoint, uint threadCount, bool synchronized, out NativeVolume? volume);
 
     public abstract int ReadDirectory(
         FileSystemBase files, object? fileNode, object? fileDesc, string? pattern, string? marker, IntPtr buffer,

@@ -27,7 +27,7 @@ internal sealed class InstalledSide() : SimulatedNativeSide(TimeProvider.System,
     }
 
     public override int Mount(
-        FileSystemHost host, string? mountPoint, uint threadCount, bool synchronized, out MountedVolume? volume)
+        FileSystemHost host, string? mountPoint, uint threadCount, bool synchronized, out NativeVolume? volume)
     {
         volume = null;
         DriveServer? server = TryListen(mountPoint);

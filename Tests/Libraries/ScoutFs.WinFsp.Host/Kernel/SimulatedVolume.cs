@@ -8,7 +8,7 @@ using static Fsp.FileSystemBase;
 namespace ScoutFs.WinFsp.Host.Kernel;
 
 /// <summary>One mounted volume: the driver and the library of WinFsp between programs and a file system.</summary>
-internal sealed class SimulatedVolume : MountedVolume
+internal sealed class SimulatedVolume : NativeVolume
 {
     private const string AllSessions = @"\\.\";
 

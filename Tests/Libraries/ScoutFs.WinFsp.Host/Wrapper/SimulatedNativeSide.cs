@@ -27,7 +27,7 @@ internal class SimulatedNativeSide(TimeProvider time, TimeSpan waitLimit) : Nati
     public override int SetDebugLogFile(string fileName) => STATUS_SUCCESS;
 
     public override int Mount(
-        FileSystemHost host, string? mountPoint, uint threadCount, bool synchronized, out MountedVolume? volume)
+        FileSystemHost host, string? mountPoint, uint threadCount, bool synchronized, out NativeVolume? volume)
     {
         volume = null;
         FileSystemBase files = host.FileSystem();

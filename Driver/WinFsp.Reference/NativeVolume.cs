@@ -4,7 +4,7 @@ using Fsp.Interop;
 namespace Fsp;
 
 /// <summary>The native side of one mounted volume.</summary>
-internal abstract class MountedVolume
+internal abstract class NativeVolume
 {
     public abstract string MountPoint { get; }
 
