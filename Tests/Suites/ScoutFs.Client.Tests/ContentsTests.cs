@@ -111,7 +111,7 @@ internal sealed class ContentsTests
     }
 
     [Test]
-    public async Task OpenContents_OfWhatIsInTheArchiveAlone_FailsAtOnce(CancellationToken cancellationToken)
+    public async Task OpenContents_OfflineFile_FailsImmediately(CancellationToken cancellationToken)
     {
         using var volume = await SharedMount.OpenAsync();
         var (_, ino) = await SharedMount.MakeFileAsync(volume, "offline", RandomBytes(8192));

@@ -42,7 +42,7 @@ internal sealed class CertCommandTests
     }
 
     [Test]
-    public async Task Cert_WhatCannotBe_IsExplained()
+    public async Task Cert_InvalidArguments_PrintErrors()
     {
         using var images = await CliImages.FormattedAsync();
         string folder = images.InDirectory("certs");

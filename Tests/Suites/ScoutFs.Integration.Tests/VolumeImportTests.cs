@@ -257,7 +257,7 @@ internal sealed class VolumeImportTests
     }
 
     [Test]
-    public async Task Paths_SlashBehindWhatIsNoDirectory_AreRefused()
+    public async Task Paths_TrailingSlashOnAFile_AreRejected()
     {
         string file = _images.InDirectory("file");
         await File.WriteAllTextAsync(file, "content");

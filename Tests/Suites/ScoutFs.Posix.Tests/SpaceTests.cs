@@ -228,7 +228,7 @@ public sealed class SpaceTests : PosixTests
     }
 
     [Test]
-    public unsafe void Ioctl_ThatNobodyKnows_IsNoneOfTheFile()
+    public unsafe void Ioctl_Unknown_ReturnsEnotty()
     {
         const uint Unknown = 0x40047a7a;
         Dir.Write("file");

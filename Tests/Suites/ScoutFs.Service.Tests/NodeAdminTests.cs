@@ -345,7 +345,7 @@ public sealed class NodeAdminTests
     }
 
     [Test]
-    public async Task SetLinuxNodes_OfWhatIsNoAddress_IsAWrongRequest(CancellationToken cancellationToken)
+    public async Task SetLinuxNodes_InvalidAddress_IsRejected(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();
         var failure = await Assert.ThrowsAsync<NodeAdminException>(() => service.Client.SetLinuxNodesAsync(

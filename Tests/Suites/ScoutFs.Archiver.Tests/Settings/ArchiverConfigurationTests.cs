@@ -87,7 +87,7 @@ internal sealed class ArchiverConfigurationTests
     [TestCase(Least + "\"metrics\": { \"certificate\": \"relative.pem\" }", "absolute path")]
     [TestCase(Least + "\"status\": { \"overdueSeconds\": 60.0 }", "whole number")]
     [TestCase(Least + "\"release\": { \"startPercent\": 70 }", "\"70\"")]
-    public void Mistake_IsNamed_WithWhatIsPossible(string contents, string hint)
+    public void Configuration_InvalidSetting_IsNamedInTheError(string contents, string hint)
     {
         File.WriteAllText(_file, HostPaths.Adapt($"{{ {contents} }}"));
         var exception = Assert.Throws<NodeException>(() => ArchiverConfiguration.Read(_file));

@@ -40,7 +40,7 @@ internal sealed class StoreConfigurationTests
     [TestCase("'policies': [{ 'path': '/p/*' }]", "wildcards")]
     [TestCase("'policies': [{ 'path': '/p' }, { 'path': '/p/' }]", "same directory")]
     [TestCase("'policies': [{ 'path': '/p', 'copy': 1 }]", "copies")]
-    public void Mistake_IsNamed_WithWhatIsPossible(string more, string hint) =>
+    public void Configuration_InvalidSetting_IsNamedInTheError(string more, string hint) =>
         Assert.That(() => Read(more), Throws.TypeOf<NodeException>().With.Message.Contain(hint));
 
     private static ArchiverSettings Read(string more)

@@ -11,7 +11,7 @@ namespace ScoutFs.Driver.Tests.Archive;
 internal sealed class ArchiveFileTests : ArchiveFixture
 {
     [Test]
-    public async Task Release_OfWhatCannotBe_IsRefusedInOrder()
+    public async Task Release_InvalidArguments_AreRejectedInOrder()
     {
         ulong ino = await MakeFileAsync("f", Random(9000));
         ulong version = await VersionAsync(ino);
@@ -108,7 +108,7 @@ internal sealed class ArchiveFileTests : ArchiveFixture
     }
 
     [Test]
-    public async Task Stage_OfWhatCannotBe_IsRefusedInOrder()
+    public async Task Stage_InvalidArguments_AreRejectedInOrder()
     {
         byte[] contents = Random(9000);
         ulong ino = await MakeFileAsync("f", contents);
@@ -261,7 +261,7 @@ internal sealed class ArchiveFileTests : ArchiveFixture
     }
 
     [Test]
-    public async Task PunchOffline_OfWhatCannotBe_IsRefusedInOrder()
+    public async Task PunchOffline_InvalidArguments_AreRejectedInOrder()
     {
         ulong ino = await MakeFileAsync("f", Random(9000));
         ulong version = await VersionAsync(ino);
@@ -288,7 +288,7 @@ internal sealed class ArchiveFileTests : ArchiveFixture
     }
 
     [Test]
-    public async Task MoveBlocks_ThatCannotBe_AreRefusedInOrder()
+    public async Task MoveBlocks_InvalidArguments_AreRejectedInOrder()
     {
         byte[] contents = Random(9000);
         ulong from = await MakeFileAsync("from", contents);

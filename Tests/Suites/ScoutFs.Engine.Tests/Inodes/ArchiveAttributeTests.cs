@@ -44,7 +44,7 @@ internal sealed class ArchiveAttributeTests : MountedFixture
     }
 
     [Test]
-    public async Task Restore_ThatCannotBe_IsRefused()
+    public async Task Restore_InvalidArguments_AreRejected()
     {
         ulong empty = await CreateAsync("empty");
         ulong full = await MakeFileAsync("full", new byte[1]);

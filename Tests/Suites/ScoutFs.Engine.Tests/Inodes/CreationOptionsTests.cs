@@ -25,7 +25,7 @@ internal sealed class CreationOptionsTests : MountedFixture
     }
 
     [Test]
-    public async Task Creation_WithAnXattrThatCannotBe_MakesNothing()
+    public async Task Creation_InvalidXattr_CreatesNothing()
     {
         var terms = new CreationOptions([new NewXattr(Name("unknown.name"), [])], 0);
         Assert.That((await TryMakeAsync("f", terms)).Error, Is.EqualTo(FsError.Unsupported));

@@ -86,7 +86,7 @@ internal sealed class ClusterCredentialsTests
     }
 
     [Test]
-    public void Load_WhatCannotBeUsed_IsRefusedWithItsCause()
+    public void Load_UnusableCredentials_ReportsTheCause()
     {
         string encrypted = _authority.PathOf("encrypted.key");
         using (var key = ECDsa.Create())

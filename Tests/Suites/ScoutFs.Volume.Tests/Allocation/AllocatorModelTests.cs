@@ -28,7 +28,7 @@ public sealed class AllocatorModelTests
     }
 
     [Test]
-    public async Task Insert_OfWhatIsFreeAlready_IsDamage()
+    public async Task Insert_AlreadyFreeExtent_ReportsCorruption()
     {
         using var lists = new ListWorld(MetaBlocks, 4000, new Prng(1));
         var allocator = await lists.OpenAsync();
