@@ -77,7 +77,7 @@ internal static class ClusterChangeCommands
             new("restore-settings", "Restores security settings that a copy of files has removed or replaced.")
             {
                 Examples = { new("cluster restore-settings /mnt/archive", "After \"status\" has reported a loss") },
-                Notes = { "Such a copy is possible on kernel-module nodes and on nodes of earlier releases." },
+                Notes = { "Such a copy is possible on kernel-module nodes." },
             },
             _ => new() { Kind = ChangeKind.RestoreSettings }),
     ];

@@ -18,9 +18,9 @@ internal static class UpgradeCommand
         var command = new ArchiverCommand(
             host,
             "upgrade",
-            "Converts the archive to format 5, which has an indexed catalogue. From format 3 or 4, archivers of this "
-            + "release may keep running; otherwise stop them first. Repeat the command to resume. Older versions "
-            + "cannot use the archive afterwards.");
+            "Converts the archive to format 5, which has an indexed catalogue. From format 3 or 4, archivers may "
+            + "keep running; otherwise stop them first. All of them must support format 5. Repeat the command to "
+            + "resume.");
         var config = command.AddConfig();
         return command.WithAction(
             (parse, cancellationToken) => RunAsync(host, parse.GetValue(config), cancellationToken));

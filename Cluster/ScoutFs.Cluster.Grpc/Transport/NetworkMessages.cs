@@ -33,8 +33,8 @@ internal static partial class NetworkMessages
     [LoggerMessage(
         5010,
         LogLevel.Information,
-        "The mount at {Address} runs the kernel module or an earlier release, so it is not proven that it has the "
-        + "same disks as this node")]
+        "The mount at {Address} runs the kernel module or lacks the disk identity check, so it is not proven that it "
+        + "has the same disks as this node")]
     public static partial void MountDisksUnproven(this ILogger log, string address);
 
     [LoggerMessage(5100, LogLevel.Warning, "Cannot connect to the leader at {Address}; retrying. {Reason}")]
