@@ -92,6 +92,7 @@ internal static class Program
             UpCommand.Create(),
             MountCommand.Create(),
             UmountCommand.Create(),
+            MountOptionsCommand.Create(),
             RecallsCommand.Create(),
             LinkCommand.Create(),
             AcceptCommand.Create(),

@@ -20,7 +20,7 @@ internal static class CliCommandGroups
         ("Mounted volume commands",
             [
                 "up", "mount", "umount", "status", "top", "df", "statfs", "counters", "resize-devices", "link",
-                "scrub", "accept", "selftest",
+                "mount-options", "scrub", "accept", "selftest",
             ]),
         ("Cluster commands", ["cluster", "cert", "fence", "reservation", "linux-nodes", "single-writer"]),
         ("Archive interface commands",

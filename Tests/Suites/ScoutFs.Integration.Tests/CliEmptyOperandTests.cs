@@ -22,6 +22,7 @@ internal sealed class CliEmptyOperandTests
             ["up", "DIR"],
             ["mount", "META", "DATA", "DIR"],
             ["umount", "DIR"],
+            ["mount-options", "DIR"],
             ["fence", "DIR", "MOUNT"],
             ["linux-nodes", "DIR", "allow", "ADDRESS"],
             ["single-writer", "DIR"],
