@@ -78,7 +78,7 @@ internal static class Program
     }
 
     /// <summary>Creates the root command.</summary>
-    internal static RootCommand CreateRoot(ArchiverHost host) => new(
+    internal static RootCommand CreateRoot(ArchiverHost host) => GroupedHelpAction.Attach(new RootCommand(
         "Copies changed files of a scoutfs volume to an archive, releases their blocks when space runs low, and "
         + "recalls their data when an application reads them.\n\n"
         + "Start with \"scoutfs-archiver init\", which writes a configuration, then \"scoutfs-archiver run\".")
@@ -103,5 +103,5 @@ internal static class Program
         RebuildCommand.Create(host),
         UpgradeCommand.Create(host),
         ExplorerCommand.Create(),
-    };
+    });
 }

@@ -13,8 +13,13 @@ internal static class CliCommandGroups
     public const int Columns = 100;
 
     private const string Indent = "  ";
+    private const string Other = "Other commands";
 
-    /// <summary>The groups, in display order. The man page generator expects headings to end in "commands".</summary>
+    /// <summary>The commands that the help and the reference list first. All others are advanced.</summary>
+    public static string[] Everyday { get; } =
+        ["up", "disks", "mkfs", "mount", "umount", "status", "df", "top", "cluster", "fence", "recalls", "check"];
+
+    /// <summary>All commands by topic. Each group has a reference page.</summary>
     public static IReadOnlyList<(string Heading, string[] Names)> All { get; } =
     [
         ("Mounted volume commands",
@@ -39,17 +44,22 @@ internal static class CliCommandGroups
                 "disks", "mkfs", "check", "repair", "print", "volume", "change-quorum-config",
                 "change-format-version", "prepare-empty-data-device", "metadump",
             ]),
-        ("Other commands", ["support-bundle", "tour", "completion", "setup"]),
+        (Other, ["support-bundle", "tour", "completion", "setup"]),
     ];
 
-    /// <summary>Writes each group's visible commands with the first sentence of their descriptions.</summary>
+    /// <summary>The sections of the help. The man page generator expects headings to end in "commands".</summary>
+    public static IEnumerable<(string Heading, string[] Names)> Sections => All
+        .Select(group => (AdvancedHeadingOf(group.Heading), group.Names.Except(Everyday).ToArray()))
+        .Prepend(("Everyday commands", Everyday));
+
+    /// <summary>Writes each section's visible commands with the first sentence of their descriptions.</summary>
     public static void Write(Command root, TextWriter writer)
     {
         var visible = root.Subcommands
             .Where(command => !command.Hidden)
             .ToDictionary(command => command.Name, StringComparer.Ordinal);
         int width = visible.Keys.Max(name => name.Length);
-        foreach (var (heading, names) in All)
+        foreach (var (heading, names) in Sections)
         {
             writer.WriteLine($"{heading}:");
             foreach (string name in names.Where(visible.ContainsKey))
@@ -77,6 +87,9 @@ internal static class CliCommandGroups
 
         writer.WriteLine(prefix + text);
     }
+
+    private static string AdvancedHeadingOf(string heading) =>
+        heading == Other ? "Other advanced commands" : $"Advanced {heading.ToLowerInvariant()}";
 
     private static string FirstSentence(string text)
     {

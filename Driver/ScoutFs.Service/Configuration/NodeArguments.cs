@@ -95,10 +95,12 @@ internal sealed class NodeArguments
     /// <summary>Defines the options.</summary>
     public NodeArguments()
     {
-        var lines = NodeOptionTable.All.Select(NodeOptionTable.HelpOf);
         Root = new RootCommand(
-            "Serves one mounted scoutfs volume. \"scoutfs mount\" starts this daemon.\n\nMount options, in addition "
-            + "to the generic ones of mount(8):\n" + string.Join('\n', lines));
+            "Serves one mounted scoutfs volume. \"scoutfs mount\" starts this daemon.\n\n"
+            + "Everyday mount options, in addition to the generic ones of mount(8):\n"
+            + string.Join('\n', NodeOptionTable.Everyday.Select(NodeOptionTable.HelpOf))
+            + "\n\nAdvanced mount options:\n"
+            + string.Join('\n', NodeOptionTable.Advanced.Select(NodeOptionTable.HelpOf)));
         Root.HelpName = "scoutfsd";
         Option[] all =
         [

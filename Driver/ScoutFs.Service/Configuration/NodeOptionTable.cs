@@ -175,7 +175,7 @@ internal static class NodeOptionTable
             "memory_mib", 640, 1 << 20,
             (options, value) => options.WithMemory((int)value),
             options => (ulong)options.MemoryMib,
-            "memory limit of the daemon; also sets the next four options, which override it if given later"),
+            "memory limit of the daemon; also sets the other _mib options, which override it if given later"),
         NodeOption.Number(
             "item_cache_mib", 1, 1 << 20,
             (options, value) => options.WithEngine(engine => engine with { ItemCacheBytes = (long)value * Mebibyte }),
@@ -292,6 +292,18 @@ internal static class NodeOptionTable
             .Select(static option => KeyValuePair.Create(option.OldName!, option)))
         .ToFrozenDictionary(StringComparer.Ordinal);
 
+    private static readonly string[] EverydayNames =
+    [
+        "allow_other", "memory_mib", "cluster", "fence", "fence_program", "exit_when_isolated", "scrub_interval_days",
+        "never_recall", "recall_seconds", "share_name", "metadev_path", "_netdev",
+    ];
+
+    /// <summary>The options that the help and the reference list first.</summary>
+    public static IEnumerable<NodeOption> Everyday => EverydayNames.Select(static name => ByName[name]);
+
+    /// <summary>All options that are not in <see cref="Everyday"/>.</summary>
+    public static IEnumerable<NodeOption> Advanced => All.Where(static option => !EverydayNames.Contains(option.Name));
+
     /// <summary>Returns the default of an option as the help shows it.</summary>
     public static string DefaultOf(NodeOption option)
     {
@@ -309,7 +321,8 @@ internal static class NodeOptionTable
     {
         string range = option.Range.Length > 0 ? "=" + option.Range : "";
         string alias = option.OldName is null ? "" : $"; alias: {option.OldName}";
-        return $"  {option.Name}{range} (default: {DefaultOf(option)}{alias}): {option.Meaning}";
+        string changeable = option.IsChangeable ? "; changeable" : "";
+        return $"  {option.Name}{range} (default: {DefaultOf(option)}{alias}{changeable}): {option.Meaning}";
     }
 
     /// <summary>Parses option lists in the syntax of <c>-o</c>.</summary>

@@ -12,14 +12,16 @@ namespace ScoutFs.Testing.Pages;
 /// <summary>Formats System.CommandLine commands as Markdown.</summary>
 internal static class CommandReference
 {
-    /// <summary>Formats a table of commands, with links to their sections.</summary>
-    public static string Index(string parent, IEnumerable<Command> commands) => Table(
-        ["Command", "Purpose"],
-        commands.Select(command => new[]
-        {
-            $"[{Code(command.Name)}](#{parent.Replace(' ', '-')}-{command.Name})",
-            Plain(command.Description?.Split('\n')[0].Split(". ")[0].TrimEnd('.')),
-        }));
+    /// <summary>Formats a table of the everyday commands and one of the rest, with links to their sections.</summary>
+    public static string[] Indexes(string parent, IReadOnlyList<Command> commands, string[] everyday) =>
+    [
+        Index("Everyday command", parent, commands.Where(command => everyday.Contains(command.Name))),
+        Index("Advanced command", parent, commands.Where(command => !everyday.Contains(command.Name))),
+    ];
+
+    /// <summary>Formats the first sentence of a command's description.</summary>
+    public static string PurposeOf(Command command) =>
+        Plain(command.Description?.Split('\n')[0].Split(". ")[0].TrimEnd('.'));
 
     /// <summary>Formats the sections of a command and its subcommands.</summary>
     /// <param name="parent">The words before the name of the command.</param>
@@ -43,7 +45,7 @@ internal static class CommandReference
             Paragraphs(DescriptionOf(command)),
             command.Aliases.Count == 0 ? "" : $"Alias: {string.Join(", ", command.Aliases.Select(Code))}.",
             Parameters(command),
-            Index(name, inner),
+            Index("Command", name, inner),
             .. more(command),
             .. inner.SelectMany(other => Sections(name, other, more)),
         ];
@@ -66,6 +68,14 @@ internal static class CommandReference
                     + DefaultOf(option.HasDefaultValue ? option.GetDefaultValue() : null),
             }),
         ]);
+
+    private static string Index(string heading, string parent, IEnumerable<Command> commands) => Table(
+        [heading, "Purpose"],
+        commands.Select(command => new[]
+        {
+            $"[{Code(command.Name)}](#{parent.Replace(' ', '-')}-{command.Name})",
+            PurposeOf(command),
+        }));
 
     // The descriptions of the built-in options depend on the language of the host.
     private static IEnumerable<Option> OptionsOf(Command command) =>

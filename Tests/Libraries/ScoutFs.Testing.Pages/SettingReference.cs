@@ -16,11 +16,13 @@ internal static class SettingReference
     /// <param name="sample">A configuration with one entry in each list, so that the program reads all keys.</param>
     /// <param name="read">The program's reader.</param>
     /// <param name="descriptions">All keys in page order. A default is given only where the code computes it.</param>
-    public static string Keys(
+    /// <param name="everyday">The keys of the first table. All others are advanced.</param>
+    public static string[] Keys(
         string defaults,
         string sample,
         Action<SettingsReader> read,
-        IReadOnlyList<(string Key, string Text, string? Default)> descriptions)
+        IReadOnlyList<(string Key, string Text, string? Default)> descriptions,
+        string[] everyday)
     {
         defaults = Path.GetFullPath(Path.Combine(Root, defaults));
         string file = Path.GetTempFileName();
@@ -34,9 +36,13 @@ internal static class SettingReference
             string[] described = [.. descriptions.Select(entry => entry.Key)];
             Assert.That(keys.Keys.Except(described), Is.Empty, "Describe these keys in this test");
             Assert.That(described.Except(keys.Keys), Is.Empty, "The program does not read these keys");
-            return Table(
+            Assert.That(everyday, Is.SubsetOf(described).And.Length.AtMost(14));
+            return ["### Everyday keys", TableOf(isEveryday: true), "### Advanced keys", TableOf(isEveryday: false)];
+
+            string TableOf(bool isEveryday) => Table(
                 ["Key", "Values", "Default", "Description"],
                 from entry in descriptions
+                where everyday.Contains(entry.Key) == isEveryday
                 let key = keys[entry.Key]
                 select new[]
                 {

@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using NUnit.Framework;
+using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Testing.Pages;
@@ -89,13 +90,20 @@ internal sealed partial class ReferencePageTests
             null),
     ];
 
+    private static readonly string[] EverydayKeys =
+    [
+        "volume", "metricsAddress", "store.directory", "store.s3.bucket", "store.s3.endpoint",
+        "store.s3.credentialsFile", "archive.quietSeconds", "archive.exclude", "release.startPercent",
+        "release.stopPercent", "release.minAgeHours", "clean.keepDays",
+    ];
+
     [Test]
     public void Reference_Page_Commands()
     {
         const string Name = "scoutfs-archiver";
         var commands = Program.CreateRoot(new ArchiverHost()).Subcommands.Where(command => !command.Hidden).ToList();
         Check("archiver-commands.md", "commands", [
-            CommandReference.Index(Name, commands),
+            .. CommandReference.Indexes(Name, commands, GroupedHelpAction.Everyday),
             .. commands.SelectMany(command => CommandReference.Sections(Name, command, _ => [])).Select(
                 block => block.Replace(
                     Plain(ArchiverConfiguration.DefaultFile), "/etc/scoutfs/archiver.json", StringComparison.Ordinal)),
@@ -104,7 +112,7 @@ internal sealed partial class ReferencePageTests
 
     [Test]
     public void Reference_Page_Configuration() => Check("archiver-configuration.md", "keys", SettingReference.Keys(
-        Project + "/archiver-defaults.json", Sample, reader => ArchiverConfiguration.Read(reader), Keys));
+        Project + "/archiver-defaults.json", Sample, reader => ArchiverConfiguration.Read(reader), Keys, EverydayKeys));
 
     // Components register their metrics on first use, so only the sources have the complete list.
     [Test]

@@ -80,7 +80,7 @@ internal sealed class CliProgramTests
     {
         string help = (await CliRun.RunAsync("--help")).Expect(0).Output;
         string[] hidden = [.. Program.CreateRoot().Subcommands.Where(one => one.Hidden).Select(one => one.Name)];
-        foreach (var (heading, names) in CliCommandGroups.All)
+        foreach (var (heading, names) in CliCommandGroups.Sections)
         {
             Assert.That(heading, Does.EndWith(" commands"));
             string section = help.Split("\n\n").Single(text => text.Split('\n')[0] == $"{heading}:");
@@ -89,6 +89,19 @@ internal sealed class CliProgramTests
         }
 
         Assert.That(help.Split('\n').Max(line => line.Length), Is.LessThanOrEqualTo(CliCommandGroups.Columns));
+    }
+
+    [Test]
+    public async Task Help_OfProgram_ListsEverydayCommandsFirstAndEveryCommandOnce()
+    {
+        string[] headings = [.. (await CliRun.RunAsync("--help")).Expect(0).Output.Split('\n')
+            .Where(line => line.EndsWith(" commands:", StringComparison.Ordinal))];
+        Assert.That(headings[0], Is.EqualTo("Everyday commands:"));
+        Assert.That(headings[1..], Has.All.Contains("advanced").IgnoreCase);
+        Assert.That(CliCommandGroups.Everyday, Has.Length.InRange(10, 14));
+        Assert.That(
+            CliCommandGroups.Sections.SelectMany(section => section.Names),
+            Is.EquivalentTo(CliCommandGroups.All.SelectMany(group => group.Names)));
     }
 
     [Test]

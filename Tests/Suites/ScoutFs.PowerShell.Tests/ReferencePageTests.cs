@@ -25,19 +25,24 @@ internal sealed partial class ReferencePageTests
         {
             var sections = names.SelectMany(name => CommandReference.Sections("scoutfs", commands[name], NotesOf))
                 .Select(block => block.StartsWith("### ", StringComparison.Ordinal) ? block[1..] : block);
-            string index = CommandReference.Index("scoutfs", names.Select(name => commands[name]));
-            Check(PageOf(heading), "scoutfs", [index, .. sections]);
+            string[] indexes = CommandReference.Indexes(
+                "scoutfs", [.. names.Select(name => commands[name])], CliCommandGroups.Everyday);
+            Check(PageOf(heading), "scoutfs", [.. indexes, .. sections]);
         }
     }
 
     [Test]
     public void Reference_Page_CommandIndex()
     {
-        Check("commands.md", "scoutfs", Table(["Page", "Commands"], CliCommandGroups.All.Select(group => new[]
+        var commands = Program.CreateRoot().Subcommands.ToDictionary(command => command.Name, StringComparer.Ordinal);
+        string everyday = Table(["Everyday command", "Purpose"], CliCommandGroups.Everyday.Select(
+            name => new[] { LinkTo(name), CommandReference.PurposeOf(commands[name]) }));
+        string advanced = Table(["Page", "Advanced commands"], CliCommandGroups.All.Select(group => new[]
         {
             $"[{group.Heading}]({PageOf(group.Heading)})",
-            string.Join(", ", group.Names.Select(name => $"[{Code(name)}]({PageOf(group.Heading)}#scoutfs-{name})")),
-        })));
+            string.Join(", ", group.Names.Except(CliCommandGroups.Everyday).Select(LinkTo)),
+        }));
+        Check("commands.md", "scoutfs", everyday, advanced);
         Assert.That(
             Directory.GetFiles(Path.Combine(Root, "docs", "reference", "commands"))
                 .Select(path => $"commands/{Path.GetFileName(path)}"),
@@ -60,6 +65,12 @@ internal sealed partial class ReferencePageTests
             Plain(HelpDocument.DescriptionOf(cmdlet).Split('\n')[0].Split(". ")[0].TrimEnd('.')),
         }));
         Check("cmdlets.md", "cmdlets", index);
+    }
+
+    private static string LinkTo(string name)
+    {
+        string heading = CliCommandGroups.All.Single(group => group.Names.Contains(name)).Heading;
+        return $"[{Code(name)}]({PageOf(heading)}#scoutfs-{name})";
     }
 
     private static string PageOf(string heading) =>

@@ -138,8 +138,21 @@ public sealed class NodeOptionTableTests
     [TestCase("sector_bytes", "  sector_bytes=512 or 4096 (default: 4096): ")]
     [TestCase("share_name", "  share_name=a name (default: none): ")]
     [TestCase("atime_refresh_s", "  atime_refresh_s=1..86400 (default: 21600; alias: unseen_reads_s): ")]
+    [TestCase("recall", "  recall=0..1 (default: 1; changeable): ")]
     public void HelpOf_Option_ShowsItsDefault(string name, string expected) => Assert.That(
         NodeOptionTable.HelpOf(NodeOptionTable.All.Single(option => option.Name == name)), Does.StartWith(expected));
+
+    [Test]
+    public void Help_OfDaemon_ListsEverydayOptionsFirstAndEveryOptionOnce()
+    {
+        string[][] sections =
+            [.. new NodeArguments().Root.Description!.Split("\n\n").Skip(1).Select(text => text.Split('\n'))];
+        Assert.That(sections.Select(lines => lines[0].Split(' ')[0]), Is.EqualTo(["Everyday", "Advanced"]));
+        Assert.That(sections[0][1..], Has.Length.InRange(10, 14));
+        Assert.That(
+            sections.SelectMany(lines => lines[1..]),
+            Is.EquivalentTo(NodeOptionTable.All.Select(NodeOptionTable.HelpOf)));
+    }
 
     [Test]
     public void List_Parsed_GivesSameOptions()

@@ -42,6 +42,12 @@ internal sealed class ReferencePageTests
             + "logs its output.", null),
     ];
 
+    private static readonly string[] EverydayKeys =
+    [
+        "logging.level", "volumes.NAME.meta", "volumes.NAME.data", "volumes.NAME.mountPoint", "volumes.NAME.options",
+        "volumes.NAME.metricsAddress", "volumes.NAME.archiver",
+    ];
+
     // Event IDs are unique within one of these, but not between the service and a node.
     private static readonly (string Heading, string Types)[] Sources =
     [
@@ -67,10 +73,14 @@ internal sealed class ReferencePageTests
     public void Reference_Page_MountOptions()
     {
         Assert.That(NodeOptionTable.All.Select(option => option.Meaning), Has.None.Empty);
+        string[] header = ["Option", "Values", "Default", "Description"];
         Check(
             "mount-options.md",
             "options",
-            Table(["Option", "Values", "Default", "Description"], NodeOptionTable.All.Select(Row)));
+            "## Everyday options",
+            Table(header, NodeOptionTable.Everyday.Select(Row)),
+            "## Advanced options",
+            Table(header, NodeOptionTable.Advanced.Select(Row)));
         Check(
             "mount-options.md",
             "generic",
@@ -97,7 +107,8 @@ internal sealed class ReferencePageTests
         string mountPoint = OperatingSystem.IsWindows() ? "X:" : "/mnt";
         string sample = $$"""{ "volumes": { "NAME": { "meta": "m", "data": "d", "mountPoint": "{{mountPoint}}" } } }""";
         Check("configuration.md", "keys", SettingReference.Keys(
-            "Driver/ScoutFs.Service/appsettings.json", sample, reader => SettingsFiles.Read(reader), Keys));
+            "Driver/ScoutFs.Service/appsettings.json", sample, reader => SettingsFiles.Read(reader),
+            Keys, EverydayKeys));
     }
 
     [Test]
