@@ -1,0 +1,75 @@
+using System;
+using System.Collections.Generic;
+using System.IO.Enumeration;
+using System.Linq;
+using System.Text.RegularExpressions;
+using NUnit.Framework;
+
+namespace ScoutFs.Tidy;
+
+/// <summary>The manual stays short, describes the current release, and lists all environment variables.</summary>
+public sealed partial class ManualTests
+{
+    private const string Advice = "words: remove repetition, and cases that the product's messages explain";
+
+    private static IEnumerable<SourceFile> Pages => SourceTree.Texts
+        .Where(file => file.IsBelow("docs/") && file.Path.EndsWith(".md", StringComparison.Ordinal));
+
+    [Test]
+    public void Words_AllPages_AreWithinTheLimit() =>
+        Assert.That(Pages.Sum(CountWords), Is.Positive.And.AtMost(125_000), Advice);
+
+    [Test]
+    public void Words_OutsideGeneratedPagesAndSpecifications_AreWithinTheLimit()
+    {
+        IEnumerable<SourceFile> prose = Pages.Where(
+            page => page.Path is not ("docs/internals/format.md" or "docs/internals/protocol.md")
+                && !page.Text.Contains("<!-- generated ", StringComparison.Ordinal));
+        Assert.That(prose.Sum(CountWords), Is.Positive.And.AtMost(68_000), Advice);
+    }
+
+    [Test]
+    public void CountWords_Table_CountsLikeWc() =>
+        Assert.That(CountWords(new SourceFile("a.md", "# A\n\n| b-c  d |\n")), Is.EqualTo(6));
+
+    [Test]
+    public void EarlierReleases_OutsideCompatibilityAndUpgradePages_AreNotMentioned()
+    {
+        IEnumerable<string> versions = ChangelogVersion().Matches(SourceTree.Find("Installer/Debian/changelog")!.Text)
+            .Skip(1)
+            .Select(match => Regex.Escape(match.Value));
+        string pattern = $@"(?<![\d.])({string.Join('|', versions)})(?!\.?\d)"
+            + @"|\b(earlier|older|previous|development)\s+(release|build)";
+        Report.None(
+            from page in Pages
+            where page.Path is not ("docs/reference/version-compatibility.md" or "docs/how-to/upgrade.md")
+            from Match match in Regex.Matches(page.Text, pattern, RegexOptions.IgnoreCase)
+            let line = LineOf(page, match)
+            where !page.Lines[line - 1].StartsWith("| 6151 |", StringComparison.Ordinal)
+            select page.At(line, $"\"{match.Value}\" belongs in version-compatibility.md"));
+    }
+
+    [Test]
+    public void EnvironmentVariables_OfTheProduct_AreListed()
+    {
+        string[] listed = SourceTree.Find("docs/reference/environment.md")!.Text.Split('`');
+        Report.None(
+            from file in SourceTree.CSharp
+            where ProjectRules.IsProduct(file) && !file.IsBelow("Installer/") && file.Path != "build.cs"
+            from Match variable in Variable().Matches(file.Text)
+            where !listed.Any(name => FileSystemName.MatchesSimpleExpression(name, variable.Value, ignoreCase: false))
+            select file.At(LineOf(file, variable), $"docs/reference/environment.md does not list {variable.Value}"));
+    }
+
+    private static int CountWords(SourceFile page) =>
+        page.Text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length;
+
+    private static int LineOf(SourceFile file, Match match) => file.Text.AsSpan(0, match.Index).Count('\n') + 1;
+
+    [GeneratedRegex(@"(?<=^scoutfs \()[\d.]+", RegexOptions.Multiline)]
+    private static partial Regex ChangelogVersion();
+
+    /// <summary>A literal name that is read, or one with a known prefix, which may be a constant.</summary>
+    [GeneratedRegex(@"(?<=GetEnvironmentVariable\("")\w+|(?<="")(SCOUTFS|AWS_)[A-Z_]*(?="")")]
+    private static partial Regex Variable();
+}
