@@ -146,8 +146,8 @@ internal static partial class WinFspMessages
     [LoggerMessage(
         6151,
         LogLevel.Warning,
-        "{Path} matches the single-writer pattern {Pattern}, but the leader runs the Linux module or an earlier "
-        + "release and cannot exclude writers on other nodes. Use such files from one node at a time")]
+        "{Path} matches the single-writer pattern {Pattern}, but the leader runs the Linux module or lacks share "
+        + "modes, and cannot exclude writers on other nodes. Use such files from one node at a time")]
     public static partial void WriterUnprotected(this ILogger log, string path, string pattern);
 
     [LoggerMessage(

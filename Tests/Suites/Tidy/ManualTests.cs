@@ -45,7 +45,6 @@ public sealed partial class ManualTests
             where page.Path is not ("docs/reference/version-compatibility.md" or "docs/how-to/upgrade.md")
             from Match match in Regex.Matches(page.Text, pattern, RegexOptions.IgnoreCase)
             let line = LineOf(page, match)
-            where !page.Lines[line - 1].StartsWith("| 6151 |", StringComparison.Ordinal)
             select page.At(line, $"\"{match.Value}\" belongs in version-compatibility.md"));
     }
 
