@@ -78,6 +78,9 @@ internal sealed class OpenFile
     /// <summary>It has read whole pages. WinFsp does not say whether a read is paging I/O.</summary>
     public bool HasReadPages { get; set; }
 
+    /// <summary>It was opened, read or written since <see cref="Waiting.LockRaces"/> last looked.</summary>
+    public bool WasUsed { get; set; } = true;
+
     /// <summary>Its program may have mapped the file.</summary>
     public bool MayMap => (HasQueriedSize || HasReadPages) && !IsDirectory
         && (Granted & (AccessRights.ReadData | AccessRights.Execute)) != 0;
@@ -102,7 +105,7 @@ internal sealed class OpenFile
         set => Rare.HasLostWrite = value;
     }
 
-    /// <summary>One of its requests has needed offline data.</summary>
+    /// <summary>Its file was offline at the open, or at one of its requests.</summary>
     public bool HasMetOffline
     {
         get => _rare?.HasMetOffline == true;

@@ -55,6 +55,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     private readonly HashSet<ulong> _released = [];
 
     private Task _task = Task.CompletedTask;
+    private volatile bool _isIsolated;
 
     // Accessed only by the polling task.
     private readonly Dictionary<ulong, Known> _known = [];
@@ -96,6 +97,14 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         }
 
         _ = _ready.Writer.TryWrite(true);
+    }
+
+    /// <summary>Polls an open inode soon; false if the mount is isolated.</summary>
+    public bool TryPoll(ulong ino)
+    {
+        if (!_isIsolated)
+            Watch(ino);
+        return !_isIsolated;
     }
 
     /// <summary>Corrects what Windows has told watchers about an eviction: a removal or a rename.</summary>
@@ -188,6 +197,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         var (error, item) = await _fs.GetAttributesAsync(ino, _end.Token);
 
         // Other nodes may change the file from now on, so Windows must drop its mapped pages.
+        _isIsolated |= error == FsError.Isolated;
         if (error == FsError.Isolated)
             Array.ForEach(paths, Changed);
         if (error != FsError.None)

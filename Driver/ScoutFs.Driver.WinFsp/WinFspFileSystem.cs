@@ -224,7 +224,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             return;
         file.HasNoHandle = true;
         if (file.MayMap)
-            _operations.Sections.PurgeIfStale(file.Ino);
+            _operations.Mapped.CleanUp(file);
         if (FileCloser.HasNothingToCleanUp(file, (CleanupTasks)Flags))
         {
             _operations.Sharing.ReleaseClaim(file);

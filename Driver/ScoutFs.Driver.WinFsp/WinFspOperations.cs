@@ -61,6 +61,7 @@ internal sealed class WinFspOperations : IDisposable
                 Written = Sections.MarkStale,
             };
             fs.SetCaches(RemoteChanges);
+            Gate.TryPoll = RemoteChanges.TryPoll;
             Evictions.Evicted = RemoteChanges.Replaced;
         }
 
@@ -72,8 +73,8 @@ internal sealed class WinFspOperations : IDisposable
         Security = new FileDescriptors(fs, metadata, _ids, Events, Stats);
         Attributes = new BasicAttributes(fs, Stats);
         Eas = new FileEas(fs, _ids, Stats, Security);
-        var mapped = new MappedWrites(fs, options, _open, Events, Sections);
-        Contents = new FileContents(fs, options, metadata, _open, _waiters, Events, Recalls, Stats, Streams, mapped);
+        Mapped = new MappedWrites(fs, options, _open, Events, Sections);
+        Contents = new FileContents(fs, options, metadata, _open, _waiters, Events, Recalls, Stats, Streams, Mapped);
         Lister = new DirectoryLister(fs, names, Stats);
         var planner = new InodePlanner(_ids, Security);
         ReparsePoints = new ReparsePoints(
@@ -81,7 +82,7 @@ internal sealed class WinFspOperations : IDisposable
         HardLinks = new HardLinks(fs, options, names, paths, _open, Events);
         Controls = new ControlCodes(fs, _open, Sections, Events, HardLinks, time);
         Sharing = new ShareClaims(fs, _open, time, Events);
-        Closer = new FileCloser(fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, mapped, Sections);
+        Closer = new FileCloser(fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, Mapped, Sections);
         Opener = new FileOpener(
             fs, options, names, paths, metadata, _open, Gate,
             Evictions, RemoteChanges, Events, Stats, streamStore,
@@ -91,7 +92,7 @@ internal sealed class WinFspOperations : IDisposable
             fs, options, names, paths, metadata, _open, streamStore, planner, Opener, binder, RemoteChanges, Sharing,
             ReparsePoints);
         Overwriter = new FileOverwriter(
-            fs, metadata, _open, Stats, streamStore, Streams, Attributes, Sharing, mapped, ReparsePoints);
+            fs, metadata, _open, Stats, streamStore, Streams, Attributes, Sharing, Mapped, ReparsePoints);
         Renamer = new FileRenamer(fs, options, names, paths, _open, RemoteChanges, Events, binder, Sharing, Gate);
     }
 
@@ -166,6 +167,9 @@ internal sealed class WinFspOperations : IDisposable
 
     /// <summary>The pages of mapped files.</summary>
     public Sections Sections { get; }
+
+    /// <summary>Their writeback.</summary>
+    public MappedWrites Mapped { get; }
 
     /// <summary>Pending requests.</summary>
     public PendingRequests Unanswered { get; }

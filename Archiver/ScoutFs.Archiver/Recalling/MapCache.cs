@@ -5,7 +5,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
-using ScoutFs.Archiver.Primitives;
 using ScoutFs.Platform.Threading;
 
 namespace ScoutFs.Archiver.Recalling;

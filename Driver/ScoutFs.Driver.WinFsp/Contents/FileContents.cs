@@ -80,6 +80,7 @@ internal sealed class FileContents(
             return await ReadStreamAsync(file, offset, target, cancellationToken);
         bool readsPages = PageChecksums.IsAligned(offset, target.Length);
         file.HasReadPages |= readsPages;
+        file.WasUsed = true;
         var (error, bytes) = await _fs.ReadAsync(
             file.Ino, offset, target, waitsForStaging: false, cancellationToken, isAccess: true);
         if (error == FsError.Offline && _recalling.FindRequester(file, readsPages) is { } requester)
@@ -125,17 +126,10 @@ internal sealed class FileContents(
             ? await _recalling.RecallAsync(file, requester, 0, needsAll: true, EnterAsync, cancellationToken)
             : (FsError.Offline, default);
 
-        async ValueTask<(FsError, KeyedLock<ulong>.Holder)> EnterAsync(CancellationToken end)
-        {
-            try
-            {
-                return (FsError.None, await _writes.EnterAsync(file.Ino, end));
-            }
-            catch (OperationCanceledException)
-            {
-                return (FsError.Cancelled, default);
-            }
-        }
+        async ValueTask<(FsError, KeyedLock<ulong>.Holder)> EnterAsync(CancellationToken end) =>
+            await _writes.TryEnterAsync(file.Ino, end) is { } turn
+                ? (FsError.None, turn)
+                : (FsError.Cancelled, default);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -198,7 +192,7 @@ internal sealed class FileContents(
         // Only Windows sees this error. The application's write completed long ago.
         if (error is not (FsError.None or FsError.Stale) && keepsSize)
             _events.WriteLost(file.Path, StatusMap.Of(error));
-        file.HasWrittenSince = true;
+        file.HasWrittenSince = file.WasUsed = true;
         _ = Interlocked.Add(ref _writtenBytes, written);
         if (error == FsError.None && file.IsWriteThrough)
             error = await _fs.SyncDataAsync(file.Ino, cancellationToken);

@@ -81,6 +81,9 @@ internal sealed class MappedWrites(
             OutdateOtherPaths(file, after);
     }
 
+    /// <summary>Called at the cleanup of an open that may be mapped.</summary>
+    public void CleanUp(OpenFile file) => sections.CleanUp(file, Guards(file));
+
     /// <summary>Frees the checksums of a closed file.</summary>
     public void Forget(OpenFile file)
     {
@@ -132,12 +135,13 @@ internal sealed class MappedWrites(
     public async ValueTask<NtResult<WrittenBytes>> WriteStreamAsync(
         OpenFile file, ulong offset, ReadOnlyMemory<byte> source, StreamContents streams, CancellationToken end)
     {
-        byte[] current = new byte[source.Length];
-        var (status, read) = await streams.ReadStreamAsync(file, offset, current, end);
-        if (status is not (NtStatus.Success or NtStatus.EndOfFile))
-            return status;
-        int safe = CountSafe(file, offset, source.Span, current.AsSpan(0, read));
-        var written = await streams.WriteStreamAsync(file, offset, source[..safe], WriteMode.KeepsSize, end);
+        int read = 0;
+        var written = await streams.WriteStreamAsync(file, offset, source, WriteMode.KeepsSize, end, current =>
+        {
+            read = current.Length;
+            return CountSafe(file, offset, source.Span, current.Span);
+        });
+        int safe = written.Value.Bytes;
         if (written.Status != NtStatus.Success)
             return written;
         Record(file, offset, source.Span[..safe], PageRecord.Only);

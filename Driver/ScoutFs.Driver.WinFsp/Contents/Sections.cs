@@ -14,6 +14,9 @@ internal sealed class Sections : IDisposable
 {
     private static readonly TimeSpan PurgeInterval = TimeSpan.FromMilliseconds(500);
 
+    // The stores of a program that is still running are written in every tenth round.
+    private const int RoundsPerWriteback = 10;
+
     // How long to wait for the Close that follows a purge. It does not come while there is a view.
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromMilliseconds(20);
@@ -24,11 +27,14 @@ internal sealed class Sections : IDisposable
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
 
-    // Guarded by _mutex. The flag is read without it, because both tables are usually empty.
+    // Guarded by _mutex. The flag is read without it, because the tables are usually empty.
     private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, HashSet<OpenFile>> _stale = [];
     private readonly Dictionary<OpenFile, TaskCompletionSource> _closing = [];
+    private readonly HashSet<OpenFile> _modified = [];
     private volatile bool _hasFiles;
+    private bool _isScheduled;
+    private uint _rounds;
 
     /// <summary>Creates an idle instance.</summary>
     public Sections(OpenFiles open, WinFspEvents events, Func<int, bool> isRunning, TimeProvider time)
@@ -50,18 +56,29 @@ internal sealed class Sections : IDisposable
         {
             _hasFiles = true;
             var files = _open.ListOf(ino).FindAll(file => file.HasReadPages && file.KnownDataVersion != dataVersion);
-            if (files.Count > 0 && _stale.Count == 0)
-                _ = _timer.Change(PurgeInterval, Timeout.InfiniteTimeSpan);
             if (files.Count > 0)
                 _stale[ino] = [.. files, .. _stale.GetValueOrDefault(ino) ?? []];
+            Schedule();
         }
     }
 
-    /// <summary>Purges the outdated pages of a file now, because a view may have ended.</summary>
-    public void PurgeIfStale(ulong ino)
+    /// <summary>Called at the cleanup of an open that may be mapped.</summary>
+    /// <param name="file">The open.</param>
+    /// <param name="hasOtherWriters">Whether the file can change without Windows. Pages that stay modified would
+    /// conflict with such a change, and are therefore written soon.</param>
+    public void CleanUp(OpenFile file, bool hasOtherWriters)
     {
-        foreach (var file in ListStale(ino))
-            Purge(file);
+        // A view of outdated pages may have ended.
+        foreach (var stale in ListStale(file.Ino))
+            Purge(stale);
+        if (!hasOtherWriters || !file.MayHaveDirtyPages)
+            return;
+        lock (_mutex)
+        {
+            _hasFiles = true;
+            _ = _modified.Add(file);
+            Schedule();
+        }
     }
 
     /// <summary>Ends a leftover section with outdated pages, before a new open can map it.</summary>
@@ -95,7 +112,8 @@ internal sealed class Sections : IDisposable
                 closed.SetResult();
             if (_stale.TryGetValue(file.Ino, out var files) && files.Remove(file) && files.Count == 0)
                 _ = _stale.Remove(file.Ino);
-            _hasFiles = _stale.Count + _closing.Count > 0;
+            _ = _modified.Remove(file);
+            _hasFiles = _stale.Count + _closing.Count + _modified.Count > 0;
         }
     }
 
@@ -127,15 +145,24 @@ internal sealed class Sections : IDisposable
         await Task.WhenAll(closes).WaitAsync(timeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    private void Schedule() => _isScheduled = _isScheduled
+        || (_stale.Count + _modified.Count > 0 && _timer.Change(PurgeInterval, Timeout.InfiniteTimeSpan));
+
     private void PurgeAll()
     {
+        OpenFile[] stale, modified;
+        bool writesAll;
         lock (_mutex)
         {
-            foreach (var file in _stale.Values.SelectMany(static files => files).DistinctBy(static file => file.Key))
-                Purge(file);
-            if (_stale.Count > 0)
-                _ = _timer.Change(PurgeInterval, Timeout.InfiniteTimeSpan);
+            (stale, modified) = ([.. _stale.Values.SelectMany(static files => files)], [.. _modified]);
+            writesAll = ++_rounds % RoundsPerWriteback == 0;
+            _isScheduled = false;
+            Schedule();
         }
+
+        var due = modified.Where(file => file.HasReadPages && (writesAll || !IsInUse(file)));
+        foreach (var file in stale.Concat(due).DistinctBy(static file => file.Key))
+            Purge(file);
     }
 
     private void Purge(OpenFile file)

@@ -75,91 +75,74 @@ internal sealed class StreamContents(FileSystem fs, FileStats stats, StreamStore
     }
 
     /// <summary>Writes to a stream or to the data of a link.</summary>
+    /// <param name="file">The open.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="source">The data.</param>
+    /// <param name="mode">How to treat the end.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="limit">For a writeback: gets the bytes that it would replace, and returns how many it may.</param>
     public async ValueTask<NtResult<WrittenBytes>> WriteStreamAsync(
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,
         WriteMode mode,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        Func<ReadOnlyMemory<byte>, int>? limit = null)
     {
-        if (await _streamStore.Changes.EnterAsync(cancellationToken) != FsError.None)
-            return NtStatus.Cancelled;
-        NtResult<WrittenBytes> written;
-        try
-        {
-            written = await WriteStreamLockedAsync(file, offset, source, mode, cancellationToken);
-        }
-        finally
-        {
-            _streamStore.Changes.Leave();
-        }
+        int length = source.Length;
+        var (status, stat) = await ChangeAsync(file, Write, cancellationToken);
+        return new(await _fs.WriteThroughAsync(file, status, cancellationToken), new WrittenBytes(length, stat));
 
-        // Sync outside the lock, so that other stream writers do not wait for the disks.
-        var status = await _fs.WriteThroughAsync(file, written.Status, cancellationToken);
-        return status == NtStatus.Success ? written : status;
+        NtResult<byte[]?> Write(ReadOnlyMemory<byte> old)
+        {
+            ulong start = (mode & WriteMode.Appends) != 0 ? (ulong)old.Length : offset;
+            if ((mode & WriteMode.KeepsSize) != 0)
+            {
+                var rest = old[(int)Math.Min((ulong)old.Length, start)..];
+                length = Math.Min(source.Length, rest.Length);
+                length = limit?.Invoke(rest[..length]) ?? length;
+            }
+
+            if (start > StreamNames.MaxBytes || length > StreamNames.MaxBytes - (int)start)
+                return NtStatus.FileTooLarge;
+            if (length == 0)
+                return NtStatus.Success;
+            byte[] value = ValueOf(old, Math.Max(old.Length, (int)start + length));
+            source[..length].CopyTo(value.AsMemory((int)start));
+            return value;
+        }
     }
 
     /// <summary>Sets the size of a stream or of the data of a link.</summary>
-    public async ValueTask<NtResult<FileStat>> ResizeStreamAsync(
-        OpenFile file, ulong size, CancellationToken cancellationToken)
+    public ValueTask<NtResult<FileStat>> ResizeStreamAsync(
+        OpenFile file, ulong size, CancellationToken cancellationToken) => size > StreamNames.MaxBytes
+        ? new(NtStatus.FileTooLarge)
+        : ChangeAsync(file, old => old.Length == (int)size ? null : ValueOf(old, (int)size), cancellationToken);
+
+    // The value of the xattr ends with a NUL.
+    private static byte[] ValueOf(ReadOnlyMemory<byte> data, int size)
     {
-        if (await _streamStore.Changes.EnterAsync(cancellationToken) != FsError.None)
-            return NtStatus.Cancelled;
-        try
-        {
-            return await ResizeStreamLockedAsync(file, size, cancellationToken);
-        }
-        finally
-        {
-            _streamStore.Changes.Leave();
-        }
+        byte[] value = new byte[size + 1];
+        data[..Math.Min(size, data.Length)].CopyTo(value);
+        return value;
     }
 
-    private async ValueTask<NtResult<WrittenBytes>> WriteStreamLockedAsync(
-        OpenFile file,
-        ulong offset,
-        ReadOnlyMemory<byte> source,
-        WriteMode mode,
-        CancellationToken cancellationToken)
+    // Computes the xattr's new value, or null to keep it, from the data. Repeats that if another node comes in between.
+    private async ValueTask<NtResult<FileStat>> ChangeAsync(
+        OpenFile file, Func<ReadOnlyMemory<byte>, NtResult<byte[]?>> change, CancellationToken cancellationToken)
     {
-        var (error, value) = await _streamStore.LoadStreamAsync(file, cancellationToken);
-        if (error != FsError.None)
-            return StatusMap.Of(error);
-        ulong size = StreamStore.ContentsOf(value.Length);
-        if ((mode & WriteMode.Appends) != 0)
-            offset = size;
-        if ((mode & WriteMode.KeepsSize) != 0)
-            source = source[..(int)Math.Min((ulong)source.Length, size - Math.Min(size, offset))];
-        if (offset > StreamNames.MaxBytes || source.Length > StreamNames.MaxBytes - (int)offset)
-            return NtStatus.FileTooLarge;
-        if (!source.IsEmpty)
+        using var held = await _streamStore.LockAsync(file, cancellationToken);
+        var error = held is null ? FsError.Cancelled : FsError.Stale;
+        while (error == FsError.Stale)
         {
-            int end = Math.Max((int)size, (int)offset + source.Length);
-            Array.Resize(ref value, (int)size);
-            Array.Resize(ref value, end + 1);
-            source.CopyTo(value.AsMemory((int)offset));
-            error = await _streamStore.StoreStreamAsync(file, value, cancellationToken);
-        }
-
-        if (error != FsError.None)
-            return StatusMap.Of(error);
-        var (status, stat) = await _stats.GetStatAsync(file, cancellationToken);
-        return new NtResult<WrittenBytes>(status, new WrittenBytes(source.Length, stat));
-    }
-
-    private async ValueTask<NtResult<FileStat>> ResizeStreamLockedAsync(
-        OpenFile file, ulong size, CancellationToken cancellationToken)
-    {
-        if (size > StreamNames.MaxBytes)
-            return NtStatus.FileTooLarge;
-        var (error, value) = await _streamStore.LoadStreamAsync(file, cancellationToken);
-        ulong old = StreamStore.ContentsOf(value.Length);
-        if (error == FsError.None && size != old)
-        {
-            // Shrink first, so that data past the new end, including the trailing NUL, does not reappear.
-            Array.Resize(ref value, (int)Math.Min(size, old));
-            Array.Resize(ref value, (int)size + 1);
-            error = await _streamStore.StoreStreamAsync(file, value, cancellationToken);
+            (error, byte[] loaded) = await _streamStore.LoadStreamAsync(file, cancellationToken);
+            if (error != FsError.None)
+                break;
+            var (status, value) = change(loaded.AsMemory(0, (int)StreamStore.ContentsOf(loaded.Length)));
+            if (status != NtStatus.Success)
+                return status;
+            if (value is not null)
+                error = await _streamStore.StoreStreamAsync(file, loaded, value, cancellationToken);
         }
 
         return error != FsError.None ? StatusMap.Of(error) : await _stats.GetStatAsync(file, cancellationToken);

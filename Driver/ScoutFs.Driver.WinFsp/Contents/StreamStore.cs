@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Links;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -20,10 +21,21 @@ internal sealed class StreamStore(FileSystem fs, NameLookup names, OpenFiles ope
     private readonly FileSystem _fs = fs;
     private readonly NameLookup _names = names;
     private readonly OpenFiles _open = open;
+    private readonly KeyedLock<ulong> _changes = new();
 
-    /// <summary>Held for each change. A stream write is a read-modify-write, and Windows does not serialize opens
-    /// through different hard links.</summary>
-    public AsyncMutex Changes { get; } = new();
+    /// <summary>Excludes other changes of a file's streams on this node, and its conversion to another inode.</summary>
+    /// <returns>The held lock; null if the wait is canceled.</returns>
+    public async ValueTask<KeyedLock<ulong>.Holder?> LockAsync(OpenFile file, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            ulong ino = file.Ino;
+            var held = await _changes.TryEnterAsync(ino, cancellationToken);
+            if (file.Ino == ino)
+                return held;
+            held?.Dispose();
+        }
+    }
 
     /// <summary>Copies all streams to another inode. Includes the data of a link itself, which becomes the data of a
     /// regular file.</summary>
@@ -83,8 +95,10 @@ internal sealed class StreamStore(FileSystem fs, NameLookup names, OpenFiles ope
         return (error == FsError.NoXattr && file.Stream is null ? FsError.None : error, value);
     }
 
-    /// <summary>Replaces the value of an open stream's xattr.</summary>
-    public ValueTask<FsError> StoreStreamAsync(OpenFile file, byte[] value, CancellationToken cancellationToken)
+    /// <summary>Replaces the value of an open stream's xattr; Stale if another node has changed it since it was loaded.
+    /// </summary>
+    public ValueTask<FsError> StoreStreamAsync(
+        OpenFile file, byte[] loaded, byte[] value, CancellationToken cancellationToken)
     {
         if (file.Deleted is { } deleted)
         {
@@ -94,7 +108,8 @@ internal sealed class StreamStore(FileSystem fs, NameLookup names, OpenFiles ope
 
         file.HasWrittenSince |= file.Stream is not null;
         var mode = file.Stream is null ? XattrMode.Any : XattrMode.Replace;
-        return _fs.SetXattrAsync(file.Ino, file.Stream ?? LinkDataXattr, value, mode, cancellationToken);
+        return _fs.CompareAndSetXattrAsync(
+            file.Ino, file.Stream ?? LinkDataXattr, loaded, value, mode, cancellationToken);
     }
 
     /// <summary>Deletes an open stream. Once a stream is deleted, its name may belong to a new one.</summary>
@@ -110,37 +125,31 @@ internal sealed class StreamStore(FileSystem fs, NameLookup names, OpenFiles ope
     public async ValueTask<FsError> DetachStreamsAsync(
         ulong ino, byte[]? xattr, Func<ValueTask<FsError>> remove, CancellationToken cancellationToken)
     {
-        if (await Changes.EnterAsync(cancellationToken) != FsError.None)
+        using var held = await _changes.TryEnterAsync(ino, cancellationToken);
+        if (held is null)
             return FsError.Cancelled;
-        try
+        var files = _open.ListOf(ino).FindAll(file => file.Stream is not null && file.Deleted is null
+            && (xattr is null || file.Stream.AsSpan().SequenceEqual(xattr)));
+        var error = FsError.None;
+        foreach (var file in files)
         {
-            var files = _open.ListOf(ino).FindAll(file => file.Stream is not null && file.Deleted is null
-                && (xattr is null || file.Stream.AsSpan().SequenceEqual(xattr)));
-            var error = FsError.None;
-            foreach (var file in files)
+            if (error != FsError.None || file.Deleted is not null)
+                continue;
+            (error, byte[] value) = await _fs.GetXattrAsync(ino, file.Stream, cancellationToken);
+            error = error == FsError.NoXattr ? FsError.None : error;
+            var deleted = new DeletedStream(value, isPending: xattr is null);
+            foreach (var other in files)
             {
-                if (error != FsError.None || file.Deleted is not null)
-                    continue;
-                (error, byte[] value) = await _fs.GetXattrAsync(ino, file.Stream, cancellationToken);
-                error = error == FsError.NoXattr ? FsError.None : error;
-                var deleted = new DeletedStream(value, isPending: xattr is null);
-                foreach (var other in files)
-                {
-                    if (error == FsError.None && other.Stream.AsSpan().SequenceEqual(file.Stream))
-                        other.Deleted = deleted;
-                }
+                if (error == FsError.None && other.Stream.AsSpan().SequenceEqual(file.Stream))
+                    other.Deleted = deleted;
             }
+        }
 
-            if (error == FsError.None)
-                error = await remove();
-            if (error != FsError.None)
-                files.ForEach(static file => file.Deleted = null);
-            return error;
-        }
-        finally
-        {
-            Changes.Leave();
-        }
+        if (error == FsError.None)
+            error = await remove();
+        if (error != FsError.None)
+            files.ForEach(static file => file.Deleted = null);
+        return error;
     }
 
     /// <summary>Returns the allocation size that is reported for a stream.</summary>

@@ -108,26 +108,31 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     {
         while (await _changes.Reader.WaitToReadAsync())
         {
-            var changes = TakeBatch();
-            if (changes.Length == 0)
-                continue;
-            if (!_usesSessions)
-            {
+            // The gate decides afterwards, because a request may begin to wait while a rename is queued.
+            bool maySend = WaitForRenames();
+            if (TakeBatch() is { Length: > 0 } changes && maySend)
                 _ = _host.Notify(changes);
-                continue;
-            }
-
-            // Retry if a rename outlasts the timeout.
-            int status;
-            do
-            {
-                status = _host.NotifyBegin(TimeoutMs);
-            }
-            while (status == FileSystemBase.STATUS_CANT_WAIT && !_isStopping);
-            if (status != FileSystemBase.STATUS_SUCCESS)
-                continue;
-            _ = _host.Notify(changes);
-            _ = _host.NotifyEnd();
+            if (maySend && _usesSessions)
+                _ = _host.NotifyEnd();
         }
+    }
+
+    // Begins a session if they are used; false if that fails.
+    private bool WaitForRenames()
+    {
+        if (!_usesSessions)
+        {
+            _gate.WaitForRenames();
+            return true;
+        }
+
+        // Retry if a rename outlasts the timeout.
+        int status;
+        do
+        {
+            status = _host.NotifyBegin(TimeoutMs);
+        }
+        while (status == FileSystemBase.STATUS_CANT_WAIT && !_isStopping);
+        return status == FileSystemBase.STATUS_SUCCESS;
     }
 }

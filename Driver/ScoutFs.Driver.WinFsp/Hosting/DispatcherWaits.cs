@@ -29,6 +29,10 @@ internal sealed class DispatcherWaits(
     /// <summary>The time after which a wait is reported.</summary>
     public static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(30);
 
+    // Beyond the limit, a few threads may still wait for the disks, so that calls on other files keep working.
+    private const int MaxBlockedBriefly = 8;
+    private static readonly TimeSpan BriefWait = TimeSpan.FromSeconds(1);
+
     private TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _blocked;
     private long _warnedAt = time.GetTimestamp();
@@ -172,8 +176,13 @@ internal sealed class DispatcherWaits(
         var ended = _ended.Task;
         try
         {
-            if (Interlocked.Increment(ref _blocked) > MaxBlocked)
-                return NtStatus.InsufficientResources;
+            if (Interlocked.Increment(ref _blocked) is > MaxBlocked and int blocked)
+            {
+                return blocked <= MaxBlocked + MaxBlockedBriefly && TryWait(work, BriefWait)
+                    ? NtStatus.Success
+                    : NtStatus.InsufficientResources;
+            }
+
             if (TryWait(work, RenameLockMonitor.Tick))
                 return NtStatus.Success;
             using var wait = monitor.BeginWait(holdsLock);

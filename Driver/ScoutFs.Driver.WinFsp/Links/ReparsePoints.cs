@@ -159,16 +159,10 @@ internal sealed class ReparsePoints(
     public async ValueTask<NtStatus> BecomeAsync(
         OpenFile file, InodeItem item, StoredReparse reparse, CancellationToken cancellationToken)
     {
-        if (await _streamStore.Changes.EnterAsync(cancellationToken) != FsError.None)
+        using var held = await _streamStore.LockAsync(file, cancellationToken);
+        if (held is null)
             return NtStatus.Cancelled;
-        try
-        {
-            return await BecomeLockedAsync(file, item, reparse, cancellationToken);
-        }
-        finally
-        {
-            _streamStore.Changes.Leave();
-        }
+        return await BecomeLockedAsync(file, item, reparse, cancellationToken);
     }
 
     private async ValueTask<NtResult<byte[]>> GetReparsePointAsync(

@@ -220,11 +220,11 @@ internal sealed class FileOpener(
             else
                 _fs.Close(found.Ino, hasNoLinks: false);
             if (opened.Status == NtStatus.Success
-                && _gate.Join(opened.Value.File, request, found.Item.OfflineBlocks != 0UL) is var joined
+                && await _gate.JoinAsync(opened.Value.File, request, cancellationToken) is var joined
                 && joined != NtStatus.Success)
             {
                 _closer.Close(opened.Value.File);
-                if (joined == NtStatus.RetryByAlias)
+                if (joined != NtStatus.Retry)
                     return joined;
                 continue;
             }
@@ -305,6 +305,8 @@ internal sealed class FileOpener(
             return refusal;
         var file = NewOpenFile(request, found, entry, xattr, spelled);
         file.IsCached = _options.IsCached && MayCache(found.Item, spelled);
+        if (found.Item.OfflineBlocks != 0UL)
+            file.HasMetOffline = true;
         var (status, stat) = await _stats.DescribeAsync(file, found.Item, cancellationToken);
         file.AppearsAsDirectory = (stat.Attributes & WindowsAttributes.Directory) != 0;
         if (status == NtStatus.Success && !_open.TryAdd(file, stamp, out _))

@@ -38,6 +38,9 @@ internal readonly record struct OpenRequest(
     public bool IsReadOnly => (Granted & ~(Queries | AccessRights.ReadData | AccessRights.Execute)) == 0
         && (uint)Options >> DispositionShift is OpenDisposition or OpenIfDisposition;
 
+    /// <summary>It empties an existing file.</summary>
+    public bool Overwrites => (uint)Options >> DispositionShift is < OpenDisposition or > OpenIfDisposition;
+
     /// <summary>Windows can send it again with a <see cref="PathAlias"/>.</summary>
     public bool MayUseAlias => MayRetry && IsReadOnly;
 

@@ -4,7 +4,6 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.WinFsp.Waiting;
@@ -34,40 +33,68 @@ internal sealed class OpenGate(
     // Allowance for disk latency.
     private static readonly TimeSpan DiskTimeout = TimeSpan.FromMilliseconds(250);
 
-    // The driver handles a notification later, and does not say when. A program reads soon after its open. Either can
-    // overtake the other within this time, so the two never share the path of an offline file.
-    private static readonly TimeSpan RaceWindow = TimeSpan.FromSeconds(2);
+    // A program may read the online part of a file without a pause.
+    private const int MaxRaceTicks = 8;
 
-    private readonly RecentPaths _notified = new(RaceWindow, time);
-    private readonly RecentPaths _opened = new(RaceWindow, time);
+    private readonly LockRaces _races = new(open, time);
 
     /// <summary>The opens that have given way, or were redirected.</summary>
     public ResentOpens Resent { get; } = new(time);
+
+    /// <summary>Starts to read an inode that other nodes may have changed; false if this node cannot or need not.
+    /// </summary>
+    public Func<ulong, bool> TryPoll { get; set; } = static _ => false;
 
     /// <summary>Whether no request of the file waits long, or is about to.</summary>
     public bool IsOpen(ulong ino) => recalls.AgeOf(ino) is null && (!unanswered.IsStalled(ino, TimeSpan.MinValue)
         || !(unanswered.IsStalled(ino, DiskTimeout)
             || (fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks != 0UL)));
 
-    /// <summary>Checks a registered open for the last time. A request of another open can still overtake it in the
-    /// driver, which is likely if the file is offline.</summary>
-    /// <returns>Success; RetryByAlias; Retry if it must wait at the gate again.</returns>
-    public NtStatus Join(OpenFile file, OpenRequest request, bool isOffline)
+    /// <summary>Checks a registered open for the last time.</summary>
+    /// <returns>Success; RetryByAlias; FileIsOffline; Cancelled; Retry if it must start again, because a request of its
+    /// file waits or the file has come online.</returns>
+    public async ValueTask<NtStatus> JoinAsync(OpenFile file, OpenRequest request, CancellationToken cancellationToken)
     {
-        if (isOffline && UsesOf(file) != ShareBits.None)
-            _opened.Add(file.Key);
-        if (isOffline && request.MayUseAlias && IsLikelyOvertaken(file, request))
-            return NtStatus.RetryByAlias;
-        if (!open.HasOther(file, static (other, own) => other.Key == own.Key))
-            return NtStatus.Success;
-        if (recalls.AgeOf(file.Ino) is not null)
-            return NtStatus.Retry;
-        recalls.NoteAdmission(file.Ino);
-        return NtStatus.Success;
+        // The driver writes the modified pages before it overwrites a file.
+        if (request.Overwrites && IsOffline(file) && open.HasOther(file, static (other, own) =>
+            other.Key == own.Key && other is { HasQueriedSize: true, HasReadPages: true, MayHaveDirtyPages: true }))
+        {
+            recalls.Ask(file.Ino, 0, needsAll: true);
+            return NtStatus.FileIsOffline;
+        }
+
+        for (int tick = 0; ; tick++)
+        {
+            var status = IsOffline(file) ? _races.TryJoin(file, request) : NtStatus.Success;
+            if (status == NtStatus.RetryByAlias)
+                return status;
+            bool hasPeers = open.HasOther(file, static (other, own) => other.Key == own.Key);
+            if (hasPeers && recalls.AgeOf(file.Ino) is not null)
+                return NtStatus.Retry;
+            if (status == NtStatus.Success || tick == MaxRaceTicks)
+            {
+                if (hasPeers)
+                    recalls.NoteAdmission(file.Ino);
+                return tick == 0 || IsOffline(file) ? NtStatus.Success : NtStatus.Retry;
+            }
+
+            using var wait = monitor.BeginWait(holdsLock: true);
+            await Task.Delay(RenameLockMonitor.Tick, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (cancellationToken.IsCancellationRequested)
+                return NtStatus.Cancelled;
+        }
     }
 
     /// <summary>Whether a request for a path, or for one below it, waits for a recall.</summary>
     public bool IsRecalling(string path) => recalls.Any(file => open.IsAtOrBelow(file, path));
+
+    /// <summary>Blocks while a rename is queued behind a waiting open.</summary>
+    public void WaitForRenames()
+    {
+        if (monitor.HasWaitingHolders)
+            monitor.Probe();
+    }
 
     /// <summary>Whether an open by a process may be relative to a handle. The driver joins the handle's path and the
     /// name, and does not say that it has done so. A process that has exited may have passed its handle on.</summary>
@@ -80,8 +107,8 @@ internal sealed class OpenGate(
 
     /// <summary>Whether Windows may hold modified pages for an open that need a recall before they are written.
     /// </summary>
-    public bool WouldWritebackWait(OpenFile file) => file is { HasReadPages: true, MayHaveDirtyPages: true }
-        && (fs.TryGetAttributes(file.Ino, out var item) ? item.OfflineBlocks != 0UL : file.HasMetOffline);
+    public bool WouldWritebackWait(OpenFile file) =>
+        file is { HasReadPages: true, MayHaveDirtyPages: true } && IsOffline(file);
 
     /// <summary>Whether the driver may take the lock of a path now.</summary>
     /// <param name="path">The path.</param>
@@ -89,11 +116,19 @@ internal sealed class OpenGate(
     public bool TryPass(string path, bool flushes = true)
     {
         var key = open.KeyOf(path);
-        _notified.Add(key);
         if (open.FindHolder(key) is not { } holder)
-            return path.Length > 1 || IsOpen(FormatConstants.RootIno);
-        if (!IsOpen(holder.Ino) || (_opened.Contains(key) && recalls.MayBeOffline(holder.Ino))
-            || (flushes && open.ListOf(holder.Ino).Exists(WouldWritebackWait)))
+            return (path.Length > 1 || IsOpen(FormatConstants.RootIno)) && _races.TryNotify(key, offline: null);
+
+        // Another node may have released the file.
+        if (flushes && !fs.TryGetAttributes(holder.Ino, out _)
+            && open.ListOf(holder.Ino).Exists(static file => file is { HasReadPages: true, MayHaveDirtyPages: true })
+            && TryPoll(holder.Ino))
+        {
+            return false;
+        }
+
+        if (!IsOpen(holder.Ino) || (flushes && open.ListOf(holder.Ino).Exists(WouldWritebackWait))
+            || !_races.TryNotify(key, IsOffline(holder) ? holder : null))
         {
             return false;
         }
@@ -107,21 +142,8 @@ internal sealed class OpenGate(
     public ValueTask<NtStatus> PassAsync(ulong ino, OpenRequest request, CancellationToken cancellationToken) =>
         IsOpen(ino) ? new(NtStatus.Success) : new(WaitAsync(ino, request, cancellationToken));
 
-    private static ShareBits UsesOf(OpenFile file) =>
-        file.Stream is null ? ShareClaims.BitsOf(file.Granted) & ~ShareBits.Deletes : ShareBits.None;
-
-    // A reader shares the path of a writer nevertheless, for its byte-range locks and pages.
-    private bool IsLikelyOvertaken(OpenFile file, OpenRequest request)
-    {
-        var uses = _notified.Contains(file.Key) ? UsesOf(file) : ShareBits.None;
-        foreach (var other in open.ListOf(file.Ino))
-        {
-            if (other != file && other.Key == file.Key && (request.IsQuery || !other.HasNoHandle))
-                uses |= UsesOf(other);
-        }
-
-        return request.IsQuery ? uses != ShareBits.None : uses == ShareBits.Reads;
-    }
+    private bool IsOffline(OpenFile file) =>
+        fs.TryGetAttributes(file.Ino, out var item) ? item.OfflineBlocks != 0UL : file.HasMetOffline;
 
     private bool IsRootOfResentOpen(OpenFile root) => Resent.HasOpens
         && Resent.ListCallersBelow(PathAlias.Strip(root.Path)).Exists(processId => MayBeRoot(root, processId));

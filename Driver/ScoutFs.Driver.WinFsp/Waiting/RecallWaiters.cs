@@ -88,9 +88,6 @@ internal sealed class RecallWaiters : IDisposable
         }
     }
 
-    /// <summary>Whether a file has offline data, or is not cached.</summary>
-    public bool MayBeOffline(ulong ino) => !_fs.TryGetAttributes(ino, out var item) || item.OfflineBlocks != 0UL;
-
     /// <summary>Notes that the driver will take a file's lock under its rename lock. A request may get there first.
     /// </summary>
     public void NoteAdmission(ulong ino)
@@ -263,6 +260,8 @@ internal sealed class RecallWaiters : IDisposable
     }
 
     private bool IsRecent(long? timestamp) => timestamp is { } at && _time.GetElapsedTime(at) < Gap;
+
+    private bool MayBeOffline(ulong ino) => !_fs.TryGetAttributes(ino, out var item) || item.OfflineBlocks != 0UL;
 
     private FileState StateOf(ulong ino)
     {

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -64,6 +63,9 @@ internal sealed class RenameLockMonitor : IDisposable
 
     /// <summary>Whether opens were told to give way a moment ago.</summary>
     public bool IsYielding => _contendedAt is { } timestamp && _time.GetElapsedTime(timestamp) < YieldTicks * Tick;
+
+    /// <summary>Whether a request waits while it holds the lock.</summary>
+    public bool HasWaitingHolders => Volatile.Read(ref _holders) != 0;
 
     /// <summary>Notes that an open has passed the lock.</summary>
     public void NoteArrival()

@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Threading;
-using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Names;
 
 namespace ScoutFs.Driver.WinFsp.Waiting;

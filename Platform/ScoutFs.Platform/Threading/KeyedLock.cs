@@ -38,6 +38,19 @@ internal sealed class KeyedLock<TKey>
         return await turn.Task;
     }
 
+    /// <summary>Waits for the lock; null if the wait is canceled.</summary>
+    public async ValueTask<Holder?> TryEnterAsync(TKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await EnterAsync(key, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
     private void Exit(TKey key, long ticket)
     {
         lock (_held)

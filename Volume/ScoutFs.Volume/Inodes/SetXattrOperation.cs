@@ -25,8 +25,10 @@ public enum XattrMode
 /// <param name="value">The value; null removes the xattr.</param>
 /// <param name="mode">Whether the xattr must already exist.</param>
 /// <param name="now">Time of the call.</param>
+/// <param name="expected">The value that it must have, which is empty for a missing xattr; null: any.</param>
 public struct SetXattrOperation(
-    ulong ino, ReadOnlyMemory<byte> name, byte[]? value, XattrMode mode, Timespec now) : IOperation
+    ulong ino, ReadOnlyMemory<byte> name, byte[]? value, XattrMode mode, Timespec now, byte[]? expected = null)
+    : IOperation
 {
     // An ACL that is equivalent to mode bits is folded into the mode and not stored.
     private readonly byte[]? _stored = value is not null && name.Span.SequenceEqual(PosixAcl.AccessName)
@@ -36,7 +38,7 @@ public struct SetXattrOperation(
 
     /// <summary>
     /// None; NotFound, NoXattr, Exists, Invalid, Unsupported, NotPermitted under retention or for a change of a volume
-    /// setting, BufferTooSmall for a long name, FileTooLarge for a long value, Corrupt.
+    /// setting, BufferTooSmall for a long name, FileTooLarge for a long value, Stale for an unexpected one, Corrupt.
     /// </summary>
     public FsError Error { get; private set; }
 
@@ -68,15 +70,19 @@ public struct SetXattrOperation(
             return true;
         }
 
-        if (StoredSettings.Includes(ino, name.Span))
+        bool isSetting = StoredSettings.Includes(ino, name.Span);
+        if (isSetting || expected is not null)
         {
-            // Restoring the value that a setting already has succeeds.
             byte[] current = new byte[isFound ? xattr.ValueBytes : 0];
             if (isFound && !Xattrs.ReadValue(context, inode, xattr, current, out error))
                 return false;
+
+            // Restoring the value that a setting already has succeeds.
             bool isSame = isFound && value is not null && current.AsSpan().SequenceEqual(value);
-            Error = error.Or(isSame ? FsError.None : FsError.NotPermitted);
-            return true;
+            Error = isSetting ? error.Or(isSame ? FsError.None : FsError.NotPermitted)
+                : error.Or(current.AsSpan().SequenceEqual(expected) ? FsError.None : FsError.Stale);
+            if (isSetting || Error != FsError.None)
+                return true;
         }
 
         // An indx xattr has no value to update, so setting it again is a no-op.

@@ -386,6 +386,15 @@ public sealed partial class FileSystem : IDisposable
         return error;
     }
 
+    /// <summary>Sets an xattr if it has an expected value, and returns Stale otherwise.</summary>
+    public async ValueTask<FsError> CompareAndSetXattrAsync(
+        ulong ino, byte[] name, byte[] expected, byte[] value, XattrMode mode, CancellationToken cancellationToken)
+    {
+        var (error, _) = await _runner.RunAsync(
+            new SetXattrOperation(ino, name, value, mode, Now, expected), cancellationToken);
+        return error;
+    }
+
     /// <summary>Takes a reference on an inode, which prevents its deletion until <see cref="Close"/>.</summary>
     public void Open(ulong ino) => _mount.OpenInodes.Open(ino);
 

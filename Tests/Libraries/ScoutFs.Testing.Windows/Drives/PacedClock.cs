@@ -16,11 +16,15 @@ internal sealed class PacedClock : FakeTimeProvider, IDisposable
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
+    [ThreadStatic]
+    private static bool _isInCall;
+
     private readonly BlockingCollection<Task> _calls = [];
 
     /// <summary>Starts the thread that makes the calls.</summary>
     public PacedClock() => new Thread(() =>
     {
+        _isInCall = true;
         foreach (var call in _calls.GetConsumingEnumerable())
             call.RunSynchronously(TaskScheduler.Default);
         _calls.Dispose();
@@ -34,6 +38,8 @@ internal sealed class PacedClock : FakeTimeProvider, IDisposable
     /// <exception cref="TimeoutException">It has not.</exception>
     public T Promptly<T>(Func<T> call)
     {
+        if (_isInCall)
+            return call();
         var task = new Task<T>(call);
         _calls.Add(task);
         var waited = TimeSpan.Zero;

@@ -57,11 +57,21 @@ public static class SimulatedDrive
         mount.Evictions.GetCallerProcessId = static () => _isEvicting ? Environment.ProcessId : 0;
         mount.Evictions.EvictOnDrive = (path, targets, isConfirmed) =>
             Evict(kernel, options.MountPoint, path, targets, isConfirmed);
+        mount.FlushVolume = drive => Flush(kernel, drive);
         return mount;
     }
 
     /// <summary>Returns the kernel through which applications use a drive.</summary>
     public static NtCalls KernelOf(WinFspMount mount) => new(mount.Host);
+
+    // The calls that VolumeFlush makes on Windows.
+    private static void Flush(NtCalls kernel, string drive)
+    {
+        if (!kernel.Create(@"\??\" + drive, new() { Access = Rights.AllWrite }, out var volume).IsSuccess)
+            return;
+        _ = kernel.Flush(volume!);
+        _ = kernel.Close(volume!);
+    }
 
     // The calls that EvictionCalls makes on Windows.
     private static void Evict(NtCalls kernel, string drive, string path, string?[] targets, Func<bool> isConfirmed)

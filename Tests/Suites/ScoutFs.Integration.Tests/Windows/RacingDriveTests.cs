@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
-using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -89,12 +88,14 @@ internal sealed class RacingDriveTests
     }
 
     [Test]
-    public async Task StoresAndWrites_ToOnePage_EraseNothingThatWasAcknowledged([Values(1, 2)] int nodes)
+    public async Task StoresAndWrites_ToOnePage_EraseNothingThatWasAcknowledged(
+        [Values(1, 2)] int nodes, [Values("f", "f:s")] string path)
     {
         var first = _cluster.Drives[0].Kernel;
-        var created = Create(first, "f");
+        var created = Create(first, path);
         Assert.That(first.Write(created, 0, new byte[4096]).Status, Is.Zero);
         ulong ino = InoOf(first, created);
+        byte[] xattr = "user.DosStream.s:$DATA"u8.ToArray();
         _ = first.Close(created);
         await RaceAsync(prng => Change(0, prng), prng => Change(1, prng), prng => Change(2, prng));
 
@@ -103,7 +104,7 @@ internal sealed class RacingDriveTests
             var (node, _, _, kernel) = _cluster.Drives[slot % nodes];
             byte[] value = BitConverter.GetBytes(prng.NextUInt64()), stored = new byte[sizeof(ulong)];
             int offset = slot * value.Length;
-            var file = Create(kernel, "f");
+            var file = Create(kernel, path);
             NtView? view = null;
             int status = slot == 2
                 ? kernel.Write(file, offset, value).Status
@@ -111,9 +112,26 @@ internal sealed class RacingDriveTests
             view?.Dispose();
             _ = kernel.Close(file);
             Thread.Sleep(prng.NextInt32(20));
-            _ = NodeComparison.Wait(node.Fs.ReadAsync(ino, (ulong)offset, stored, default));
+            if (path == "f")
+                _ = NodeComparison.Wait(node.Fs.ReadAsync(ino, (ulong)offset, stored, default));
+            else
+                stored = NodeComparison.Wait(node.Fs.GetXattrAsync(ino, xattr, default)).Value[offset..];
             if (status == 0)
-                Expect(stored.SequenceEqual(value), $"Change of slot {slot}");
+                Expect(stored.AsSpan().StartsWith(value), $"Change of slot {slot}");
+        }
+    }
+
+    [Test]
+    public async Task Appends_ToOneStreamOnTwoNodes_AreAllKept()
+    {
+        NtFile[] files = [.. _cluster.Drives.Select(static drive => Create(drive.Kernel, "f:s"))];
+        await RaceAsync(prng => Append(0, prng), prng => Append(1, prng));
+        Assert.That(_cluster.Drives[0].Kernel.Read(files[0], 0, new byte[8192]).Information, Is.EqualTo(_successes));
+
+        void Append(int node, Prng prng)
+        {
+            Expect(_cluster.Drives[node].Kernel.Write(files[node], -1, [1]).Information == 1, "Append");
+            Thread.Sleep(prng.NextInt32(4));
         }
     }
 

@@ -83,8 +83,8 @@ internal sealed class StalledNodeTests
     public void Lookups_MoreThanMayWait_FailWithoutHarmToOtherCalls()
     {
         StartLookups(1700);
-        Assert.That(_clock.Promptly(() => Q.GetFileAttributesEx(@"X:\q\b", out _)), Is.Zero);
         _clock.Until(() => Volatile.Read(ref _failures) == 1700 - 1536);
+        Assert.That(_clock.Promptly(() => Q.GetFileAttributesEx(@"X:\q\b", out _)), Is.Zero);
     }
 
     [Test]

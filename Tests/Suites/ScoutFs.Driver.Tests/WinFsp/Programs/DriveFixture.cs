@@ -83,7 +83,7 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
         FileShare share = ShareAll, OpenFlags flags = OpenFlags.None) =>
         Calls.CreateFile(name, access, share, mode, out file, flags);
 
-    protected NtFile Open(
+    protected virtual NtFile Open(
         string name, uint access = Rights.AllRead, FileMode mode = FileMode.Open, FileShare share = ShareAll,
         OpenFlags flags = OpenFlags.None)
     {

@@ -5,6 +5,7 @@ using NUnit.Framework;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
+using ScoutFs.WinFsp.Host.Kernel;
 using ScoutFs.WinFsp.Host.Security;
 using static Fsp.FileSystemBase;
 
@@ -14,15 +15,23 @@ namespace ScoutFs.Driver.Tests.WinFsp.Programs;
 internal sealed class LeftoverSectionTests : PacedDriveFixture
 {
     [Test]
-    public async Task Unmount_WithALeftoverSection_IsAllowedAndKeepsItsStores()
+    public async Task Unmount_WithALeftoverSection_IsAllowedAndKeepsItsStores([Values] bool isPathReused)
     {
         Write(@"X:\f", "old");
+        ulong ino = await InoAsync("f");
         Leave(ReadWrite, "new");
+        if (isPathReused)
+        {
+            _ = await Fs.RenameAsync(Root, Name("f"), Root, Name("f.1"), false, None);
+            Write(@"X:\tmp", "other");
+            Expect(Calls.MoveFileEx(@"X:\tmp", @"X:\f"));
+        }
+
         Assert.That(Clock.Promptly(Mount.DescribeUsers), Is.Empty);
         var unmounting = UnmountAsync().AsTask();
         Clock.Until(() => unmounting.IsCompleted);
         byte[] data = new byte[3];
-        _ = await Fs.ReadAsync(await InoAsync("f"), 0, data, None);
+        _ = await Fs.ReadAsync(ino, 0, data, None);
         Assert.That(data, Is.EqualTo(Name("new")));
     }
 
@@ -45,6 +54,18 @@ internal sealed class LeftoverSectionTests : PacedDriveFixture
         await Task.Yield();
         Assert.That(Read(@"X:\f"), Is.EqualTo("new"));
         Assert.That(await Agent.ReleaseAsync(ino, 0, Page, version, None), Is.EqualTo(FsError.None));
+    }
+
+    [Test]
+    public async Task Stores_OfAnExitedProgram_AreWrittenBeforeALaterWriteThroughAnotherLink()
+    {
+        Write(@"X:\f", "old");
+        Assert.That(await Mount.LinkAsync(await InoAsync("f"), "g", None), Is.EqualTo(FsError.None));
+        await Task.Delay(50);
+        Leave(ReadWrite, "new");
+        Clock.Until(() => Read(@"X:\g") == "new");
+        Write(@"X:\g", "f", FileMode.Open);
+        Assert.That(Read(@"X:\f"), Is.EqualTo("few"));
     }
 
     [Test]
@@ -93,6 +114,20 @@ internal sealed class LeftoverSectionTests : PacedDriveFixture
     }
 
     [Test]
+    public async Task Overwrite_OfAnOfflineFileWithAModifiedPage_FailsUntilItIsRecalled()
+    {
+        var offline = await MakeOfflineAsync("f");
+        await StageAsync(offline, 0, 1);
+        Leave(ReadWrite, "new");
+        var overwrite = new CreateParameters { Access = ReadWrite, Disposition = Disposition.OverwriteIf };
+        Assert.That(Overwrite(), Is.EqualTo(STATUS_FILE_IS_OFFLINE));
+        await StageAsync(offline, 1, 2);
+        Assert.That(Overwrite(), Is.Zero);
+
+        int Overwrite() => Clock.Promptly(() => Kernel.Create(@"\??\X:\f", overwrite, out _).Status);
+    }
+
+    [Test]
     public void File_ThatWasOnlyExtended_IsNotSparse()
     {
         var file = Open(@"X:\f", ReadWrite, FileMode.CreateNew);
@@ -101,9 +136,10 @@ internal sealed class LeftoverSectionTests : PacedDriveFixture
         Assert.That((FileAttributes)Stat(@"X:\f").Attributes, Is.EqualTo(FileAttributes.Archive));
     }
 
-    private static NtView Map(NtCalls kernel, uint access, bool closes, uint options = 0)
+    private NtView Map(NtCalls kernel, uint access, bool closes, uint options = 0)
     {
-        _ = kernel.Create(@"\??\X:\f", new CreateParameters { Access = access, Options = options }, out var file);
+        var parameters = new CreateParameters { Access = access, Options = options };
+        var file = Clock.Promptly(() => kernel.Create(@"\??\X:\f", parameters, out var one).IsSuccess ? one : null);
         Assert.That(kernel.Map(file!, out var view).Status, Is.Zero);
         if (closes)
             _ = kernel.Close(file!);

@@ -65,7 +65,8 @@ internal sealed class LinkedWriterTests(bool isCached) : DriveFixture(isCached)
             await LinkAsync("g");
         Write(@"X:\g", "g", FileMode.Open);
         int status = view.Write(1, Name("f")) | view.Flush();
-        Assert.That((status, Read(@"X:\g")), Is.EqualTo(isLinkedFirst ? (STATUS_FILE_INVALID, "g.") : (0, "gf")));
+        bool hasOwnPages = isLinkedFirst && !Options.IsCached;
+        Assert.That((status, Read(@"X:\g")), Is.EqualTo(hasOwnPages ? (STATUS_FILE_INVALID, "g.") : (0, "gf")));
     }
 
     [Test]

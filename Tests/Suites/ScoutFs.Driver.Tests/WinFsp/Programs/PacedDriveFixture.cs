@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -7,6 +8,9 @@ using ScoutFs.Driver.WinFsp;
 using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
+using ScoutFs.WinFsp.Host.Calls;
+using ScoutFs.WinFsp.Host.Security;
+using ScoutFs.WinFsp.Host.Win32;
 
 namespace ScoutFs.Driver.Tests.WinFsp.Programs;
 
@@ -35,6 +39,11 @@ internal abstract class PacedDriveFixture : DriveFixture
         _clock?.Dispose();
         _clock = null;
     }
+
+    /// <summary>Lets time pass, because an open of an offline file can wait a moment for others.</summary>
+    protected override NtFile Open(
+        string name, uint access = Rights.AllRead, FileMode mode = FileMode.Open, FileShare share = ShareAll,
+        OpenFlags flags = OpenFlags.None) => Clock.Promptly(() => base.Open(name, access, mode, share, flags));
 
     /// <summary>Creates an offline file of three pages.</summary>
     protected async Task<OfflineFile> MakeOfflineAsync(string name)

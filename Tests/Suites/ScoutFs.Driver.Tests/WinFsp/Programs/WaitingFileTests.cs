@@ -129,6 +129,21 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
     }
 
     [Test]
+    public async Task Writer_ThatOpensAnOfflineFileRightAfterAnother_WaitsForItsFirstRequest()
+    {
+        var offline = await MakeOfflineAsync("f");
+        var first = Open(@"X:\f", ReadWrite);
+        var second = StartAsync(() => TryOpen(@"X:\f", out _, ReadWrite), requests: 2);
+        await Task.Delay(50);
+        Assert.That(second.IsCompleted, Is.False, "The first program's read could overtake this open in the driver.");
+        var reading = ReadAsync(first, offline);
+        ExpectDriveWorks();
+        await StageAsync(offline);
+        Clock.Until(() => second.IsCompleted);
+        Expect(await reading, await second);
+    }
+
+    [Test]
     public async Task SecondReader_OfAFileThatWaitsForMinutes_GetsItsData()
     {
         var offline = await MakeOfflineAsync("f");
