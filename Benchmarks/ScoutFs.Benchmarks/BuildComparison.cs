@@ -4,6 +4,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Runtime.Loader;
 using System.Threading.Tasks;
 
 namespace ScoutFs.Benchmarks;
@@ -33,6 +35,18 @@ internal static class BuildComparison
             return;
         Console.WriteLine(TurnRequest);
         _ = Console.ReadLine() ?? throw new EndOfStreamException("The comparison has ended.");
+    }
+
+    /// <summary>Lets this program run with the assemblies of an earlier build, whose versions are lower.</summary>
+    [ModuleInitializer]
+    public static void AcceptEarlierAssemblies()
+    {
+        if (!TakesTurns)
+            return;
+        AssemblyLoadContext.Default.Resolving += static (context, name) =>
+            Path.Combine(AppContext.BaseDirectory, name.Name + ".dll") is var path && File.Exists(path)
+                ? context.LoadFromAssemblyPath(path)
+                : null;
     }
 
     /// <summary>Runs: <c>windows-against DIRECTORY PAIRS [ROUNDS [PART]]</c>. The directory holds this program as the
