@@ -474,7 +474,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     private void NoteArrival(string path)
     {
         if (_operations.Gate.Resent.HasOpens)
-            _operations.Gate.Resent.Remove(path, GetOperationProcessId());
+            _ = _operations.Gate.Resent.Remove(path, GetOperationProcessId());
     }
 
     private async Task CleanUpAsync(OpenFile file, CleanupTasks tasks)

@@ -50,7 +50,8 @@ internal sealed class WinFspOperations : IDisposable
         var names = CreateNameLookup(options);
         _open = new OpenFiles(names.Upcase);
         var paths = new PathWalk(fs, names, metadata);
-        Gate = new OpenGate(fs, _open, _waiters, Unanswered, RenameLock, time);
+        Recalls = new Recalls(options, _open, _waiters, Events);
+        Gate = new OpenGate(fs, _open, _waiters, Recalls, Unanswered, RenameLock, time);
         Sections = new Sections(_open, Events, processId => _waiters.IsRunning(processId), time);
         var binder = new NameBinder(fs, names.Map, paths, _open, Gate, Evictions, Events);
         if (options.IsShared)
@@ -66,7 +67,6 @@ internal sealed class WinFspOperations : IDisposable
         }
 
         Volume = new VolumeLabel(fs, options, _open);
-        Recalls = new Recalls(options, _open, _waiters, Events);
         var streamStore = new StreamStore(fs, names, _open);
         Stats = new FileStats(fs, options, metadata, links, streamStore);
         Streams = new StreamContents(fs, Stats, streamStore);
@@ -83,14 +83,14 @@ internal sealed class WinFspOperations : IDisposable
         Controls = new ControlCodes(fs, _open, Sections, Events, HardLinks, time);
         Sharing = new ShareClaims(fs, _open, time, Events);
         Closer = new FileCloser(fs, _open, Events, Stats, streamStore, Attributes, binder, Sharing, Mapped, Sections);
+        var linkPaths = new LinkPaths(fs, options, _open, binder, time);
         Opener = new FileOpener(
             fs, options, names, paths, metadata, _open, Gate,
             Evictions, RemoteChanges, Events, Stats, streamStore,
-            Security, Closer, binder, Sharing,
-            Sections);
+            Security, Closer, binder, Sharing, Sections, linkPaths);
         Creator = new FileCreator(
             fs, options, names, paths, metadata, _open, streamStore, planner, Opener, binder, RemoteChanges, Sharing,
-            ReparsePoints);
+            ReparsePoints, linkPaths);
         Overwriter = new FileOverwriter(
             fs, metadata, _open, Stats, streamStore, Streams, Attributes, Sharing, Mapped, ReparsePoints);
         Renamer = new FileRenamer(fs, options, names, paths, _open, RemoteChanges, Events, binder, Sharing, Gate);

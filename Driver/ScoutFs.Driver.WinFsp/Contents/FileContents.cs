@@ -107,6 +107,8 @@ internal sealed class FileContents(
         var (error, turn) = _writes.TryEnter(file.Ino) is { } free
             ? (FsError.None, free)
             : await WaitForTurnAsync(file, mode, cancellationToken);
+        if (error != FsError.None && mode == WriteMode.KeepsSize)
+            _events.WriteLost(file.Path, StatusMap.Of(error));
         if (error != FsError.None)
             return StatusMap.Of(error);
         using (turn)

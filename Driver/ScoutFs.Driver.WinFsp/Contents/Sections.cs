@@ -76,7 +76,10 @@ internal sealed class Sections : IDisposable
         lock (_mutex)
         {
             _hasFiles = true;
-            _ = _modified.Add(file);
+
+            // The section may belong to another open of the path.
+            _open.Visit(file.Ino, (file.Key, Set: _modified), static (other, own) =>
+                _ = other.Key == own.Key && other is { MayMap: true, HasNoHandle: true } && own.Set.Add(other));
             Schedule();
         }
     }
@@ -160,7 +163,8 @@ internal sealed class Sections : IDisposable
             Schedule();
         }
 
-        var due = modified.Where(file => file.HasReadPages && (writesAll || !IsInUse(file)));
+        var due = modified.Where(
+            file => file.HasReadPages && (writesAll || (file.MayWriteData && !IsInUse(file))));
         foreach (var file in stale.Concat(due).DistinctBy(static file => file.Key))
             Purge(file);
     }

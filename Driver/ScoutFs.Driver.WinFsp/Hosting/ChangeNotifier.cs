@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -29,12 +30,12 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     private readonly OpenGate _gate;
     private readonly ITimer _retry;
     private readonly Task _task;
+    private readonly ConcurrentDictionary<string, bool> _queuedPurges = new(StringComparer.Ordinal);
 
     // Accessed only by the task.
     private readonly Dictionary<string, List<NotifyInfo>> _deferred = new(StringComparer.Ordinal);
     private volatile bool _isStopping;
-    private readonly Channel<NotifyInfo> _changes = Channel.CreateBounded<NotifyInfo>(
-        new BoundedChannelOptions(MaxQueued) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
+    private readonly Channel<NotifyInfo> _changes;
 
     /// <summary>Starts the notification task.</summary>
     /// <param name="host">The volume.</param>
@@ -46,6 +47,9 @@ internal sealed class ChangeNotifier : IAsyncDisposable
         _host = host;
         _usesSessions = usesSessions;
         _gate = gate;
+        _changes = Channel.CreateBounded<NotifyInfo>(
+            new BoundedChannelOptions(MaxQueued) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true },
+            itemDropped: Dequeued);
         _retry = time.CreateTimer(_ => Purge(""), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _task = Task.Run(NotifyAsync);
     }
@@ -54,7 +58,11 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     public void Add(string path) => Add(path, NotifyAction.Modified, Contents);
 
     /// <summary>Makes Windows write and drop the pages of a file, without telling watchers.</summary>
-    public void Purge(string path) => Add(path, NotifyAction.Modified, default);
+    public void Purge(string path)
+    {
+        if (_queuedPurges.TryAdd(path, true))
+            Add(path, NotifyAction.Modified, default);
+    }
 
     /// <summary>Reports a new directory entry.</summary>
     public void AddName(string path, bool isDirectory) => Add(path, NotifyAction.Added, FilterOf(isDirectory));
@@ -77,6 +85,8 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     private void Add(string path, NotifyAction action, NotifyFilter filter) =>
         _ = _changes.Writer.TryWrite(new NotifyInfo { FileName = path, Action = action, Filter = filter });
 
+    private void Dequeued(NotifyInfo change) => _queuedPurges.TryRemove(change.FileName, out _);
+
     private NotifyInfo[] TakeBatch()
     {
         var batch = new List<NotifyInfo>();
@@ -88,6 +98,8 @@ internal sealed class ChangeNotifier : IAsyncDisposable
 
         for (int count = batch.Count; count < MaxAtATime && _changes.Reader.TryRead(out var change); count++)
         {
+            Dequeued(change);
+
             // The timer's empty path only wakes the task.
             if (change.FileName.Length == 0)
                 continue;

@@ -71,7 +71,8 @@ internal sealed class FileCreator(
     NameBinder binder,
     RemoteChangeWatcher? remoteChanges,
     ShareClaims sharing,
-    ReparsePoints reparse)
+    ReparsePoints reparse,
+    LinkPaths links)
 {
     private readonly FileSystem _fs = fs;
     private readonly WinFspOptions _options = options;
@@ -86,6 +87,7 @@ internal sealed class FileCreator(
     private readonly RemoteChangeWatcher? _remoteChanges = remoteChanges;
     private readonly ShareClaims _sharing = sharing;
     private readonly ReparsePoints _reparse = reparse;
+    private readonly LinkPaths _links = links;
 
     /// <summary>Creates a file, a directory or a stream, and opens it.</summary>
     /// <returns>The file; ObjectNameCollision if the name exists in any case; ObjectNameInvalid if the name cannot be
@@ -98,6 +100,8 @@ internal sealed class FileCreator(
         // The open is relative to an evicted handle, whose path leads nowhere.
         if (NameEvictions.IsUnused(PathAlias.Strip(creation.Path)))
             return NtStatus.ObjectPathNotFound;
+        if (_links.IsMisdirected(creation.Request, ino: 0))
+            return NtStatus.SharingViolation;
         var list = new List<ExtendedAttribute>();
         var status = ExtendedAttributes.Read(creation.ExtendedAttributes.Span, list);
         if (status != NtStatus.Success)

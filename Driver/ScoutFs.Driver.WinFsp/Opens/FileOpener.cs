@@ -50,7 +50,8 @@ internal sealed class FileOpener(
     FileCloser closer,
     NameBinder binder,
     ShareClaims sharing,
-    Sections sections)
+    Sections sections,
+    LinkPaths links)
 {
     // WinFsp tracks longer paths in upper case.
     private const int MaxCachedPath = 1024;
@@ -72,7 +73,7 @@ internal sealed class FileOpener(
     private readonly NameBinder _binder = binder;
     private readonly ShareClaims _sharing = sharing;
     private readonly Sections _sections = sections;
-    private readonly LinkPaths _links = new(fs, options, open, binder);
+    private readonly LinkPaths _links = links;
 
     /// <summary>Looks up a path for the access check that precedes an open.</summary>
     /// <returns>The attributes and, if requested, the descriptor; ObjectNameNotFound, ObjectPathNotFound; Reparse if
@@ -138,7 +139,7 @@ internal sealed class FileOpener(
     {
         opened = default;
         long stamp = _open.Stamp;
-        if (_options.IsCached || request.Path.Contains(':', StringComparison.Ordinal)
+        if (_options.IsCached || _links.HasRedirects || request.Path.Contains(':', StringComparison.Ordinal)
             || _paths.TryFollow(request.Path, isOpening: true) is not { } last)
         {
             return false;

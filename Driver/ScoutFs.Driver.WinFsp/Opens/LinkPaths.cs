@@ -1,7 +1,9 @@
+using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Driver.WinFsp.Waiting;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 
@@ -11,14 +13,26 @@ namespace ScoutFs.Driver.WinFsp.Opens;
 /// </summary>
 /// <remarks>A cluster needs none of this: it caches no sizes, and <see cref="Contents.MappedWrites"/> guards all pages.
 /// </remarks>
-internal sealed class LinkPaths(FileSystem fs, WinFspOptions options, OpenFiles open, NameBinder binder)
+internal sealed class LinkPaths(
+    FileSystem fs, WinFspOptions options, OpenFiles open, NameBinder binder, TimeProvider time)
 {
+    private readonly ResentOpens _redirects = new(TimeSpan.FromSeconds(15), time);
+
+    /// <summary>Whether a redirected open may be on its way.</summary>
+    public bool HasRedirects => _redirects.HasOpens;
+
+    /// <summary>Whether an open was redirected to a link that has been renamed or deleted since.</summary>
+    public bool IsMisdirected(in OpenRequest request, ulong ino) => HasRedirects
+        && _redirects.Remove(request.Path, request.ProcessId) is not 0 and var expected && expected != ino;
+
     /// <summary>Decides whether an open may have the path that it asks for.</summary>
     /// <returns>Success; Retry with the path to use instead; SharingViolation if it needs another path and cannot have
     /// it; FileInvalid if the file was deleted since the lookup.</returns>
     public async ValueTask<NtResult<string?>> ChooseAsync(
         OpenRequest request, ulong ino, PathKey key, CancellationToken cancellationToken)
     {
+        if (IsMisdirected(request, ino))
+            return NtStatus.SharingViolation;
         var uses = ShareClaims.BitsOf(request.Granted) & ~ShareBits.Deletes;
         if (options.IsShared || uses == ShareBits.None || !PathParts.StreamOf(request.Path).IsEmpty
             || PathAlias.LengthIn(request.Path) != 0 || !open.Contains(ino)
@@ -34,6 +48,7 @@ internal sealed class LinkPaths(FileSystem fs, WinFspOptions options, OpenFiles 
         if (request.MayRetry && rival.Key != default && (request.Granted & AccessRights.Delete) == 0
             && !await binder.IsStaleAsync(rival, cancellationToken))
         {
+            _redirects.Add(rival.Path, request.ProcessId, ino);
             return new(NtStatus.Retry, rival.Path);
         }
 
@@ -58,7 +73,8 @@ internal sealed class LinkPaths(FileSystem fs, WinFspOptions options, OpenFiles 
 
         // Each path has a cached size, at which programs append. Successive writers therefore use the same one.
         var writer = files.FindLast(static file => file is { MayWriteData: true, HasNoHandle: false });
-        var chosen = writer ?? (writes ? files.FindLast(static file => !file.HasNoHandle) : null);
+        var oldest = files.FindLast(static file => !file.HasNoHandle && (file.Granted & AccessRights.Delete) == 0);
+        var chosen = writer ?? (writes ? oldest : null);
         return (chosen?.Key == key ? null : chosen, writes && writer is not null);
     }
 }

@@ -23,11 +23,15 @@ internal sealed class LockRaces(OpenFiles open, TimeProvider time)
     /// <summary>Admits a notification or an eviction, unless a request may overtake it.</summary>
     /// <param name="key">Its path.</param>
     /// <param name="offline">An open of that path, if the file is offline.</param>
-    public bool TryNotify(PathKey key, OpenFile? offline)
+    /// <param name="isRepeated">The caller tries again, so a use of unknown age can count as recent.</param>
+    public bool TryNotify(PathKey key, OpenFile? offline, bool isRepeated = true)
     {
         lock (_mutex)
         {
-            if (offline is not null && IdleTimeOf(ListUsers(offline.Ino, key), key) < LongPause)
+            var idleTime = offline is null ? TimeSpan.MaxValue
+                : isRepeated ? IdleTimeOf(ListUsers(offline.Ino, key), key)
+                : _used.AgeOf(key);
+            if (idleTime < LongPause)
                 return false;
             _notified.Add(key);
             return true;

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Contents;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Opens;
 using ScoutFs.Volume.Format;
@@ -14,6 +15,7 @@ namespace ScoutFs.Driver.WinFsp.Waiting;
 /// <param name="fs">The filesystem.</param>
 /// <param name="open">The open files.</param>
 /// <param name="recalls">The requests that wait for offline data.</param>
+/// <param name="policy">Decides who may recall.</param>
 /// <param name="unanswered">All pending requests.</param>
 /// <param name="monitor">Reports queued renames.</param>
 /// <param name="time">The clock.</param>
@@ -21,6 +23,7 @@ internal sealed class OpenGate(
     FileSystem fs,
     OpenFiles open,
     RecallWaiters recalls,
+    Recalls policy,
     PendingRequests unanswered,
     RenameLockMonitor monitor,
     TimeProvider time)
@@ -39,7 +42,9 @@ internal sealed class OpenGate(
     private readonly LockRaces _races = new(open, time);
 
     /// <summary>The opens that have given way, or were redirected.</summary>
-    public ResentOpens Resent { get; } = new(time);
+    /// <remarks>A relative open comes back as a full path. Its root handle must keep that path meanwhile, because only
+    /// that lets the front end recognize a path that another node has given to another file.</remarks>
+    public ResentOpens Resent { get; } = new(TimeSpan.FromSeconds(1.5), time);
 
     /// <summary>Starts to read an inode that other nodes may have changed; false if this node cannot or need not.
     /// </summary>
@@ -52,17 +57,19 @@ internal sealed class OpenGate(
 
     /// <summary>Checks a registered open for the last time.</summary>
     /// <returns>Success; RetryByAlias; FileIsOffline; Cancelled; Retry if it must start again, because a request of its
-    /// file waits or the file has come online.</returns>
+    /// file waits or the file has come online or was deleted.</returns>
     public async ValueTask<NtStatus> JoinAsync(OpenFile file, OpenRequest request, CancellationToken cancellationToken)
     {
         // The driver writes the modified pages before it overwrites a file.
-        if (request.Overwrites && IsOffline(file) && open.HasOther(file, static (other, own) =>
+        if (request.Overwrites && file.Stream is null && IsOffline(file) && open.HasOther(file, static (other, own) =>
             other.Key == own.Key && other is { HasQueriedSize: true, HasReadPages: true, MayHaveDirtyPages: true }))
         {
-            recalls.Ask(file.Ino, 0, needsAll: true);
+            if (policy.FindRequester(file) is not null)
+                recalls.Ask(file.Ino, 0, needsAll: true);
             return NtStatus.FileIsOffline;
         }
 
+        var key = file.Key;
         for (int tick = 0; ; tick++)
         {
             var status = IsOffline(file) ? _races.TryJoin(file, request) : NtStatus.Success;
@@ -83,6 +90,8 @@ internal sealed class OpenGate(
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (cancellationToken.IsCancellationRequested)
                 return NtStatus.Cancelled;
+            if (file.Key != key)
+                return NtStatus.Retry;
         }
     }
 
@@ -128,7 +137,7 @@ internal sealed class OpenGate(
         }
 
         if (!IsOpen(holder.Ino) || (flushes && open.ListOf(holder.Ino).Exists(WouldWritebackWait))
-            || !_races.TryNotify(key, IsOffline(holder) ? holder : null))
+            || !_races.TryNotify(key, IsOffline(holder) ? holder : null, isRepeated: flushes))
         {
             return false;
         }

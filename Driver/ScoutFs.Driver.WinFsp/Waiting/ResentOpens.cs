@@ -7,39 +7,41 @@ namespace ScoutFs.Driver.WinFsp.Waiting;
 
 /// <summary>The opens that were answered with a reparse, and that Windows has not sent again yet. Thread-safe.
 /// </summary>
-/// <remarks>A relative open comes back as a full path. Its root handle must keep that path meanwhile, because only
-/// that lets the front end recognize a path that another node has given to another file.</remarks>
-internal sealed class ResentOpens(TimeProvider time)
+/// <param name="lifetime">When to forget one. Windows can also fail an open instead of sending it again.</param>
+/// <param name="time">The clock.</param>
+internal sealed class ResentOpens(TimeSpan lifetime, TimeProvider time)
 {
-    // Windows can also fail an open instead of sending it again.
-    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1.5);
-
     private readonly Lock _mutex = new();
-    private readonly List<(string Path, int ProcessId, long Timestamp)> _opens = [];
+    private readonly List<(string Path, int ProcessId, ulong Ino, long Timestamp)> _opens = [];
     private volatile bool _hasOpens;
 
     /// <summary>Whether there may be any.</summary>
     public bool HasOpens => _hasOpens;
 
-    /// <summary>Notes that an open will be sent again.</summary>
-    public void Add(string path, int processId)
+    /// <summary>Notes that an open will be sent again, and the inode that it must reach, if any.</summary>
+    public void Add(string path, int processId, ulong ino = 0)
     {
         lock (_mutex)
         {
-            _opens.Add((PathAlias.Strip(path), processId, time.GetTimestamp()));
+            _opens.Add((PathAlias.Strip(path), processId, ino, time.GetTimestamp()));
             RemoveExpired();
         }
     }
 
     /// <summary>Notes that an open has arrived.</summary>
-    public void Remove(string path, int processId)
+    /// <returns>The inode that it must reach; 0: any.</returns>
+    public ulong Remove(string path, int processId)
     {
         path = PathAlias.Strip(path);
         lock (_mutex)
         {
-            if (_opens.FindIndex(open => open.ProcessId == processId && open.Path == path) is >= 0 and var index)
-                _opens.RemoveAt(index);
             RemoveExpired();
+            int index = _opens.FindIndex(open => open.ProcessId == processId && open.Path == path);
+            if (index < 0)
+                return 0;
+            ulong ino = _opens[index].Ino;
+            _opens.RemoveAt(index);
+            return ino;
         }
     }
 
@@ -58,7 +60,7 @@ internal sealed class ResentOpens(TimeProvider time)
 
     private void RemoveExpired()
     {
-        _ = _opens.RemoveAll(open => time.GetElapsedTime(open.Timestamp) > Lifetime);
+        _ = _opens.RemoveAll(open => time.GetElapsedTime(open.Timestamp) > lifetime);
         _hasOpens = _opens.Count > 0;
     }
 }

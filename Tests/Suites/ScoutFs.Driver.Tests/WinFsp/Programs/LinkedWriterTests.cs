@@ -4,6 +4,9 @@ using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Driver.WinFsp;
+using ScoutFs.Driver.WinFsp.Hosting;
+using ScoutFs.Testing.Windows.Drives;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
@@ -52,6 +55,27 @@ internal sealed class LinkedWriterTests(bool isCached) : DriveFixture(isCached)
             Expect(Calls.GetFileInformationByHandle(file, out var information));
             return (long)information.Size;
         }
+    }
+
+    [Test]
+    public async Task Open_RedirectedToALinkThatIsThenReplaced_ReachesNoOtherFile([Values] bool isReplaced)
+    {
+        Write(@"X:\f", "..");
+        var first = Open(@"X:\f", ReadWrite | Rights.Delete);
+        Assert.That(Kernel.Map(first, out _).Status, Is.Zero);
+        await LinkAsync("g");
+
+        // The first half of the open, by callbacks, which have no process.
+        byte[]? descriptor = [];
+        OpenReparse.SetInOpen(true);
+        _ = Callbacks.GetSecurityByName(@"\g", out _, ref descriptor);
+        int status = Callbacks.Open(@"\g", 0, ReadWrite, out _, out _, out _, out _);
+        OpenReparse.SetInOpen(false);
+        Assert.That(((NtStatus)status, Kernel.Rename(first, "moved").Status), Is.EqualTo((NtStatus.Retry, 0)));
+        if (isReplaced)
+            _ = await MakeFileAsync("f", Name("other"));
+        Kernel.Caller = SimulatedDrive.System with { ProcessId = Fsp.FileSystemBase.GetOperationProcessId() };
+        Assert.That(TryOpen(@"X:\f", out _, ReadWrite, FileMode.Create), Is.EqualTo(SharingViolation));
     }
 
     [Test]

@@ -144,6 +144,30 @@ internal sealed class WaitingFileTests(bool usesNotifySessions) : PacedDriveFixt
     }
 
     [Test]
+    public async Task Writer_WhoseOfflineFileIsDeletedWhileItWaits_FindsNoFile()
+    {
+        _ = await MakeOfflineAsync("f");
+        var first = Open(@"X:\f", Rights.AllRead | Rights.Delete, flags: OpenFlags.DeleteOnClose);
+        var second = StartAsync(() => TryOpen(@"X:\f", out _, ReadWrite), requests: 2);
+        await Task.Delay(50);
+        Expect(Calls.CloseHandle(first));
+        Clock.Until(() => second.IsCompleted);
+        Assert.That(await second, Is.EqualTo(FileNotFound));
+    }
+
+    [Test]
+    public async Task Name_OfAnIdleOfflineFileThatWasRenamedElsewhere_CanBeCreated()
+    {
+        Write(@"X:\f", "old");
+        _ = Open(@"X:\f");
+        ulong ino = await InoAsync("f");
+        Assert.That(await Fs.ReleaseAsync(ino, 0, Page, await VersionAsync(ino), None), Is.EqualTo(FsError.None));
+        _ = await Fs.RenameAsync(Root, Name("f"), Root, Name("f.1"), false, None);
+        await Task.Yield();
+        Expect(Clock.Promptly(() => TryOpen(@"X:\f", out _, ReadWrite, FileMode.CreateNew)));
+    }
+
+    [Test]
     public async Task SecondReader_OfAFileThatWaitsForMinutes_GetsItsData()
     {
         var offline = await MakeOfflineAsync("f");
