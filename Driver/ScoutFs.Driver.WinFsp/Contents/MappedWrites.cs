@@ -78,7 +78,7 @@ internal sealed class MappedWrites(
         ulong first = after.Size < before.Size ? after.Size / PageBytes : FileIoContext.BlocksOf(before.Size);
         if (Guards(file))
             Apply(new OwnChange(file, before.DataVersion, after.DataVersion, first, long.MaxValue));
-            OutdateOtherPaths(file, after);
+        OutdateOtherPaths(file, after);
     }
 
     /// <summary>Called at the cleanup of an open that may be mapped.</summary>
