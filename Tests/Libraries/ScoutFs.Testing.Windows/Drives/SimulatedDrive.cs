@@ -31,8 +31,11 @@ public static class SimulatedDrive
     /// <summary>A caller whose process has exited.</summary>
     public static Caller Exited { get; } = System with { ProcessId = int.MaxValue - 3 };
 
-    /// <summary>A caller in another process that keeps running: System on Windows, init on Linux.</summary>
-    public static Caller Stranger { get; } = System with { ProcessId = OperatingSystem.IsWindows() ? 4 : 1 };
+    /// <summary>A caller in another process that keeps running: services.exe on Windows, init on Linux.</summary>
+    public static Caller Stranger { get; } = System with
+    {
+        ProcessId = OperatingSystem.IsWindows() ? Process.GetProcessesByName("services")[0].Id : 1,
+    };
 
     /// <summary>Mounts a filesystem. <see cref="SimulatedHost.Install"/> must have been called.</summary>
     public static async Task<WinFspMount> MountAsync(

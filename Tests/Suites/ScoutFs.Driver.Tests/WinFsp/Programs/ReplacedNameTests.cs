@@ -271,6 +271,7 @@ internal sealed class ReplacedNameTests : DriveFixture
             Assert.That(Read(@"X:\f"), Is.EqualTo("new"));
         Assert.That(Kernel.SetDisposition(old, 1).Status, Is.Zero);
         Expect(Calls.CloseHandle(old));
+        WaitForEvictions();
         Assert.That((List(@"X:\*").Single(), Read(@"X:\f")), Is.EqualTo(("f", "new")));
     }
 
@@ -305,6 +306,9 @@ internal sealed class ReplacedNameTests : DriveFixture
         var old = await OpenInReplacedDirectoryAsync(OpenFlags.DeleteOnClose);
         var next = Open(@"X:\cur\f");
         Expect(Calls.CloseHandle(old), Calls.CloseHandle(next));
+
+        // The eviction may still have the old file's last handle.
+        WaitForEvictions();
         Assert.That(List(@"X:\prev\*"), Is.Empty);
         Assert.That(Read(@"X:\cur\f"), Is.EqualTo("new"));
     }
