@@ -20,6 +20,7 @@ internal static class Program
         {
             case EndToEnd.Verb: return await EndToEnd.RunAsync(args[1..]);
             case EngineRates.Verb: return await EngineRates.RunAsync(args[1..]);
+            case ThreadScaling.Verb: return await ThreadScaling.RunAsync();
             case EngineCurve.Verb: return await EngineCurve.RunAsync(args[1..]);
             case EngineTransfers.Verb: return await EngineTransfers.RunAsync(args[1..]);
             case EngineOverwrites.Verb: return await EngineOverwrites.RunAsync(args[1..]);

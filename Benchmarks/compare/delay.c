@@ -2,17 +2,20 @@
 //
 //     delay MOUNTPOINT IMAGE-BYTES RESIDENT-BYTES
 //
-// A read, write or flush completes a fixed time after it arrived, however many others are in flight. The file `control`
-// returns the numbers of reads, writes and flushes so far, and takes two commands: a latency in µs, and `erase`, which
-// zeroes both images. The program runs until it is unmounted.
+// Each image transfers one request at a time at its bandwidth, which reads and writes share. A read, write or flush
+// then completes after a fixed latency, however many others are in flight. The file `control` returns the numbers of
+// reads, writes and flushes so far, and takes two commands: a latency in µs with an optional bandwidth in MiB/s, and
+// `erase`, which zeroes both images. The program runs until it is unmounted.
 //
-// The images are sparse and take their chunks from one pool. The first RESIDENT-BYTES of the pool are touched in
-// advance, so that no filesystem pays for page faults.
+// A block that repeats one byte after its first eight takes no memory, so the streams of the benchmark can be long.
+// Other blocks come from one pool, whose first RESIDENT-BYTES are touched in advance, so that no filesystem pays for
+// page faults.
 #define _GNU_SOURCE
 #define FUSE_USE_VERSION 312
 #include <err.h>
 #include <errno.h>
 #include <fuse_lowlevel.h>
+#include <malloc.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -22,65 +25,92 @@
 #include <sys/prctl.h>
 #include <time.h>
 
-enum { Chunk = 64 << 10, MaxTransfer = 1 << 20, MaxInFlight = 512, Day = 86400 };
+enum { Block = 4096, HeadBytes = 8, MaxTransfer = 1 << 20, MaxInFlight = 512, Day = 86400, Second = 1000000000 };
 enum { Control = FUSE_ROOT_ID + 1, Meta, Data, InodeCount };
 enum request_kind { Read, Write, Flush, KindCount };
 
 static const char *const names[InodeCount] = { [Control] = "control", [Meta] = "meta", [Data] = "data" };
-static const char zeros[Chunk];
-static atomic_long latency_ns, requests[KindCount];
-static size_t image_bytes, resident_bytes, used_bytes;
+static atomic_long latency_ns, mib_per_second, requests[KindCount], busy_until_ns[InodeCount];
+static size_t image_bytes, resident_bytes;
+static atomic_size_t used_bytes;
 static char *pool;
-static pthread_mutex_t pool_mutex = PTHREAD_MUTEX_INITIALIZER;
 
-// The chunks of `meta`, then those of `data`; null if never written.
-static char *_Atomic *chunks;
+// Writes of single sectors may share a block.
+static pthread_mutex_t partial_mutex = PTHREAD_MUTEX_INITIALIZER;
 
-static char *_Atomic *slot_of(fuse_ino_t inode, size_t offset)
+// The blocks of `meta`, then those of `data`.
+static struct block {
+    char *bytes; // If null, the block is `head` followed by `fill`.
+    char head[HeadBytes], fill;
+} *blocks;
+
+static size_t table_bytes(void)
 {
-    return &chunks[((inode - Meta) * image_bytes + offset) / Chunk];
+    return 2 * image_bytes / Block * sizeof *blocks;
 }
 
-static size_t length_in_chunk(size_t offset, size_t end)
+static struct block *block_of(fuse_ino_t inode, size_t offset)
 {
-    size_t rest = Chunk - offset % Chunk;
-    return rest < end - offset ? rest : end - offset;
+    return &blocks[((inode - Meta) * image_bytes + offset) / Block];
 }
 
-static char *allocate(char *_Atomic *slot, int must_clear)
+static void load(const struct block *block, char *target)
 {
-    pthread_mutex_lock(&pool_mutex);
-    if (!*slot) {
-        if (must_clear)
-            memset(pool + used_bytes, 0, Chunk);
-        *slot = pool + used_bytes;
-        used_bytes += Chunk;
+    if (block->bytes) {
+        memcpy(target, block->bytes, Block);
+    } else {
+        memset(target, block->fill, Block);
+        memcpy(target, block->head, HeadBytes);
     }
-    pthread_mutex_unlock(&pool_mutex);
-    return *slot;
+}
+
+static void store(struct block *block, const char *source)
+{
+    if (block->bytes) {
+        memcpy(block->bytes, source, Block);
+    } else if (memcmp(source + HeadBytes, source + HeadBytes + 1, Block - HeadBytes - 1)) {
+        block->bytes = memcpy(pool + atomic_fetch_add(&used_bytes, Block), source, Block);
+    } else {
+        memcpy(block->head, source, HeadBytes);
+        block->fill = source[HeadBytes];
+    }
+}
+
+static void store_part(struct block *block, size_t offset, const char *source, size_t length)
+{
+    char whole[Block];
+    pthread_mutex_lock(&partial_mutex);
+    load(block, whole);
+    memcpy(whole + offset, source, length);
+    store(block, whole);
+    pthread_mutex_unlock(&partial_mutex);
 }
 
 // No request may be in flight.
 static void erase(void)
 {
-    memset(chunks, 0, 2 * image_bytes / Chunk * sizeof *chunks);
+    madvise(blocks, table_bytes(), MADV_DONTNEED);
     if (used_bytes > resident_bytes)
         madvise(pool + resident_bytes, used_bytes - resident_bytes, MADV_DONTNEED);
     used_bytes = 0;
 }
 
-// Counts a request, and returns the time at which it completes; zero without latency.
-static struct timespec begin(enum request_kind kind)
+// Counts a request, and returns the time at which it completes; zero without latency and bandwidth limit.
+static struct timespec begin(enum request_kind kind, fuse_ino_t inode, size_t bytes)
 {
     struct timespec time = { 0 };
-    long latency = latency_ns;
+    long latency = latency_ns, bandwidth = mib_per_second << 20;
     requests[kind]++;
-    if (latency > 0) {
-        clock_gettime(CLOCK_MONOTONIC, &time);
-        long nanoseconds = time.tv_nsec + latency;
-        time = (struct timespec){ time.tv_sec + nanoseconds / 1000000000, nanoseconds % 1000000000 };
+    if (latency == 0 && bandwidth == 0)
+        return time;
+    clock_gettime(CLOCK_MONOTONIC, &time);
+    long now = time.tv_sec * Second + time.tv_nsec, transferred = now, busy = busy_until_ns[inode];
+    if (bandwidth > 0 && bytes > 0) {
+        do
+            transferred = (busy > now ? busy : now) + bytes * Second / bandwidth;
+        while (!atomic_compare_exchange_weak(&busy_until_ns[inode], &busy, transferred));
     }
-    return time;
+    return (struct timespec){ (transferred + latency) / Second, (transferred + latency) % Second };
 }
 
 static void sleep_until(struct timespec time)
@@ -100,11 +130,12 @@ static void write_control(fuse_req_t request, const char *source, size_t size)
 {
     char command[32] = "", *end;
     memcpy(command, source, size < sizeof command ? size : sizeof command - 1);
-    long microseconds = strtol(command, &end, 10);
+    long microseconds = strtol(command, &end, 10), bandwidth = *end == ' ' ? strtol(end, &end, 10) : 0;
     if (!strcmp(command, "erase\n")) {
         erase();
-    } else if (end > command && !strcmp(end, "\n") && microseconds >= 0) {
+    } else if (end > command && !strcmp(end, "\n") && microseconds >= 0 && bandwidth >= 0) {
         latency_ns = microseconds * 1000;
+        mib_per_second = bandwidth;
     } else {
         fuse_reply_err(request, EINVAL);
         return;
@@ -116,16 +147,17 @@ static void on_read(fuse_req_t request, fuse_ino_t inode, size_t size, off_t off
 {
     if (inode == Control)
         return read_control(request, size, offset);
-    struct timespec completion = begin(Read);
-    struct iovec parts[size / Chunk + 2];
-    int count = 0;
-    size_t end = offset + size < image_bytes ? offset + size : image_bytes;
-    for (size_t at = offset; at < end; at += parts[count++].iov_len) {
-        char *chunk = *slot_of(inode, at);
-        parts[count] = (struct iovec){ chunk ? chunk + at % Chunk : (char *)zeros, length_in_chunk(at, end) };
-    }
-    sleep_until(completion);
-    fuse_reply_iov(request, parts, count);
+    size_t first = offset / Block * Block, end = offset + size < image_bytes ? offset + size : image_bytes;
+    sleep_until(begin(Read, inode, size));
+
+    // The allocator returns a buffer that is still in the CPU's cache.
+    char *buffer = malloc(size + 2 * Block);
+    if (!buffer)
+        err(1, "cannot allocate a buffer");
+    for (size_t at = first; at < end; at += Block)
+        load(block_of(inode, at), buffer + (at - first));
+    fuse_reply_buf(request, buffer + (offset - first), end > (size_t)offset ? end - offset : 0);
+    free(buffer);
 }
 
 static void on_write(
@@ -137,10 +169,13 @@ static void on_write(
         fuse_reply_err(request, ENOSPC);
         return;
     }
-    struct timespec completion = begin(Write);
+    struct timespec completion = begin(Write, inode, size);
     for (size_t at = offset, length; at < offset + size; at += length) {
-        length = length_in_chunk(at, offset + size);
-        memcpy(allocate(slot_of(inode, at), length < Chunk) + at % Chunk, source + (at - offset), length);
+        length = Block - at % Block < offset + size - at ? Block - at % Block : offset + size - at;
+        if (length == Block)
+            store(block_of(inode, at), source + (at - offset));
+        else
+            store_part(block_of(inode, at), at % Block, source + (at - offset), length);
     }
     sleep_until(completion);
     fuse_reply_write(request, size);
@@ -148,7 +183,7 @@ static void on_write(
 
 static void on_fsync(fuse_req_t request, fuse_ino_t inode, int is_data_only, struct fuse_file_info *file)
 {
-    sleep_until(begin(Flush));
+    sleep_until(begin(Flush, inode, 0));
     fuse_reply_err(request, 0);
 }
 
@@ -199,18 +234,22 @@ int main(int argc, char **argv)
         .init = on_init, .lookup = on_lookup, .getattr = on_getattr, .open = on_open,
         .read = on_read, .write = on_write, .fsync = on_fsync,
     };
-    if (argc != 4 || !(image_bytes = atol(argv[2]) / Chunk * Chunk))
+    if (argc != 4 || !(image_bytes = atol(argv[2]) / Block * Block))
         errx(2, "Usage: delay MOUNTPOINT IMAGE-BYTES RESIDENT-BYTES");
-    resident_bytes = atol(argv[3]) / Chunk * Chunk;
+    resident_bytes = atol(argv[3]) / Block * Block;
     if (resident_bytes > 2 * image_bytes)
         resident_bytes = 2 * image_bytes;
-    chunks = calloc(2 * image_bytes / Chunk, sizeof *chunks);
+    blocks = mmap(NULL, table_bytes(), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     pool = mmap(NULL, 2 * image_bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-    if (!chunks || pool == MAP_FAILED)
+    if (blocks == MAP_FAILED || pool == MAP_FAILED)
         err(1, "cannot allocate the images");
     madvise(pool, 2 * image_bytes, MADV_HUGEPAGE);
     for (size_t at = 0; at < resident_bytes; at += 4096)
         pool[at] = 1;
+
+    mallopt(M_ARENA_MAX, 1);
+    mallopt(M_MMAP_THRESHOLD, 16 * MaxTransfer);
+    mallopt(M_TRIM_THRESHOLD, MaxInFlight * MaxTransfer);
 
     // By default, each sleep may last 50 µs longer. Threads inherit the setting.
     prctl(PR_SET_TIMERSLACK, 1);

@@ -70,6 +70,8 @@ string[] fusePeers = ["ntfs3g", "bindfs", .. clusterPeers];
     ("fsync_1", "create and fsync, 1 thread, files/s"),
     ("fsync_16", "create and fsync, 16 threads, files/s"),
     ("stream_write", "write one stream, MiB/s"),
+    ("stream_beside", "the same beside an fsync loop"),
+    ("stream_beside.loop", "that loop, files/s"),
     ("streams", "write 8 streams, MiB/s"),
     ("streams_beside", "the same beside an fsync loop"),
     ("streams_beside.loop", "that loop, files/s"),
@@ -78,6 +80,15 @@ string[] fusePeers = ["ntfs3g", "bindfs", .. clusterPeers];
     ("read_64k_rw", "the same, opened for writing too"),
     ("read_direct", "direct reads of 16 MiB, MiB/s"),
     ("small_cold", "cold small files in directory order, files/s"),
+    ("own_folders", "2 nodes create in their own folders, files/s"),
+    ("folder_2", "2 nodes create in one folder"),
+    ("folder_3", "3 nodes create in one folder"),
+    ("watched", "write a stream that another node stats, MiB/s"),
+    ("watched.stat", "that node, calls/s"),
+    ("growing", "write a stream that another node reads, MiB/s"),
+    ("growing.reader", "that reader"),
+    ("growing_paced", "the same writer at 100 MiB/s"),
+    ("growing_paced.lag", "its reader's longest lag, ms"),
     ("extents", "8 concurrent writers, extents per GiB"),
 ];
 string[] streamWrites = ["stream_write", "streams"];
@@ -166,6 +177,7 @@ IEnumerable<Target> DelayedTargets(string subject)
 {
     var rates = delayed.Select(one => one.Name).Where(name => !measured.IsLowerBetter(name) && !name.Contains('.'));
     string[] builds = subject == Ours ? earlierMounts : subject == Cluster ? earlierClusters : [];
+    double? written = Shown("growing", subject), read = Shown("growing.reader", subject);
     Target?[] all =
     [
         .. from alone in (string[])["small", "streams"]
@@ -178,8 +190,28 @@ IEnumerable<Target> DelayedTargets(string subject)
         .. streamReads.Select(figure => Streaming(figure, "stream_read")),
         AtLeast("small_cold", "≥ 5 × XFS", Ratio("small_cold", subject, Xfs), 5),
         AtMost("extents", "≤ 16 per GiB", Shown("extents", subject), 16),
-        .. from figure in streamWrites.Concat(streamReads)
-           select AtMost(figure, "lock held ≤ 20 ms per GiB", Shown(figure + ".lock_gib", subject), 20),
+        .. from figure in (string[])["folder_2", "folder_3"]
+           from target in (Target?[])
+           [
+               AtLeast(figure, "≥ 0.5 of one node", Quotient(Shown(figure, subject), Shown("small", subject)), 0.5),
+               AtMost(figure, "no call above 500 ms", Shown(figure + ".max", subject), 500),
+               AtLeast(figure, "each node ≥ 0.5 of its share", Shown(figure + ".share", subject), 0.5),
+           ]
+           select target,
+        AtLeast("growing", "reader ≥ 0.9 of the writer", Quotient(read, written), 0.9),
+        AtLeast("growing", "both ≥ 0.9 of one stream", Quotient(read + written, Shown("stream_write", subject)), 0.9),
+        AtMost("growing_paced", "lag ≤ 1000 ms", Shown("growing_paced.lag", subject), 1000),
+        .. from figure in (string[])["stream_beside.loop", "streams_beside.loop"]
+           from target in (Target?[])
+           [
+               AtLeast(figure, "≥ 0.5 of XFS", Ratio(figure, subject, Xfs), 0.5),
+               AtMost(figure, "p99 ≤ 100 ms", Shown(figure + ".p99", subject), 100),
+           ]
+           select target,
+        windows.Contains(subject)
+            ? null
+            : AtMost("small", $"CPU time ≤ 1.5 × {Prototype}", Ratio("small.cpu", Prototype, subject), 1.5),
+        AtMost("all", "spread ≤ 15 %", delayed.Max(one => measured.Spread(one.Name, subject)), 15),
         .. from build in builds
            from figure in rates
            let text = $"≥ 0.95 × {(subject == Ours ? build : build[..^ClusterSuffix.Length])}"
@@ -194,16 +226,7 @@ IEnumerable<Target> DelayedTargets(string subject)
         => value is { } reached ? new(subject, figure, text, Number(reached), wanted / Math.Max(reached, 0.01)) : null;
 
     Target? Streaming(string figure, string deviceFigure)
-    {
-        double? ofDevice = Quotient(Shown(figure, subject), Shown(deviceFigure, Device));
-        double? ofXfs = Ratio(figure, subject, Xfs);
-        return (ofDevice ?? ofXfs) is null ? null : new(
-            subject,
-            figure,
-            "≥ 0.8 of the device, or > 1 × XFS",
-            string.Join(", ", new[] { ofDevice, ofXfs }.Select(ratio => ratio is null ? "–" : $"{ratio:F2}")),
-            Math.Max((ofDevice ?? 0) / 0.8, (ofXfs ?? 0) / 1.01));
-    }
+        => AtLeast(figure, "≥ 0.9 of the device", Quotient(Shown(figure, subject), Shown(deviceFigure, Device)), 0.9);
 }
 
 // A target speedup over the fastest of the given peers, for each figure that was measured.
@@ -252,10 +275,10 @@ IEnumerable<string> Markdown(bool isBrief)
 
 string[] DelayedTables(bool isBrief)
 {
-    string[] peers = [Device, Xfs, .. frontEnds, .. earlier];
+    string[] peers = [Device, Prototype, Xfs, .. frontEnds, .. earlier];
     string[] subjects = [.. frontEnds.Intersect(delayedTargets.Select(target => target.Subject))];
     string[] kinds = ["reads", "writes", "flushes"];
-    string[] values = PeerTable(["Line", "Workload"], "", Value);
+    string[] values = PeerTable(["Line", "Workload"], "", WithSpread);
     if (isBrief)
         return values;
     return
@@ -272,6 +295,7 @@ string[] DelayedTables(bool isBrief)
                     ? $"{one.Reached} {(one.Share < 1 ? "**missed**" : "met")}"
                     : "–"),
             ]),
+        .. PeerTable(["CPU time, µs per file or ms per GiB"], ".cpu", (name, peer) => Value(name + ".cpu", peer)),
         .. PeerTable(["p99 latency of a call or file, ms"], ".p99", (name, peer) => Value(name + ".p99", peer)),
         .. PeerTable(
             ["Device reads / writes / flushes per file or MiB"],
@@ -285,6 +309,9 @@ string[] DelayedTables(bool isBrief)
     ];
 
     string Value(string figure, string peer) => Number(measured.Median(figure, peer));
+
+    string WithSpread(string figure, string peer)
+        => Value(figure, peer) + (measured.Spread(figure, peer) is { } spread ? $"±{spread:F0}%" : "");
 
     // The lines and peers that have a figure with this suffix. A second heading is that of the lines' titles.
     string[] PeerTable(string[] heads, string suffix, Func<string, string, string> cell)
@@ -370,6 +397,7 @@ JsonObject Json() => new()
         select KeyValuePair.Create(peer, (JsonNode?)new JsonObject
         {
             ["median"] = measured.Median(name, peer),
+            ["spread_percent"] = measured.Spread(name, peer),
             ["ratio"] = Ratio(name, Ours, peer),
             ["cpu_us"] = measured.Median(Measurements.CpuOf(name), peer),
             ["rounds"] = new JsonArray([.. measured.Rounds(name, peer).Select(value => JsonValue.Create(value))]),
@@ -440,12 +468,20 @@ internal sealed class Measurements
     public IEnumerable<double> Rounds(string figure, string peer) => _values[(figure, peer)].Values;
 
     /// <summary>The median of all rounds; null if there is none.</summary>
-    public double? Median(string figure, string peer)
+    public double? Median(string figure, string peer) => Has(figure, peer) ? Quantile(figure, peer, 0.5) : null;
+
+    /// <summary>How far the middle half of the rounds is from the median at most, in percent; null with fewer than
+    /// three rounds.</summary>
+    public double? Spread(string figure, string peer)
+        => Median(figure, peer) is > 0 and { } median && Rounds(figure, peer).Count() >= 3
+            ? 100 * Math.Max(median - Quantile(figure, peer, 0.25), Quantile(figure, peer, 0.75) - median) / median
+            : null;
+
+    private double Quantile(string figure, string peer, double share)
     {
-        if (!Has(figure, peer))
-            return null;
         double[] values = [.. Rounds(figure, peer).Order()];
-        return (values[(values.Length - 1) / 2] + values[values.Length / 2]) / 2;
+        double rank = share * (values.Length - 1);
+        return double.Lerp(values[(int)rank], values[(int)Math.Ceiling(rank)], rank % 1);
     }
 
     private void Add(string figure, string peer, int round, double value)

@@ -11,11 +11,11 @@ internal sealed class DelayedDisks(string controlPath)
     /// <summary>The names of the counts that <see cref="CountRequests"/> returns.</summary>
     public static string[] RequestKinds { get; } = ["reads", "writes", "flushes"];
 
-    /// <summary>Sets the latency of all further requests.</summary>
-    public void SetLatency(int microseconds)
+    /// <summary>Sets the latency and bandwidth for all further requests. 0 is no limit.</summary>
+    public void SetSpeed(int microseconds, int mibPerSecond)
     {
         using var control = File.OpenHandle(controlPath, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-        string command = string.Create(CultureInfo.InvariantCulture, $"{microseconds}\n");
+        string command = string.Create(CultureInfo.InvariantCulture, $"{microseconds} {mibPerSecond}\n");
         RandomAccess.Write(control, Encoding.ASCII.GetBytes(command), 0);
     }
 

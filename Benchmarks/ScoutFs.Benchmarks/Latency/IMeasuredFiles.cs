@@ -9,6 +9,9 @@ internal enum OpenKind
     /// <summary>A new file, for writing.</summary>
     Create,
 
+    /// <summary>An existing file, for writing only.</summary>
+    Write,
+
     /// <summary>For reading only.</summary>
     Read,
 
@@ -32,6 +35,9 @@ internal interface IMeasuredFiles
     /// <summary>Opens a file.</summary>
     IMeasuredFile Open(string path, OpenKind kind);
 
+    /// <summary>Reads the attributes of a file by its path.</summary>
+    void Stat(string path);
+
     /// <summary>Makes all changes durable.</summary>
     void Sync();
 
@@ -42,8 +48,8 @@ internal interface IMeasuredFiles
 /// <summary>An open file. Buffers must be aligned and in native memory.</summary>
 internal interface IMeasuredFile : IDisposable
 {
-    /// <summary>Fills the whole buffer.</summary>
-    void Read(long offset, IntPtr buffer, int length);
+    /// <summary>Fills the buffer, or reads up to EOF. Returns the number of bytes.</summary>
+    int Read(long offset, IntPtr buffer, int length);
 
     /// <summary>Writes the whole buffer.</summary>
     void Write(long offset, IntPtr buffer, int length);

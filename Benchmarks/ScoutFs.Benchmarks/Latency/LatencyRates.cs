@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -29,8 +30,8 @@ internal static class LatencyRates
 
     private static readonly CancellationToken None = CancellationToken.None;
 
-    /// <summary>Runs <c>latency prepare|measure DIR</c> or <c>latency windows|windows-cluster META DATA</c>, which
-    /// formats the devices.</summary>
+    /// <summary>Runs <c>latency prepare|measure DIR...</c> or <c>latency windows|windows-cluster META DATA</c>,
+    /// which formats the devices.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         try
@@ -50,10 +51,11 @@ internal static class LatencyRates
         switch (args)
         {
             case ["prepare", string directory]:
-                await new WorkloadRunner(new LinuxFiles(directory), null).PrepareAsync();
+                await new WorkloadRunner([new LinuxFiles(directory)], null).PrepareAsync();
                 return 0;
-            case ["measure", string directory]:
-                _ = await new WorkloadRunner(new LinuxFiles(directory), null).MeasureAsync();
+            case ["measure", _, ..]:
+                IMeasuredFiles[] nodes = [.. args.Skip(1).Select(static mount => new LinuxFiles(mount))];
+                _ = await new WorkloadRunner(nodes, null).MeasureAsync();
                 return 0;
             case ["windows" or "windows-cluster", string meta, string data]:
                 await RunOnWindowsAsync(meta, data, isCluster: args[0] != "windows");
@@ -80,12 +82,12 @@ internal static class LatencyRates
             if (isCluster)
             {
                 await using var cluster = await ClusterInProcess.MountAsync(volume, ClusterNodes, mount: options);
-                await WithDriveAsync(cluster.Nodes[^1].Fs, cluster.Nodes[^1].Mount.Gate, isCluster, work);
+                await WithDrivesAsync([.. cluster.Nodes.Reverse().Select(static one => one.Mount)], work);
                 return;
             }
 
             var node = await TestNode.StartAsync(meta, data, options: options);
-            await WithDriveAsync(node.Fs, node.Mount.Gate, isCluster, work);
+            await WithDrivesAsync([node.Mount], work);
             await node.UnmountAsync();
         }
     }
@@ -97,16 +99,29 @@ internal static class LatencyRates
         return opened.Device ?? throw new IOException(opened.Message);
     }
 
-    private static async Task WithDriveAsync(
-        FileSystem fs, Lock mountLock, bool isCluster, Func<WorkloadRunner, WinFspMount, FileSystem, Task> work)
+    private static async Task WithDrivesAsync(Mount[] mounts, Func<WorkloadRunner, WinFspMount, FileSystem, Task> work)
     {
+        var fs = mounts[0].FileSystem;
         _ = await fs.SetAttributesAsync(FormatConstants.RootIno, new AttributeChanges { Permissions = 0x1ff }, None);
-        var options = new WinFspOptions { MountPoint = "X:", IsShared = isCluster };
-        await using var drive = await SimulatedDrive.MountAsync(fs, options, NullLogger.Instance);
-        var files = new WindowsFiles(new NtCalls(drive.Host) { Caller = SimulatedDrive.System });
+        List<WinFspMount> drives = [];
+        List<IMeasuredFiles> nodes = [];
+        try
+        {
+            foreach (var (mount, letter) in mounts.Zip(["X:", "Y:", "Z:"]))
+            {
+                var options = new WinFspOptions { MountPoint = letter, IsShared = mounts.Length > 1 };
+                drives.Add(await SimulatedDrive.MountAsync(mount.FileSystem, options, NullLogger.Instance));
+                nodes.Add(new WindowsFiles(new NtCalls(drives[^1].Host) { Caller = SimulatedDrive.System }, letter));
+            }
 
-        // The workloads block, which a continuation of the engine must not do.
-        await Task.Run(() => work(new WorkloadRunner(files, mountLock), drive, fs));
+            // The workloads block, which a continuation of the engine must not do.
+            await Task.Run(() => work(new WorkloadRunner(nodes, mounts[0].Gate), drives[0], fs));
+        }
+        finally
+        {
+            foreach (var drive in drives)
+                await drive.DisposeAsync();
+        }
     }
 
     private static async Task MeasureAsync(WorkloadRunner runner, WinFspMount drive, FileSystem fs)

@@ -30,10 +30,14 @@ internal sealed class LinuxFiles(string root) : IMeasuredFiles
     public IMeasuredFile Open(string path, OpenKind kind) => new OpenFile(Path.Join(root, path), kind switch
     {
         OpenKind.Create => WriteOnly | CreateNew,
+        OpenKind.Write => WriteOnly,
         OpenKind.ReadWrite => ReadWrite,
         OpenKind.Direct => ReadOnly | Direct,
         _ => ReadOnly,
     });
+
+    /// <inheritdoc/>
+    public void Stat(string path) => _ = new FileInfo(Path.Join(root, path)).Length;
 
     /// <inheritdoc/>
     /// <remarks>syncfs does not reach a FUSE daemon, but an fsync of the root does.</remarks>
@@ -66,8 +70,12 @@ internal sealed class LinuxFiles(string root) : IMeasuredFiles
             Expect(Math.Min(_descriptor, 0), 0);
         }
 
-        public void Read(long offset, IntPtr buffer, int length) =>
-            Expect(Libc.Read(_descriptor, buffer, length, offset), length);
+        public int Read(long offset, IntPtr buffer, int length)
+        {
+            int read = (int)Libc.Read(_descriptor, buffer, length, offset);
+            Expect(Math.Min(read, 0), 0);
+            return read;
+        }
 
         public void Write(long offset, IntPtr buffer, int length) =>
             Expect(Libc.Write(_descriptor, buffer, length, offset), length);

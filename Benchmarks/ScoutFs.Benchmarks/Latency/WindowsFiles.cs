@@ -8,9 +8,12 @@ using ScoutFs.WinFsp.Host.Win32;
 
 namespace ScoutFs.Benchmarks.Latency;
 
-/// <summary>Drive X: of the simulated WinFsp, which caches no file data.</summary>
-internal sealed class WindowsFiles(NtCalls kernel) : IMeasuredFiles
+/// <summary>A drive of the simulated WinFsp, which caches no file data.</summary>
+internal sealed class WindowsFiles(NtCalls kernel, string drive) : IMeasuredFiles
 {
+    private const int EndOfFile = unchecked((int)0xc0000011);
+    private const int FullAttributesBytes = 56;
+
     private readonly Win32Calls _calls = new(kernel);
 
     /// <inheritdoc/>
@@ -28,21 +31,30 @@ internal sealed class WindowsFiles(NtCalls kernel) : IMeasuredFiles
     {
         uint access = kind switch
         {
-            OpenKind.Create => Rights.AllWrite,
+            OpenKind.Create or OpenKind.Write => Rights.AllWrite,
             OpenKind.ReadWrite => Rights.AllRead | Rights.AllWrite,
             _ => Rights.AllRead,
         };
         var mode = kind == OpenKind.Create ? FileMode.CreateNew : FileMode.Open;
         var flags = kind == OpenKind.Direct ? OpenFlags.NoBuffering : OpenFlags.None;
-        Expect(_calls.CreateFile(OnDrive(path), access, FileShare.Read, mode, out var file, flags), path);
+        Expect(_calls.CreateFile(OnDrive(path), access, FileShare.ReadWrite, mode, out var file, flags), path);
         return new OpenFile(kernel, file!, path);
+    }
+
+    /// <inheritdoc/>
+    public void Stat(string path)
+    {
+        var result = kernel.QueryFullAttributes(@"\??\" + OnDrive(path), stackalloc byte[FullAttributesBytes]);
+        if (!result.IsSuccess)
+            throw new IOException($"{path}: {result}");
     }
 
     /// <inheritdoc/>
     public void Sync()
     {
-        Expect(_calls.CreateFile(@"\\?\X:", Rights.AllWrite, FileShare.ReadWrite, FileMode.Open, out var volume), "X:");
-        using var file = new OpenFile(kernel, volume!, "X:");
+        string device = @"\\?\" + drive;
+        Expect(_calls.CreateFile(device, Rights.AllWrite, FileShare.ReadWrite, FileMode.Open, out var volume), drive);
+        using var file = new OpenFile(kernel, volume!, drive);
         file.Sync();
     }
 
@@ -51,7 +63,7 @@ internal sealed class WindowsFiles(NtCalls kernel) : IMeasuredFiles
     {
     }
 
-    private static string OnDrive(string path) => @"X:\" + path.Replace('/', '\\');
+    private string OnDrive(string path) => drive + '\\' + path.Replace('/', '\\');
 
     private static void Expect(uint error, string path)
     {
@@ -61,8 +73,14 @@ internal sealed class WindowsFiles(NtCalls kernel) : IMeasuredFiles
 
     private sealed class OpenFile(NtCalls kernel, NtFile file, string path) : IMeasuredFile
     {
-        public void Read(long offset, IntPtr buffer, int length) =>
-            Expect(kernel.ReadInPlace(file, offset, buffer, length), length);
+        public int Read(long offset, IntPtr buffer, int length)
+        {
+            var result = kernel.ReadInPlace(file, offset, buffer, length);
+            if (result.Status == EndOfFile)
+                return 0;
+            Expect(result, (int)result.Information);
+            return (int)result.Information;
+        }
 
         public void Write(long offset, IntPtr buffer, int length) =>
             Expect(kernel.WriteInPlace(file, offset, buffer, length), length);

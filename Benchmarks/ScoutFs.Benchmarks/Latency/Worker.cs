@@ -20,6 +20,9 @@ internal sealed unsafe class Worker : IDisposable
     // Each piece of a file begins with its offset, which readers verify.
     private const int PieceBytes = 64 << 10;
 
+    private static readonly TimeSpan FrameTime = TimeSpan.FromMilliseconds(40);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly IMeasuredFiles _files;
     private readonly byte* _buffer;
     private readonly int _bytes;
@@ -37,6 +40,9 @@ internal sealed unsafe class Worker : IDisposable
 
     /// <summary>The duration of each operation, in <see cref="Stopwatch"/> ticks.</summary>
     public List<long> Durations { get; } = [];
+
+    /// <summary>The timestamp at which each operation ended.</summary>
+    public List<long> Ends { get; } = [];
 
     /// <summary>Runs the work on a thread of its own. No operation but the first begins after the time limit.</summary>
     public Task Start(TimeSpan limit, Action<Worker> work)
@@ -58,6 +64,13 @@ internal sealed unsafe class Worker : IDisposable
             file.Sync();
     });
 
+    /// <summary>Creates a directory, and files in it.</summary>
+    public void FillDirectory(string path)
+    {
+        _files.CreateDirectory(path);
+        CreateFiles(path + "/", long.MaxValue, syncs: false);
+    }
+
     /// <summary>Lists a directory and reads its files in that order.</summary>
     public void ReadFiles(string directory)
     {
@@ -77,6 +90,39 @@ internal sealed unsafe class Worker : IDisposable
         file.Sync();
     }
 
+    /// <summary>Extends an empty file and syncs it. With an interval, writes are not ahead of that schedule.</summary>
+    public void Record(string path, long bytes, TimeSpan interval)
+    {
+        using var file = _files.Open(path, OpenKind.Write);
+        Repeat(bytes / _bytes, number => Write(file, number * _bytes), interval);
+        file.Sync();
+    }
+
+    /// <summary>Reads a file while it grows, and pauses at EOF.</summary>
+    public void Follow(string path)
+    {
+        using var file = _files.Open(path, OpenKind.Read);
+        while (!_isStopped)
+        {
+            long start = Stopwatch.GetTimestamp();
+            if (TryRead(file, (long)Ends.Count * _bytes))
+                _ = Count(start);
+            else
+                Thread.Sleep(FrameTime);
+        }
+    }
+
+    /// <summary>Reads the attributes of a file ten times a second.</summary>
+    public void Watch(string path)
+    {
+        for (; !_isStopped; Thread.Sleep(WatchInterval))
+        {
+            long start = Stopwatch.GetTimestamp();
+            _files.Stat(path);
+            _ = Count(start);
+        }
+    }
+
     /// <summary>Reads a file sequentially.</summary>
     public void ReadStream(string path, OpenKind kind, long bytes)
     {
@@ -87,16 +133,27 @@ internal sealed unsafe class Worker : IDisposable
     /// <inheritdoc/>
     public void Dispose() => NativeMemory.AlignedFree(_buffer);
 
-    private void Repeat(long count, Action<long> operation)
+    private void Repeat(long count, Action<long> operation, TimeSpan interval = default)
     {
-        long now = Stopwatch.GetTimestamp();
+        long first = Stopwatch.GetTimestamp(), now = first;
         for (long number = 0; number < count && (number == 0 || (now < _deadline && !_isStopped)); number++)
         {
-            long start = now;
+            if ((number * interval) - Stopwatch.GetElapsedTime(first, now) is { Ticks: > 0 } early)
+            {
+                Thread.Sleep(early);
+                now = Stopwatch.GetTimestamp();
+            }
+
             operation(number);
-            now = Stopwatch.GetTimestamp();
-            Durations.Add(now - start);
+            now = Count(now);
         }
+    }
+
+    private long Count(long start)
+    {
+        Ends.Add(Stopwatch.GetTimestamp());
+        Durations.Add(Ends[^1] - start);
+        return Ends[^1];
     }
 
     private void Write(IMeasuredFile file, long offset)
@@ -108,12 +165,21 @@ internal sealed unsafe class Worker : IDisposable
 
     private void Read(IMeasuredFile file, long offset)
     {
+        if (!TryRead(file, offset))
+            throw new InvalidDataException($"A read at offset {offset} was short.");
+    }
+
+    private bool TryRead(IMeasuredFile file, long offset)
+    {
         *(long*)_buffer = 0;
-        file.Read(offset, (IntPtr)_buffer, _bytes);
+        if (file.Read(offset, (IntPtr)_buffer, _bytes) < _bytes)
+            return false;
         for (int at = 0; at < _bytes; at += PieceBytes)
         {
             if (*(long*)(_buffer + at) != ~(offset + at))
                 throw new InvalidDataException($"A read returned wrong data at offset {offset + at}.");
         }
+
+        return true;
     }
 }
