@@ -23,8 +23,8 @@ namespace ScoutFs.Volume.Data;
 /// once. Data written from the start of a sync is therefore retained until it is flushed, so that it can be rewritten.
 /// Data written earlier in the background cannot be rewritten. If there is any, a failed flush isolates the mount
 /// anyway, so nothing is retained and writers need not wait for the flush.</para>
-/// <para>One sync runs at a time, for a commit or for an fsync, and covers everything that was dirty when it began.
-/// Later callers wait and share the next sync.</para>
+/// <para>One sync runs at a time, for a commit or for an fsync, and covers everything that was dirty when it began to
+/// write. Later callers wait and share the next sync.</para>
 /// <para>Guarded by the mount-wide lock unless noted otherwise. As a prerequisite, it waits for free buffers.</para>
 /// </remarks>
 public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
@@ -47,7 +47,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private readonly Lock _gate;
     private readonly IBlockDevice _device;
     private readonly BlockPool _pool;
-    private readonly WritebackWindow _window;
     private readonly Dictionary<ulong, BufferChunk> _chunks = [];
     private readonly Stack<BufferChunk> _spare = [];
 
@@ -80,15 +79,12 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <param name="gate">The mount-wide lock.</param>
     /// <param name="device">Data device.</param>
     /// <param name="capacityBytes">Memory, at least 1 MiB.</param>
-    /// <param name="time">Clock.</param>
     /// <param name="advise">Receives the address and size of that memory before its first use.</param>
-    public DataBuffers(
-        Lock gate, IBlockDevice device, long capacityBytes, TimeProvider time, Action<nint, long>? advise = null)
+    public DataBuffers(Lock gate, IBlockDevice device, long capacityBytes, Action<nint, long>? advise = null)
     {
         Invariant.Require(capacityBytes >= 1 << 20);
         _gate = gate;
         _device = device;
-        _window = new WritebackWindow(time);
         _pool = new BlockPool((int)(capacityBytes / BlockPool.BlockBytes), advise);
     }
 
@@ -113,8 +109,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     /// <summary>Largest write, in bytes, that fits in the buffers however scattered its blocks are.</summary>
     public int MaxWriteBytes => _pool.CapacityBlocks / 2 * FormatConstants.SmallBlockBytes;
-
-    private int WindowChunks => Math.Min(_pool.CapacityBlocks, _window.MaxChunks);
 
     // Whether written data is retained, so that it can be rewritten if the flush fails.
     private bool IsKeeping => _isSyncing && !_hasDropped && !_device.IsWriteThrough;
@@ -167,7 +161,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     {
         WriteStamp++;
         var blocks = Hold(ino, blkno, maxBlocks, fill, out var chunk, out ushort bits);
-        MarkDirty(chunk, bits, WriteStamp);
+        MarkDirty(chunk, bits);
         return blocks;
     }
 
@@ -264,13 +258,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         }
     }
 
-    /// <summary>Calls <see cref="WritebackWindow.Admit"/>.</summary>
-    internal PendingEvent? AdmitStream(int bytes, ref long ticket) => _window.Admit(_chunks.Count, bytes, ref ticket);
-
     /// <summary>Starts background writeback if enough is dirty.</summary>
     public void Kick()
     {
-        if (_writing is null && !_isWaiting && _chunks.Count >= Math.Min(WindowChunks / 4, BeginChunks))
+        if (_writing is null && !_isWaiting && _chunks.Count >= Math.Min(_pool.CapacityBlocks / 4, BeginChunks))
             _writing = WriteOutAsync();
     }
 
@@ -278,7 +269,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     public void Stop()
     {
         _isStopped = true;
-        _window.WakeStreams();
         NotifyFreed(FsError.Isolated);
     }
 
@@ -367,7 +357,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             // Only the operation knows how many buffers it needs. Wake it when any are freed, or now if all are free.
             if (_chunks.Count == 0)
                 return FsError.None;
-            _window.OnFull();
             if ((!IsKeeping && !_isWaiting) || _isStopped)
                 _writing ??= WriteOutAsync();
             _buffersFreed ??= new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -415,10 +404,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return chunk.Blocks(blkno, count);
     }
 
-    // Blocks that must be written again have no stamp, so every sync covers them.
-    private void MarkDirty(BufferChunk chunk, int blocks, long stamp = 0)
+    private void MarkDirty(BufferChunk chunk, int blocks)
     {
-        chunk.DirtySince = chunk.Dirty == 0 ? stamp : Math.Min(chunk.DirtySince, stamp);
         chunk.Dirty |= (ushort)blocks;
         if (!chunk.IsListed)
             _dirty.Add(chunk);
@@ -522,16 +509,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return FsError.Isolated;
     }
 
-    // Takes the blocks that were dirty at the call, so that the sync does not wait for writes that arrive later.
+    // Takes all dirty blocks atomically, so that the sync does not wait for writes that arrive later.
     private async ValueTask<long> TakeAllDirtyAsync(List<BufferChunk> chunks)
     {
-        long stamp;
-        lock (_gate)
-        {
-            stamp = WriteStamp;
-            _window.OnSync();
-        }
-
         while (true)
         {
             Task<FsError> writing;
@@ -541,10 +521,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                 _isWaiting = _writing is not null;
                 if (_writing is null)
                 {
-                    TakeDirty(chunks, 1, stamp);
-                    if (stamp != WriteStamp)
-                        Kick();
-                    return stamp;
+                    TakeDirty(chunks, 1, isSync: true);
+                    return WriteStamp;
                 }
 
                 writing = _writing;
@@ -564,9 +542,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         foreach (var chunk in _chunks.Values)
         {
             _hasDropped |= (chunk.Unflushed & ~chunk.Flushing) != 0;
-
-            // Also in a chunk that stays: a block that was moved to another file would outlast that file's lock.
-            chunk.Held &= (ushort)(chunk.Dirty | chunk.Writing);
             chunk.Unflushed = 0;
             chunk.Flushing = 0;
         }
@@ -603,7 +578,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         var writes = new Queue<(Task<FsError> Task, int Chunks)>();
         var chunks = new List<BufferChunk>();
         var result = FsError.None;
-        for (int minChunks = 1; result == FsError.None; minChunks = Math.Min(WindowChunks / 16, ContinueChunks))
+        for (int minChunks = 1; result == FsError.None; minChunks = Math.Min(_pool.CapacityBlocks / 16, ContinueChunks))
         {
             lock (_gate)
             {
@@ -611,7 +586,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                 if (_isWaiting)
                     chunks.Clear();
                 else
-                    TakeDirty(chunks, minChunks, syncStamp: null);
+                    TakeDirty(chunks, minChunks, isSync: false);
             }
 
             if (chunks.Count > 0)
@@ -639,7 +614,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     // Skips chunks in flight: the device could reorder two writes of one block.
-    private void TakeDirty(List<BufferChunk> chunks, int minChunks, long? syncStamp)
+    private void TakeDirty(List<BufferChunk> chunks, int minChunks, bool isSync)
     {
         // Under buffer pressure, deferred blocks are written without waiting for a commit.
         bool takesLate = _isCommitting || _buffersFreed is not null || _chunks.Count > _pool.CapacityBlocks / 2;
@@ -648,8 +623,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         foreach (var chunk in _dirty)
         {
             int taken = takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late;
-            bool isDue = syncStamp is { } stamp ? chunk.DirtySince <= stamp : !chunk.IsFilling();
-            if (taken != 0 && chunk.WritesInFlight == 0 && isDue)
+            if (taken != 0 && chunk.WritesInFlight == 0 && (isSync || !chunk.IsFilling()))
                 chunks.Add(chunk);
         }
 
@@ -661,6 +635,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
         foreach (var chunk in chunks)
         {
+            chunk.WaitForFill();
+
             // Hold one reference until all writes of the chunk have been started.
             chunk.WritesInFlight = 1;
             chunk.Writing = (ushort)(takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late);
@@ -680,7 +656,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         chunks.Sort(static (left, right) => left.Number.CompareTo(right.Number));
         foreach (var chunk in chunks)
         {
-            chunk.WaitForFill(chunk.Writing);
             for (int i = 0; i < ChunkBlocks && result == FsError.None;)
             {
                 int length = RunLength(chunk.Writing, ref i);
@@ -722,10 +697,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     private async Task<FsError> WriteAsync(IBlockDevice device, Run run)
     {
-        long startedAt;
         lock (_gate)
         {
-            startedAt = _window.BeginWrite(run.Bytes);
             foreach (var chunk in run.Chunks)
                 chunk.WritesInFlight++;
         }
@@ -737,7 +710,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         {
             foreach (var chunk in run.Chunks)
                 EndWrite(chunk, error);
-            _window.EndWrite(run.Bytes, startedAt);
             if (error == FsError.None && !IsKeeping)
                 (freed, _buffersFreed) = (_buffersFreed, null);
         }
@@ -787,8 +759,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         public readonly List<BufferChunk> Chunks = new(MaxVector);
         public ulong Start;
         private ulong _end;
-
-        public int Bytes => (int)(_end - Start) * FormatConstants.SmallBlockBytes;
 
         public bool IsFollowedBy(ulong blkno) => Chunks.Count == 0 || (blkno == _end && Chunks.Count < MaxVector);
 

@@ -83,9 +83,6 @@ public sealed class ItemCache
     /// <summary>Changes whenever an item changes or a lock is released. May be read without the mount lock.</summary>
     public long ChangeStamp => Volatile.Read(ref _changeStamp);
 
-    /// <summary>Like <see cref="ChangeStamp"/>, for single inode items.</summary>
-    public InodeStamps InodeStamps { get; } = new();
-
     /// <summary>Advances <c>PathStamp</c>, because a directory has lost its name or had an xattr change that may affect
     /// path resolution.</summary>
     public void ChangePaths() => Volatile.Write(ref _pathStamp, _pathStamp + 1);
@@ -161,7 +158,7 @@ public sealed class ItemCache
         bool isFound = TryLocate(key, out var page, out int index);
         Invariant.Require(isFound && page.Slots[index].Key == key && page.Slots[index].Exists);
         _counters.AddGated(Counter.ItemDelete);
-        NoteChange(key);
+        NoteChange();
         ref var slot = ref page.Slots[index];
         if (slot.Has(ItemState.Persistent))
         {
@@ -271,8 +268,7 @@ public sealed class ItemCache
     {
         // From now on, other mounts may change the items that were cached here.
         ChangePaths();
-        NoteChange(start);
-        InodeStamps.Advance(start, end);
+        NoteChange();
         _counters.AddGated(Counter.ItemInvalidate);
         while (TryLocate(start, out var page, out int index) && page.Slots[index].Key <= end)
         {
@@ -431,12 +427,7 @@ public sealed class ItemCache
         return page;
     }
 
-    private void NoteChange(in ItemKey key)
-    {
-        Volatile.Write(ref _changeStamp, _changeStamp + 1);
-        if (key is { Zone: KeyZone.Fs, Type: KeyType.Inode })
-            InodeStamps.Advance(key.First);
-    }
+    private void NoteChange() => Volatile.Write(ref _changeStamp, _changeStamp + 1);
 
     private static void Step(ref ItemPage page, ref int index)
     {
@@ -476,7 +467,7 @@ public sealed class ItemCache
 
     private void Write(in ItemKey key, ulong seq, ReadOnlySpan<byte> value, ItemState kind)
     {
-        NoteChange(key);
+        NoteChange();
 
         // One search suffices: the successor, which records whether the gap is known, follows the insertion point.
         var page = FindPage(key) ?? AddFirstPage(key);

@@ -25,7 +25,6 @@ public sealed partial class FileSystem : IDisposable
     private readonly Mount _mount;
     private readonly OperationRunner _runner;
     private readonly FileReader _reader;
-    private readonly RecentInodes _inodes;
     private readonly TimeProvider _time;
 
     /// <summary>Creates the filesystem API of a mount.</summary>
@@ -33,8 +32,7 @@ public sealed partial class FileSystem : IDisposable
     {
         _mount = mount;
         _runner = mount.Runner;
-        _inodes = new RecentInodes(_runner);
-        _reader = new FileReader(mount, _inodes, dataDevice, shares);
+        _reader = new FileReader(mount, dataDevice, shares);
         Shares = shares;
         _time = time;
         Settings = new SettingStore(this, _runner);
@@ -70,8 +68,9 @@ public sealed partial class FileSystem : IDisposable
     /// <summary>Reads an existing inode, but only if no wait is needed.</summary>
     public bool TryGetAttributes(ulong ino, out InodeItem item)
     {
-        bool isRead = _inodes.TryGet(ino, out var inode, out _);
-        item = inode.Item;
+        var operation = new GetInodeOperation(ino);
+        bool isRead = _runner.TryRead(ref operation) && operation.Error == FsError.None;
+        item = operation.Item;
         return isRead;
     }
 

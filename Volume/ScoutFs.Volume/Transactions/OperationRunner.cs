@@ -59,7 +59,6 @@ public sealed class OperationRunner
         Volume = volume;
         Gate = gate;
         Items = items;
-        AccessTimes = new AccessTimes(items.InodeStamps);
         _cache = cache;
         _leader = leader;
         ItemBytes = itemBytes;
@@ -75,7 +74,7 @@ public sealed class OperationRunner
     public ItemCache Items { get; }
 
     /// <summary>The pending atime updates.</summary>
-    public AccessTimes AccessTimes { get; }
+    public AccessTimes AccessTimes { get; } = new();
 
     /// <summary>Stays the same as long as every lookup would give the same result as before.</summary>
     public long ChangeStamp => Items.ChangeStamp + AccessTimes.ChangeStamp;
@@ -330,13 +329,6 @@ public sealed class OperationRunner
     private async ValueTask<FsError> FillWithAsync(
         LeafReader reader, ItemBatch batch, ClusterLock clusterLock, ItemKey key, CancellationToken cancellationToken)
     {
-        int? expectedLookups = null;
-        lock (Gate)
-        {
-            if (key is { Zone: KeyZone.Fs, Type: KeyType.Dirent } && clusterLock.Contention is { IsAlternating: true })
-                expectedLookups = clusterLock.Contention.OnLookup();
-        }
-
         var stale = default(StaleCheck);
         int waits = 0;
         while (true)
@@ -348,7 +340,7 @@ public sealed class OperationRunner
             if (error != FsError.None)
                 return error;
             (error, var start, var end) = await reader.ReadAsync(
-                roots, clusterLock.Range, key, expectedLookups, batch, cancellationToken);
+                roots, clusterLock.Range, key, batch, cancellationToken);
             if (error == FsError.Stale)
             {
                 if (stale.IsDamage(roots.FsRoot.Ref, roots.LogsRoot.Ref))
