@@ -98,6 +98,7 @@ internal sealed class FenceMountTests
 
         // Before the leader gives up, which each of the other questions brings nearer.
         string health = await ReadAsync("healthz");
+        await ExpectMetricsAsync($"scoutfs_fence_tries{{rid=\"{dead["rid"]}\"");
         using (Assert.EnterMultipleScope())
         {
             string rid = (string)dead["rid"]!;
@@ -108,16 +109,29 @@ internal sealed class FenceMountTests
             string text = (await CliRun.RunAsync("status", _directories[1])).Expect(0).Output;
             Assert.That(text, Does.Contain("(former leader)").And.Contains("fence=program, for "));
             Assert.That((await CliRun.RunAsync("fence", _directories[1])).Expect(0).Output, Does.Contain("no outlet"));
-            Assert.That(await ReadAsync("metrics"), Does.Contain($"scoutfs_fence_tries{{rid=\"{rid}\""));
             Assert.That(health, Does.Contain("must be fenced"));
         }
 
         await File.WriteAllTextAsync(_images.InDirectory("fence.off"), "");
         Assert.That(await File.ReadAllTextAsync(Path.Combine(_directories[1], "before")), Is.EqualTo("safe"));
-        Assert.That(await ReadAsync("metrics"), Does.Contain("scoutfs_fences_total 1\n"));
-        Assert.That(
-            await ReadAsync("metrics"),
-            Does.Contain("scoutfs_cluster_leading 1\n").And.Contain("scoutfs_cluster_session_seconds{rid="));
+        await ExpectMetricsAsync(
+            "scoutfs_fences_total 1\n", "scoutfs_cluster_leading 1\n", "scoutfs_cluster_session_seconds{rid=");
+    }
+
+    // On a busy host, a scrape can time out. It then reports that its values are stale, and the first has none.
+    private async Task ExpectMetricsAsync(params string[] expected)
+    {
+        var timeout = Stopwatch.StartNew();
+        string text = await ReadAsync("metrics");
+        while (!expected.All(text.Contains) && timeout.Elapsed < TimeSpan.FromMinutes(1)
+            && !text.Contains("scoutfs_metrics_stale_seconds 0\n", StringComparison.Ordinal))
+        {
+            await Task.Delay(100);
+            text = await ReadAsync("metrics");
+        }
+
+        foreach (string part in expected)
+            Assert.That(text, Does.Contain(part));
     }
 
     private async Task<JsonNode> StatusAsync(int node) =>
