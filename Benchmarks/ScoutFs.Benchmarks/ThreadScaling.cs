@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
+using System.Globalization;
 using System.Linq;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Testing.Nodes;
@@ -32,19 +34,23 @@ internal static class ThreadScaling
     {
         var options = new MountOptions { FileCacheBytes = 256 << 20, ReadaheadLatency = TimeSpan.Zero };
         List<TestNode> nodes = [];
+        Dictionary<(FileSystem, ulong), byte[]> names = [];
         List<Files> shared = [], separate = [];
         for (int thread = 0; thread < Environment.ProcessorCount; thread++)
         {
             var (meta, data) = await TestNode.FormatAsync(1_000_000, 30_000_000);
             nodes.Add(await TestNode.StartAsync(meta, data, options: options));
-            shared.Add(await CreateAsync(nodes[0].Fs, thread));
-            separate.Add(thread == 0 ? shared[0] : await CreateAsync(nodes[^1].Fs, thread));
+            shared.Add(await CreateAsync(nodes[0].Fs, thread, names));
+            separate.Add(thread == 0 ? shared[0] : await CreateAsync(nodes[^1].Fs, thread, names));
         }
 
         await CompareAsync("stat", static async (fs, ino, _) => (await fs.GetAttributesAsync(ino, None)).Error);
         await CompareAsync(
             "read 4 KiB",
             static async (fs, ino, buffer) => (await fs.ReadAsync(ino, 0, buffer, true, None, isAccess: true)).Error);
+        await CompareAsync(
+            "lookup",
+            async (fs, ino, _) => (await fs.LookupAsync(FormatConstants.RootIno, names[(fs, ino)], None)).Error);
         foreach (var node in nodes)
             await node.UnmountAsync();
         return 0;
@@ -65,12 +71,15 @@ internal static class ThreadScaling
         }
     }
 
-    private static async Task<Files> CreateAsync(FileSystem fs, int thread)
+    private static async Task<Files> CreateAsync(
+        FileSystem fs, int thread, Dictionary<(FileSystem, ulong), byte[]> names)
     {
         ulong[] inos = new ulong[FilesPerThread];
         for (int i = 0; i < inos.Length; i++)
         {
-            inos[i] = await MountedImages.MakeAsync(fs, FormatConstants.RootIno, (thread * inos.Length) + i, true);
+            int name = (thread * inos.Length) + i;
+            inos[i] = await MountedImages.MakeAsync(fs, FormatConstants.RootIno, name, true);
+            names.Add((fs, inos[i]), Encoding.ASCII.GetBytes(name.ToString(CultureInfo.InvariantCulture)));
             var (error, _) = await fs.WriteAsync(inos[i], 0, new byte[2 * ReadBytes], false, false, None);
             Invariant.Require(error == FsError.None);
         }

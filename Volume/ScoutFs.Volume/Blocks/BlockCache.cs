@@ -202,6 +202,16 @@ public sealed class BlockCache : IDisposable
         return await waiting.OrCancelledAsync(cancellationToken);
     }
 
+    /// <summary>Whether a block is cached, or its block number is being read.</summary>
+    public bool Has(in BlockRef blockRef, BlockMagic magic)
+    {
+        lock (_mutex)
+        {
+            return _loads.ContainsKey(blockRef.Blkno)
+                || (_byBlkno.TryGetValue(blockRef.Blkno, out var slot) && Matches(slot, blockRef, magic));
+        }
+    }
+
     /// <summary>Starts readahead of a block. Errors are reported only when the block is later loaded.</summary>
     public void Prefetch(in BlockRef blockRef, BlockMagic magic)
     {
@@ -211,7 +221,7 @@ public sealed class BlockCache : IDisposable
         lock (_mutex)
         {
             // Loading blocks cannot be evicted, so readahead must leave slots for demand reads.
-            if (_byBlkno.ContainsKey(blkno) || _loads.ContainsKey(blkno) || _loads.Count >= CapacityBlocks / 2)
+            if (Has(blockRef, magic) || _loads.Count >= CapacityBlocks / 2)
                 return;
         }
 

@@ -99,6 +99,45 @@ internal static class BtreeDescent
         }
     }
 
+    /// <summary>Starts to read the leaves of a key range that have the same parent as a key's leaf.</summary>
+    /// <remarks>Does nothing if that parent is not cached, or if more than <paramref name="maxBlocks"/> leaves are
+    /// missing.</remarks>
+    public static void PrefetchSiblings(
+        BlockCache cache, in BtreeRoot root, in ItemKey key, in (ItemKey First, ItemKey Last) range, int maxBlocks)
+    {
+        var blockRef = root.Ref;
+        for (int level = root.Height - 1; level > 0 && cache.TryGet(blockRef, BlockMagic.Btree, out var lease); level--)
+        {
+            using (lease)
+            {
+                var block = new BtreeBlock(lease.Bytes);
+                if (block.Level != level || block.LowerBound(key) is not (not 0 and var child))
+                    return;
+                blockRef = Disk.Ref<BlockRef>(block.Value(block.Item(child)));
+                if (level == 1 && VisitMissing(cache, block, range, reads: false) <= maxBlocks)
+                    _ = VisitMissing(cache, block, range, reads: true);
+            }
+        }
+    }
+
+    // Counts the uncached children that cover a range.
+    private static int VisitMissing(
+        BlockCache cache, in BtreeBlock parent, in (ItemKey First, ItemKey Last) range, bool reads)
+    {
+        int count = 0;
+        for (int child = parent.LowerBound(range.First); child != 0; child = parent.Next(child))
+        {
+            var blockRef = Disk.Ref<BlockRef>(parent.Value(parent.Item(child)));
+            count += cache.Has(blockRef, BlockMagic.Btree) ? 0 : 1;
+            if (reads)
+                cache.Prefetch(blockRef, BlockMagic.Btree);
+            if (parent.Item(child).Key >= range.Last)
+                break;
+        }
+
+        return count;
+    }
+
     private static Corruption CheckPlace(in BtreeBlock block, int level, in ItemKey start, in ItemKey end)
     {
         ulong blkno = block.Header.Header.Blkno;

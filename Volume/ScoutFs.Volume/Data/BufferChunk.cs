@@ -23,6 +23,9 @@ internal sealed class BufferChunk(PooledBlock memory)
     /// <summary>Blocks to be written.</summary>
     public ushort Dirty;
 
+    /// <summary>No dirty block has a change with a lower write stamp that is still to be written.</summary>
+    public long DirtySince;
+
     /// <summary>Dirty blocks that only a commit should write.</summary>
     public ushort Late;
 

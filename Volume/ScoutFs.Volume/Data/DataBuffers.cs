@@ -23,8 +23,8 @@ namespace ScoutFs.Volume.Data;
 /// once. Data written from the start of a sync is therefore retained until it is flushed, so that it can be rewritten.
 /// Data written earlier in the background cannot be rewritten. If there is any, a failed flush isolates the mount
 /// anyway, so nothing is retained and writers need not wait for the flush.</para>
-/// <para>One sync runs at a time, for a commit or for an fsync, and covers everything that was dirty when it began to
-/// write. Later callers wait and share the next sync.</para>
+/// <para>One sync runs at a time, for a commit or for an fsync, and covers everything that was dirty when it began.
+/// Later callers wait and share the next sync.</para>
 /// <para>Guarded by the mount-wide lock unless noted otherwise. As a prerequisite, it waits for free buffers.</para>
 /// </remarks>
 public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
@@ -32,21 +32,20 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <summary>Blocks of 4 KiB in a chunk.</summary>
     public const int ChunkBlocks = FormatConstants.LargeBlockBytes / FormatConstants.SmallBlockBytes;
 
-    private const int MaxVector = 16;
-
-    // Limits on in-flight writes, which otherwise take half of the buffers: 8 MiB, or about as many single blocks as a
+    // Limits on in-flight writes, which otherwise take 3/4 of the buffers: 8 MiB, or about as many single blocks as a
     // database fsync often has; and 128 MiB.
-    private const int MinWritingChunks = 8 * MaxVector;
+    private const int MinWritingChunks = 8 * WritebackRun.MaxChunks;
     private const int MaxWritingChunks = 2048;
 
-    // Dirty chunks needed to start background writeback (16 MiB, so that data that is soon changed again or deleted is
-    // never written) and to keep it running (4 MiB).
+    // Dirty chunks needed to start background writeback: 16 MiB, so that data that is soon changed again or deleted is
+    // never written, or 2 MiB if a sync will soon wait for it.
     private const int BeginChunks = 256;
-    private const int ContinueChunks = 64;
+    private const int EagerChunks = 32;
 
     private readonly Lock _gate;
     private readonly IBlockDevice _device;
     private readonly BlockPool _pool;
+    private readonly WritebackWindow _window;
     private readonly Dictionary<ulong, BufferChunk> _chunks = [];
     private readonly Stack<BufferChunk> _spare = [];
 
@@ -58,13 +57,16 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private TaskCompletionSource<FsError>? _syncing;
     private TaskCompletionSource<FsError>? _buffersFreed;
 
+    // Background writeback is waiting for a write, and could start further ones.
+    private TaskCompletionSource? _dirtied;
+
     // Writes have completed that no flush covers yet.
     private bool _mustFlush;
 
     // Set from the start of a sync until a flush succeeds.
     private bool _isSyncing;
 
-    // A sync is waiting for background writeback to finish.
+    // A sync has paused background writeback until its own writes have completed.
     private bool _isWaiting;
 
     // Data was written and evicted since the last successful flush, so it cannot be rewritten.
@@ -79,12 +81,15 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <param name="gate">The mount-wide lock.</param>
     /// <param name="device">Data device.</param>
     /// <param name="capacityBytes">Memory, at least 1 MiB.</param>
+    /// <param name="time">Clock.</param>
     /// <param name="advise">Receives the address and size of that memory before its first use.</param>
-    public DataBuffers(Lock gate, IBlockDevice device, long capacityBytes, Action<nint, long>? advise = null)
+    public DataBuffers(
+        Lock gate, IBlockDevice device, long capacityBytes, TimeProvider time, Action<nint, long>? advise = null)
     {
         Invariant.Require(capacityBytes >= 1 << 20);
         _gate = gate;
         _device = device;
+        _window = new WritebackWindow(time);
         _pool = new BlockPool((int)(capacityBytes / BlockPool.BlockBytes), advise);
     }
 
@@ -109,6 +114,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     /// <summary>Largest write, in bytes, that fits in the buffers however scattered its blocks are.</summary>
     public int MaxWriteBytes => _pool.CapacityBlocks / 2 * FormatConstants.SmallBlockBytes;
+
+    private int ChunksToBegin => Math.Min(_pool.CapacityBlocks / 4, _window.IsEager ? EagerChunks : BeginChunks);
+
+    private int ChunksToContinue => ChunksToBegin / 4;
 
     // Whether written data is retained, so that it can be rewritten if the flush fails.
     private bool IsKeeping => _isSyncing && !_hasDropped && !_device.IsWriteThrough;
@@ -161,7 +170,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     {
         WriteStamp++;
         var blocks = Hold(ino, blkno, maxBlocks, fill, out var chunk, out ushort bits);
-        MarkDirty(chunk, bits);
+        MarkDirty(chunk, bits, WriteStamp);
         return blocks;
     }
 
@@ -258,11 +267,17 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         }
     }
 
+    /// <summary>Calls <see cref="WritebackWindow.Admit"/>.</summary>
+    internal PendingEvent? AdmitStream(int bytes, ref long ticket) =>
+        _window.Admit(_chunks.Count, bytes, !_isStopped && (_writing is not null || _syncing is not null), ref ticket);
+
     /// <summary>Starts background writeback if enough is dirty.</summary>
     public void Kick()
     {
-        if (_writing is null && !_isWaiting && _chunks.Count >= Math.Min(_pool.CapacityBlocks / 4, BeginChunks))
+        if (_writing is null && !_isWaiting && _chunks.Count >= ChunksToBegin)
             _writing = WriteOutAsync();
+        else if (_dirtied is not null && _dirty.Count >= ChunksToContinue + WritebackRun.MaxChunks)
+            _ = _dirtied.TrySetResult();
     }
 
     /// <summary>Prevents further writes from starting, because the mount is isolated.</summary>
@@ -404,8 +419,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return chunk.Blocks(blkno, count);
     }
 
-    private void MarkDirty(BufferChunk chunk, int blocks)
+    // Blocks that must be written again have no stamp, so every sync covers them.
+    private void MarkDirty(BufferChunk chunk, int blocks, long stamp = 0)
     {
+        chunk.DirtySince = chunk.Dirty == 0 ? stamp : Math.Min(chunk.DirtySince, stamp);
         chunk.Dirty |= (ushort)blocks;
         if (!chunk.IsListed)
             _dirty.Add(chunk);
@@ -470,12 +487,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     private async ValueTask<FsError> WriteAndFlushAsync()
     {
-        var chunks = new List<BufferChunk>();
-        long stamp = await TakeAllDirtyAsync(chunks);
-        var writes = new Queue<(Task<FsError> Task, int Chunks)>();
-        var error = chunks.Count > 0 ? await WriteRunsAsync(chunks, writes, mayBlock: true) : FsError.None;
-        while (writes.TryDequeue(out var write))
-            error = error.Or(await write.Task);
+        var (error, stamp) = await WriteAllDirtyAsync();
         bool mustFlush;
         lock (_gate)
         {
@@ -509,28 +521,41 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return FsError.Isolated;
     }
 
-    // Takes all dirty blocks atomically, so that the sync does not wait for writes that arrive later.
-    private async ValueTask<long> TakeAllDirtyAsync(List<BufferChunk> chunks)
+    // Writes the blocks that were dirty at the call, so that the sync does not wait for writes that arrive later.
+    private async ValueTask<(FsError Error, long Stamp)> WriteAllDirtyAsync()
     {
-        while (true)
+        var chunks = new List<BufferChunk>();
+        var writes = new Queue<(Task<FsError> Task, int Chunks)>();
+        long stamp;
+        Task<FsError>? background;
+        lock (_gate)
         {
-            Task<FsError> writing;
-            lock (_gate)
-            {
-                _isSyncing = true;
-                _isWaiting = _writing is not null;
-                if (_writing is null)
-                {
-                    TakeDirty(chunks, 1, isSync: true);
-                    return WriteStamp;
-                }
-
-                writing = _writing;
-            }
-
-            // Blocks that background writeback failed to write are dirty again.
-            _ = await writing;
+            _window.OnSync();
+            (stamp, background) = (WriteStamp, _writing);
+            (_isSyncing, _isWaiting) = (true, background is not null);
+            TakeDirty(chunks, 1, stamp);
         }
+
+        var error = await WriteRunsAsync(chunks, writes, mayBlock: background is null);
+        if (background is not null)
+        {
+            // Then take the chunks that background writeback had in flight, or failed to write.
+            _ = await background;
+            lock (_gate)
+                TakeDirty(chunks, 1, stamp);
+            error = error.Or(await WriteRunsAsync(chunks, writes, mayBlock: true));
+        }
+
+        while (writes.TryDequeue(out var write))
+            error = error.Or(await write.Task);
+        lock (_gate)
+        {
+            _isWaiting = false;
+            if (error == FsError.None && stamp != WriteStamp)
+                Kick();
+        }
+
+        return (error, stamp);
     }
 
     // Evicts the flushed blocks, and also those that were written during the flush.
@@ -542,6 +567,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         foreach (var chunk in _chunks.Values)
         {
             _hasDropped |= (chunk.Unflushed & ~chunk.Flushing) != 0;
+
+            // Also in a chunk that stays: a block that was moved to another file would outlast that file's lock.
+            chunk.Held &= (ushort)(chunk.Dirty | chunk.Writing);
             chunk.Unflushed = 0;
             chunk.Flushing = 0;
         }
@@ -565,6 +593,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     // Call with the mount-wide lock held. No buffers become free while written data is retained.
     private void NotifyFreed(FsError error)
     {
+        _window.WakeStreams();
         if (IsKeeping && error == FsError.None)
             return;
         _ = _buffersFreed?.TrySetResult(error);
@@ -578,23 +607,27 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         var writes = new Queue<(Task<FsError> Task, int Chunks)>();
         var chunks = new List<BufferChunk>();
         var result = FsError.None;
-        for (int minChunks = 1; result == FsError.None; minChunks = Math.Min(_pool.CapacityBlocks / 16, ContinueChunks))
+        for (bool isFirst = true; result == FsError.None; isFirst = false)
         {
+            Task? dirtied;
             lock (_gate)
             {
                 // A sync that waits for this writeback takes the remaining chunks itself.
                 if (_isWaiting)
                     chunks.Clear();
                 else
-                    TakeDirty(chunks, minChunks, isSync: false);
+                    TakeDirty(chunks, isFirst ? 1 : ChunksToContinue, syncStamp: null);
+                bool takesMore = chunks.Count == 0 && writes.Count > 0 && !_isWaiting;
+                _dirtied = takesMore ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+                dirtied = _dirtied?.Task;
             }
 
             if (chunks.Count > 0)
                 result = await WriteRunsAsync(chunks, writes, mayBlock: false);
-            else if (writes.TryDequeue(out var oldest))
-                result = await oldest.Task;
-            else
+            else if (!writes.TryPeek(out var oldest))
                 break;
+            else if (dirtied is null || await Task.WhenAny(oldest.Task, dirtied) != dirtied)
+                result = await writes.Dequeue().Task;
         }
 
         while (writes.TryDequeue(out var write))
@@ -614,7 +647,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     // Skips chunks in flight: the device could reorder two writes of one block.
-    private void TakeDirty(List<BufferChunk> chunks, int minChunks, bool isSync)
+    private void TakeDirty(List<BufferChunk> chunks, int minChunks, long? syncStamp)
     {
         // Under buffer pressure, deferred blocks are written without waiting for a commit.
         bool takesLate = _isCommitting || _buffersFreed is not null || _chunks.Count > _pool.CapacityBlocks / 2;
@@ -623,7 +656,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         foreach (var chunk in _dirty)
         {
             int taken = takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late;
-            if (taken != 0 && chunk.WritesInFlight == 0 && (isSync || !chunk.IsFilling()))
+            bool isDue = syncStamp is { } stamp ? chunk.DirtySince <= stamp : !chunk.IsFilling();
+            if (taken != 0 && chunk.WritesInFlight == 0 && isDue)
                 chunks.Add(chunk);
         }
 
@@ -635,8 +669,6 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
         foreach (var chunk in chunks)
         {
-            chunk.WaitForFill();
-
             // Hold one reference until all writes of the chunk have been started.
             chunk.WritesInFlight = 1;
             chunk.Writing = (ushort)(takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late);
@@ -651,11 +683,12 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     {
         var result = FsError.None;
         int writing = writes.Sum(static write => write.Chunks);
-        int maxWriting = Math.Clamp(_pool.CapacityBlocks / 2, MinWritingChunks, MaxWritingChunks);
-        var run = new Run();
+        int maxWriting = Math.Clamp(_pool.CapacityBlocks * 3 / 4, MinWritingChunks, MaxWritingChunks);
+        var run = new WritebackRun();
         chunks.Sort(static (left, right) => left.Number.CompareTo(right.Number));
         foreach (var chunk in chunks)
         {
+            chunk.WaitForFill(chunk.Writing);
             for (int i = 0; i < ChunkBlocks && result == FsError.None;)
             {
                 int length = RunLength(chunk.Writing, ref i);
@@ -665,7 +698,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                 {
                     writes.Enqueue((WriteAsync(_device, run), run.Chunks.Count));
                     writing += run.Chunks.Count;
-                    run = new Run();
+                    run = new WritebackRun();
                     while (writing >= maxWriting)
                     {
                         var (write, count) = writes.Dequeue();
@@ -695,10 +728,12 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return result;
     }
 
-    private async Task<FsError> WriteAsync(IBlockDevice device, Run run)
+    private async Task<FsError> WriteAsync(IBlockDevice device, WritebackRun run)
     {
+        long startedAt;
         lock (_gate)
         {
+            startedAt = _window.BeginWrite(run.Bytes);
             foreach (var chunk in run.Chunks)
                 chunk.WritesInFlight++;
         }
@@ -710,6 +745,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         {
             foreach (var chunk in run.Chunks)
                 EndWrite(chunk, error);
+            _window.EndWrite(run.Bytes, startedAt);
             if (error == FsError.None && !IsKeeping)
                 (freed, _buffersFreed) = (_buffersFreed, null);
         }
@@ -750,27 +786,5 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         while (i + length < ChunkBlocks && ((bits >> (i + length)) & 1) != 0)
             length++;
         return length;
-    }
-
-    /// <summary>Blocks that are contiguous on the device and form one I/O request.</summary>
-    private sealed class Run
-    {
-        public readonly List<ReadOnlyMemory<byte>> Vector = new(MaxVector);
-        public readonly List<BufferChunk> Chunks = new(MaxVector);
-        public ulong Start;
-        private ulong _end;
-
-        public bool IsFollowedBy(ulong blkno) => Chunks.Count == 0 || (blkno == _end && Chunks.Count < MaxVector);
-
-        public void Add(BufferChunk chunk, int index, int count)
-        {
-            ulong blkno = chunk.First + (ulong)index;
-            if (Chunks.Count == 0)
-                Start = blkno;
-            _end = blkno + (ulong)count;
-            Chunks.Add(chunk);
-            Vector.Add(chunk.Memory.Memory.Slice(
-                index * FormatConstants.SmallBlockBytes, count * FormatConstants.SmallBlockBytes));
-        }
     }
 }

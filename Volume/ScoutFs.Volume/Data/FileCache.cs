@@ -47,8 +47,9 @@ public readonly record struct ContentState(ulong Ino, ulong Version, ulong DataV
 /// <para>Each cached chunk is tagged with the state of its file. A reader first gets the current state under the
 /// cluster lock and never matches an older one, so nothing has to be invalidated when a lock is released or a file
 /// changes. Chunks from an earlier grant of the lock are used only after <see cref="Revalidate"/>.</para>
-/// <para>Chunks are 64 KiB, aligned within the file, and evicted in LRU order. A chunk is pinned while it is loaded or
-/// copied, which happens outside the cache's lock. Thread-safe, with or without the mount-wide lock.</para>
+/// <para>Chunks are 64 KiB, aligned within the file, and evicted in about LRU order. A chunk is pinned while it is
+/// loaded or copied, which happens outside the cache's lock. Thread-safe, with or without the mount-wide
+/// lock.</para>
 /// </remarks>
 public sealed class FileCache : IDisposable
 {
@@ -64,6 +65,9 @@ public sealed class FileCache : IDisposable
 
     // Least recently used last. Chunks that are loading are not listed.
     private readonly LinkedList<Piece> _order = [];
+
+    // Direct-mapped hints for reads without the lock. An entry may since have been evicted, or reused for other data.
+    private readonly Piece?[] _reread = new Piece?[TouchCount];
 
     // Direct-mapped history of where reads ended and which chunks they touched. A collision replaces the entry.
     private readonly (ulong Ino, ulong End)[] _ends = new (ulong, ulong)[TouchCount];
@@ -89,36 +93,14 @@ public sealed class FileCache : IDisposable
     /// <param name="offset">First byte.</param>
     /// <param name="target">Receives the bytes; must not extend past EOF. Undefined after a miss.</param>
     /// <param name="pinned">If not null, receives the chunks instead of a copy. Empty before, and after a miss.</param>
-    public bool TryRead(in ContentState state, ulong offset, Span<byte> target, PinnedChunks? pinned = null)
-    {
-        if (target.Length > PieceBytes && !HasAll(state, offset, target.Length))
-            return false;
-        while (!target.IsEmpty)
-        {
-            int skip = (int)(offset % PieceBytes);
-            int count = Math.Min(target.Length, PieceBytes - skip);
-            if (TryPin(state, offset / PieceBytes) is not { } piece)
-            {
-                pinned?.Release();
-                return false;
-            }
+    public bool TryRead(in ContentState state, ulong offset, Span<byte> target, PinnedChunks? pinned = null) =>
+        (target.Length <= PieceBytes || HasAll(state, offset, target.Length))
+        && TryCopy(state, offset, target, pinned, takesLock: true);
 
-            if (pinned is null)
-            {
-                piece.Block.GetSpan().Slice(skip, count).CopyTo(target);
-                Unpin(piece);
-            }
-            else
-            {
-                pinned.Add(this, piece, skip, count);
-            }
-
-            target = target[count..];
-            offset += (ulong)count;
-        }
-
-        return true;
-    }
+    /// <summary>Like <see cref="TryRead"/> without the cache's lock, for bytes that were read before.
+    /// </summary>
+    public bool TryReadAgain(in ContentState state, ulong offset, Span<byte> target, PinnedChunks? pinned) =>
+        TryCopy(state, offset, target, pinned, takesLock: false);
 
     /// <summary>Whether a chunk is cached or loading for the file's current state.</summary>
     public bool Has(in ContentState state, ulong nr)
@@ -170,7 +152,9 @@ public sealed class FileCache : IDisposable
             {
                 if (Find(state, nr) is not { IsAhead: true } piece)
                     continue;
-                wasAhead = true;
+                int reached = (int)Math.Min(end - (nr * PieceBytes), PieceBytes);
+                wasAhead |= reached > piece.ConsumedBytes;
+                piece.ConsumedBytes = Math.Max(piece.ConsumedBytes, reached);
                 piece.IsAhead = Math.Min(state.Size, (nr + 1) * PieceBytes) > end;
                 if (!piece.IsAhead && !keeps)
                     Remove(piece);
@@ -232,8 +216,15 @@ public sealed class FileCache : IDisposable
         lock (_lock)
         {
             var block = _pool.TryRent();
+            int chances = _order.Count;
             for (; block is null && _order.Last is { } last; block = _pool.TryRent())
-                Remove(last.Value);
+            {
+                if (last.Value.IsReread && chances-- > 0)
+                    MoveToFront(last.Value);
+                else
+                    Remove(last.Value);
+            }
+
             return block;
         }
     }
@@ -259,7 +250,8 @@ public sealed class FileCache : IDisposable
         {
             var piece = Insert(state, nr, block);
             piece.IsLoading = piece.IsAhead = true;
-            piece.UseCount++;
+            piece.ConsumedBytes = 0;
+            _ = piece.TryPin();
             return piece;
         }
     }
@@ -279,7 +271,7 @@ public sealed class FileCache : IDisposable
 
             piece.Loaded?.Complete();
             piece.Loaded = null;
-            Release(piece);
+            Unpin(piece);
         }
     }
 
@@ -315,8 +307,69 @@ public sealed class FileCache : IDisposable
     /// <summary>Ends one use of a chunk's data.</summary>
     internal void Unpin(Piece piece)
     {
+        if (!piece.Unpin())
+            return;
         lock (_lock)
-            Release(piece);
+        {
+            _pool.Return(piece.Block);
+            _free.Push(piece);
+        }
+    }
+
+    private bool TryCopy(in ContentState state, ulong offset, Span<byte> target, PinnedChunks? pinned, bool takesLock)
+    {
+        while (!target.IsEmpty)
+        {
+            int skip = (int)(offset % PieceBytes);
+            int count = Math.Min(target.Length, PieceBytes - skip);
+            ulong nr = offset / PieceBytes;
+            if ((takesLock ? TryPin(state, nr) : TryPinAgain(state, nr, skip + count)) is not { } piece)
+            {
+                pinned?.Release();
+                return false;
+            }
+
+            if (pinned is null)
+            {
+                piece.Block.GetSpan().Slice(skip, count).CopyTo(target);
+                Unpin(piece);
+            }
+            else
+            {
+                pinned.Add(this, piece, skip, count);
+            }
+
+            target = target[count..];
+            offset += (ulong)count;
+        }
+
+        return true;
+    }
+
+    private ref Piece? HintOf(ulong ino, ulong nr) =>
+        ref _reread[(((ino * 0x9e3779b97f4a7c15) >> 52) + nr) % TouchCount];
+
+    // A pinned chunk is not reused, so it is identified only after it has been pinned.
+    private Piece? TryPinAgain(in ContentState state, ulong nr, int end)
+    {
+        if (Volatile.Read(ref HintOf(state.Ino, nr)) is not { IsPublished: true } piece || !piece.TryPin())
+            return null;
+        if (piece.IsPublished && piece.Nr == nr && piece.State == state
+            && (!piece.IsAhead || end <= piece.ConsumedBytes))
+        {
+            piece.IsReread = true;
+            return piece;
+        }
+
+        Unpin(piece);
+        return null;
+    }
+
+    private void MoveToFront(Piece piece)
+    {
+        piece.IsReread = false;
+        _order.Remove(piece.Node);
+        _order.AddFirst(piece.Node);
     }
 
     private Piece? TryPin(in ContentState state, ulong nr)
@@ -325,9 +378,10 @@ public sealed class FileCache : IDisposable
         {
             if (Find(state, nr) is not { IsLoading: false } piece)
                 return null;
-            _order.Remove(piece.Node);
-            _order.AddFirst(piece.Node);
-            piece.UseCount++;
+            MoveToFront(piece);
+            _ = piece.TryPin();
+            piece.IsPublished = true;
+            Volatile.Write(ref HintOf(state.Ino, nr), piece);
             return piece;
         }
     }
@@ -369,7 +423,8 @@ public sealed class FileCache : IDisposable
             Remove(old);
         if (!_free.TryPop(out var piece))
             piece = new Piece(block);
-        (piece.State, piece.Nr, piece.Block, piece.UseCount, piece.IsAhead) = (state, nr, block, 1, false);
+        (piece.State, piece.Nr, piece.Block, piece.IsAhead, piece.IsReread) = (state, nr, block, false, false);
+        piece.PinFirst();
         _pieces.Add((state.Ino, nr), piece);
         return piece;
     }
@@ -379,20 +434,17 @@ public sealed class FileCache : IDisposable
         _ = _pieces.Remove((piece.State.Ino, piece.Nr));
         if (!piece.IsLoading)
             _order.Remove(piece.Node);
-        Release(piece);
+        piece.IsPublished = false;
+        Unpin(piece);
     }
 
-    private void Release(Piece piece)
-    {
-        if (--piece.UseCount > 0)
-            return;
-        _pool.Return(piece.Block);
-        _free.Push(piece);
-    }
-
-    /// <summary>A chunk. Pooled, and guarded by the cache's lock.</summary>
+    /// <summary>A chunk. Pooled, and guarded by the cache's lock, except for pinning.</summary>
     internal sealed class Piece
     {
+        // One while it is in the cache, and one for each load or copy in progress.
+        private int _pinCount;
+        private volatile bool _isPublished;
+
         /// <summary>Creates a chunk that is in no list.</summary>
         public Piece(PooledBlock block) => (Block, Node) = (block, new LinkedListNode<Piece>(this));
 
@@ -408,8 +460,11 @@ public sealed class FileCache : IDisposable
         /// <summary>The data.</summary>
         public PooledBlock Block { get; set; }
 
-        /// <summary>One while it is in the cache, and one for each load or copy in progress.</summary>
-        public int UseCount { get; set; }
+        /// <summary>Whether it may be read without the lock.</summary>
+        public bool IsPublished { get => _isPublished; set => _isPublished = value; }
+
+        /// <summary>Whether it was read without the lock since it was last moved in the LRU list.</summary>
+        public bool IsReread { get; set; }
 
         /// <summary>Whether it is being read from the device.</summary>
         public bool IsLoading { get; set; }
@@ -417,7 +472,28 @@ public sealed class FileCache : IDisposable
         /// <summary>Whether it was read ahead, and no reader has reached its end.</summary>
         public bool IsAhead { get; set; }
 
+        /// <summary>Of a chunk that was read ahead, the end of the furthest read.</summary>
+        public int ConsumedBytes { get; set; }
+
         /// <summary>Null unless a reader waits for the load.</summary>
         public PendingEvent? Loaded { get; set; }
+
+        /// <summary>Pins a free chunk for the cache.</summary>
+        public void PinFirst() => Volatile.Write(ref _pinCount, 1);
+
+        /// <summary>Pins the chunk unless it is free.</summary>
+        public bool TryPin()
+        {
+            while (Volatile.Read(ref _pinCount) is > 0 and var count)
+            {
+                if (Interlocked.CompareExchange(ref _pinCount, count + 1, count) == count)
+                    return true;
+            }
+
+            return false;
+        }
+
+        /// <summary>Drops a pin, and returns whether it was the last.</summary>
+        public bool Unpin() => Interlocked.Decrement(ref _pinCount) == 0;
     }
 }

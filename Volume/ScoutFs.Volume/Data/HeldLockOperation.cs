@@ -4,7 +4,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Runs a read-only operation on one inode if this mount holds the inode's lock and no other mount wants it.
+/// <summary>Runs a read-only operation on one inode if this mount holds the inode's lock and is not releasing it.
 /// It therefore never requests a lock.</summary>
 /// <typeparam name="T">The operation, which needs no other lock.</typeparam>
 /// <param name="locks">The mount's locks.</param>
@@ -26,7 +26,7 @@ internal struct HeldLockOperation<T>(LockClient locks, ulong ino, T inner) : IOp
     public bool Attempt(OperationContext context)
     {
         Error = FsError.WouldBlock;
-        if (locks.FindUncontended(LockRange.InodeGroup(ino)) is not { } clusterLock)
+        if (locks.FindRetained(LockRange.InodeGroup(ino)) is not { } clusterLock)
             return true;
         RelocationCount = clusterLock.RelocationCount;
         if (!Inner.Attempt(context))

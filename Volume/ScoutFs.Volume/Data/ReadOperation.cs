@@ -56,6 +56,9 @@ public struct ReadOperation(
     /// <summary>The state of the file that the bytes belong to.</summary>
     public ContentState State { get; private set; }
 
+    /// <summary>The history of the file's lock, or null.</summary>
+    internal LockContention? Contention { get; private set; }
+
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
     {
@@ -64,6 +67,7 @@ public struct ReadOperation(
             return false;
         Error = error != FsError.None ? error : InodeAccess.CheckRegular(inode.Item);
         State = ContentState.Of(ino, inode.Item, inode.Lock.RefreshGeneration);
+        Contention = inode.Lock.Contention;
         ulong size = inode.Item.Size;
         bool isMapping = MappedBytes > 0;
         ulong length = (ulong)(isMapping ? MappedBytes : target.Length);

@@ -16,6 +16,9 @@ internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, ISha
     private readonly StreamReadahead _streams = new(prefetcher, time);
     private readonly DirectoryReadahead _directories = new(prefetcher, shares, time);
 
+    // By hash of the inode: until when its cached reads may be part of a stream that needs the device.
+    private readonly long[] _streamingUntil = new long[251];
+
     /// <summary>Records a read.</summary>
     /// <param name="state">The file's current state.</param>
     /// <param name="offset">First byte.</param>
@@ -27,6 +30,13 @@ internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, ISha
         // On a fast device the extra copy costs more than the wait. Readahead that has started continues.
         bool isSlow = latency.IsSlow;
         if (bytes == 0 || (!isSlow && source is ReadSource.Cached or ReadSource.Device))
+            return;
+
+        // Readers of cached files must not contend for the table of streams.
+        ref long until = ref _streamingUntil[state.Ino % (ulong)_streamingUntil.Length];
+        if (source != ReadSource.Cached)
+            until = time.GetTimestamp() + time.TimestampFrequency;
+        else if (time.GetTimestamp() >= until)
             return;
         _streams.OnRead(state, offset, (ulong)bytes, source, mayStart: isSlow, osReadsAhead);
         if (source != ReadSource.Cached)

@@ -17,6 +17,9 @@ public struct RevalidateFileOperation(ulong ino, Timespec? accessed) : IOperatio
     /// <summary>The file's current state.</summary>
     public ContentState State { get; private set; }
 
+    /// <summary>The history of the file's lock, or null.</summary>
+    internal LockContention? Contention { get; private set; }
+
     /// <summary>Whether the file has offline blocks.</summary>
     public bool IsOffline { get; private set; }
 
@@ -27,6 +30,7 @@ public struct RevalidateFileOperation(ulong ino, Timespec? accessed) : IOperatio
             return false;
         Error = error != FsError.None ? error : InodeAccess.CheckRegular(inode.Item);
         State = ContentState.Of(ino, inode.Item, inode.Lock.RefreshGeneration);
+        Contention = inode.Lock.Contention;
         IsOffline = inode.Item.OfflineBlocks != 0UL;
         if (Error == FsError.None && accessed is { } now)
             context.AccessTimes.Note(ino, inode.Item, now);

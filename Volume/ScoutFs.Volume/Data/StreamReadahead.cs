@@ -105,6 +105,14 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
     // data was evicted or could not be read.
     private static bool Advance(ref Stream stream, in ContentState state, ulong offset, ulong bytes, ReadSource source)
     {
+        if (state.Size > stream.State.Size && state.LockGeneration != stream.State.LockGeneration)
+        {
+            // Another node has extended the file. The reader is likely to read as much as under the last grant.
+            ulong window = Math.Min(Math.Min(stream.Window, stream.RunBytes / 2), MaxCopiedBytes);
+            stream = Stream.Start(state, offset, bytes) with { Window = window };
+            return true;
+        }
+
         if (!stream.State.HasSameItem(state)
             || (source == ReadSource.Device && offset >= stream.Next && offset + bytes <= stream.AheadEnd))
         {
@@ -125,7 +133,7 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
             return;
         ulong window = stream.IsFromStart ? 4 * stream.RunBytes : stream.RunBytes;
         if (stream.Window != 0)
-            window = Math.Min(window, 4 * stream.Window);
+            window = Math.Clamp(window, stream.Window, 4 * stream.Window);
         stream.Window = Math.Clamp(Math.Max(window, 2 * bytes), MinWindowBytes, MaxWindowBytes);
     }
 
@@ -164,7 +172,7 @@ internal sealed class StreamReadahead(Prefetcher prefetcher, TimeProvider time)
         for (int i = 0; i < _streams.Length; i++)
         {
             ref readonly var stream = ref _streams[i];
-            if (stream.State.Ino != ino || stream.Next >= stream.State.Size)
+            if (stream.State.Ino != ino || (stream.Next >= stream.State.Size && stream.Next != offset))
                 continue;
             if (stream.Next == offset)
                 return i;

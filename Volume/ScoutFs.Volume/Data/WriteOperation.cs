@@ -61,6 +61,7 @@ public struct WriteOperation : IOperation
     private readonly Timespec _now;
     private readonly FileIoContext _data;
     private readonly WriteFlags _flags;
+    private long _ticket;
 
     /// <summary>Describes a write.</summary>
     /// <param name="ino">Inode number.</param>
@@ -173,6 +174,14 @@ public struct WriteOperation : IOperation
         if (_data.Buffers.FreeChunks < (int)((end - first) / DataBuffers.ChunkBlocks) + EdgeChunks)
         {
             context.Need(_data.Buffers, releasesLocks: false);
+            return false;
+        }
+
+        // Small files and small writes never queue behind streams.
+        if (Offset >= MaxBytes && _bytes.Length >= MinDeferredBytes
+            && _data.Buffers.AdmitStream(_bytes.Length, ref _ticket) is { } written)
+        {
+            context.Need(written, releasesLocks: false);
             return false;
         }
 

@@ -57,20 +57,20 @@ public static class InodeAccess
     /// <param name="changesData">Whether data_seq will be set too.</param>
     public static bool Prepare(OperationContext context, in InodeHandle inode, bool changesData)
     {
-        ulong trans = context.TransSeq;
-        if (inode.Item.MetaSeq != trans && !LockIndex(context, KeyType.MetaSeq, inode.Item.MetaSeq, trans))
+        ulong seq = context.Transaction.ChangeSeq;
+        if (inode.Item.MetaSeq != seq && !LockIndex(context, KeyType.MetaSeq, inode.Item.MetaSeq, seq))
             return false;
-        return !changesData || !IsRegular(inode.Item) || inode.Item.DataSeq == trans
-            || LockIndex(context, KeyType.DataSeq, inode.Item.DataSeq, trans);
+        return !changesData || !IsRegular(inode.Item) || inode.Item.DataSeq == seq
+            || LockIndex(context, KeyType.DataSeq, inode.Item.DataSeq, seq);
     }
 
     /// <summary>Takes the index locks that a new inode needs.</summary>
     public static bool PrepareNew(OperationContext context, uint mode)
     {
-        ulong trans = context.TransSeq;
-        return context.Lock(LockRange.InodeIndex(KeyType.MetaSeq, trans), LockMode.WriteOnly, out _)
+        ulong seq = context.Transaction.ChangeSeq;
+        return context.Lock(LockRange.InodeIndex(KeyType.MetaSeq, seq), LockMode.WriteOnly, out _)
             && ((mode & FileMode.TypeMask) != FileMode.Regular
-                || context.Lock(LockRange.InodeIndex(KeyType.DataSeq, trans), LockMode.WriteOnly, out _));
+                || context.Lock(LockRange.InodeIndex(KeyType.DataSeq, seq), LockMode.WriteOnly, out _));
     }
 
     /// <summary>Stores a changed inode and moves its index items; cannot fail.</summary>
@@ -81,19 +81,19 @@ public static class InodeAccess
     public static void Store(
         OperationContext context, ref InodeHandle inode, bool changesData, bool isCounted = true)
     {
-        ulong trans = context.TransSeq;
+        ulong seq = context.Transaction.ChangeSeq;
         ref var item = ref inode.Item;
-        if (item.MetaSeq != trans)
+        if (item.MetaSeq != seq)
         {
-            MoveIndex(context, inode, KeyType.MetaSeq, item.MetaSeq, trans);
-            item.MetaSeq = trans;
+            MoveIndex(context, inode, KeyType.MetaSeq, item.MetaSeq, seq);
+            item.MetaSeq = seq;
         }
 
-        if (changesData && item.DataSeq != trans)
+        if (changesData && item.DataSeq != seq)
         {
             if (IsRegular(item))
-                MoveIndex(context, inode, KeyType.DataSeq, item.DataSeq, trans);
-            item.DataSeq = trans;
+                MoveIndex(context, inode, KeyType.DataSeq, item.DataSeq, seq);
+            item.DataSeq = seq;
         }
 
         if (isCounted)
@@ -107,12 +107,12 @@ public static class InodeAccess
     /// <summary>Stores a new inode and its index items; cannot fail.</summary>
     public static void StoreNew(OperationContext context, ref InodeHandle inode)
     {
-        ulong trans = context.TransSeq;
-        inode.Item.MetaSeq = trans;
-        inode.Item.DataSeq = trans;
-        PutIndex(context, inode, KeyType.MetaSeq, trans);
+        ulong seq = context.Transaction.ChangeSeq;
+        inode.Item.MetaSeq = seq;
+        inode.Item.DataSeq = seq;
+        PutIndex(context, inode, KeyType.MetaSeq, seq);
         if (IsRegular(inode.Item))
-            PutIndex(context, inode, KeyType.DataSeq, trans);
+            PutIndex(context, inode, KeyType.DataSeq, seq);
         Put(context, inode);
         context.Transaction.AddInodes(1);
     }

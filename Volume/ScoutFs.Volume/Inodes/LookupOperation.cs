@@ -24,6 +24,21 @@ public struct LookupOperation(ulong directory, ReadOnlyMemory<byte> name, OpenIn
     /// <summary>The readdir position that the directory's next new entry will get.</summary>
     public ulong NextPos { get; private set; }
 
+    /// <summary>Receives the result, unless the lookup takes a reference, which needs the mount-wide lock.</summary>
+    internal RecentLookups? Recent { get; init; }
+
+    /// <summary>Takes the result from <see cref="Recent"/>, without the mount-wide lock.</summary>
+    /// <returns>False if the operation has to run.</returns>
+    internal bool TryRepeat()
+    {
+        if (openInodes is not null || Recent is null || !Recent.TryGet(directory, name.Span, out var found))
+            return false;
+        Ino = found.Inode.Ino;
+        Item = found.Item;
+        NextPos = found.NextPos;
+        return true;
+    }
+
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
     {
@@ -52,8 +67,12 @@ public struct LookupOperation(ulong directory, ReadOnlyMemory<byte> name, OpenIn
         Error = error == FsError.NotFound ? FsError.Corrupt : error;
         Ino = entry.Ino;
         Item = inode.Item;
-        if (Error == FsError.None)
-            openInodes?.Open(Ino);
+        if (Error != FsError.None)
+            return true;
+        if (openInodes is null)
+            Recent?.Add(parent, name.Span, inode);
+        else
+            openInodes.Open(Ino);
         return true;
     }
 }

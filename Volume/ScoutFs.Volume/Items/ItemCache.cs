@@ -83,6 +83,9 @@ public sealed class ItemCache
     /// <summary>Changes whenever an item changes or a lock is released. May be read without the mount lock.</summary>
     public long ChangeStamp => Volatile.Read(ref _changeStamp);
 
+    /// <summary>Like <see cref="ChangeStamp"/>, for single inodes and their directory entries.</summary>
+    public InodeStamps InodeStamps { get; } = new();
+
     /// <summary>Advances <c>PathStamp</c>, because a directory has lost its name or had an xattr change that may affect
     /// path resolution.</summary>
     public void ChangePaths() => Volatile.Write(ref _pathStamp, _pathStamp + 1);
@@ -158,7 +161,7 @@ public sealed class ItemCache
         bool isFound = TryLocate(key, out var page, out int index);
         Invariant.Require(isFound && page.Slots[index].Key == key && page.Slots[index].Exists);
         _counters.AddGated(Counter.ItemDelete);
-        NoteChange();
+        NoteChange(key);
         ref var slot = ref page.Slots[index];
         if (slot.Has(ItemState.Persistent))
         {
@@ -268,7 +271,8 @@ public sealed class ItemCache
     {
         // From now on, other mounts may change the items that were cached here.
         ChangePaths();
-        NoteChange();
+        NoteChange(start);
+        InodeStamps.Advance(start, end);
         _counters.AddGated(Counter.ItemInvalidate);
         while (TryLocate(start, out var page, out int index) && page.Slots[index].Key <= end)
         {
@@ -427,7 +431,12 @@ public sealed class ItemCache
         return page;
     }
 
-    private void NoteChange() => Volatile.Write(ref _changeStamp, _changeStamp + 1);
+    private void NoteChange(in ItemKey key)
+    {
+        Volatile.Write(ref _changeStamp, _changeStamp + 1);
+        if (key is { Zone: KeyZone.Fs, Type: KeyType.Inode or KeyType.Dirent })
+            InodeStamps.Advance(key.First);
+    }
 
     private static void Step(ref ItemPage page, ref int index)
     {
@@ -467,7 +476,7 @@ public sealed class ItemCache
 
     private void Write(in ItemKey key, ulong seq, ReadOnlySpan<byte> value, ItemState kind)
     {
-        NoteChange();
+        NoteChange(key);
 
         // One search suffices: the successor, which records whether the gap is known, follows the insertion point.
         var page = FindPage(key) ?? AddFirstPage(key);

@@ -20,6 +20,8 @@ namespace ScoutFs.Volume.Items;
 public sealed class LeafReader
 {
     private const int MaxTreesAhead = 32;
+    private const int KeysPerLookup = 2;
+    private const int LeavesPerLookup = 4;
 
     private readonly BlockCache _cache;
     private readonly ScanDetector _scans;
@@ -46,11 +48,18 @@ public sealed class LeafReader
     /// <param name="roots">Committed roots, not older than the lock's grant and the mount's last commit.</param>
     /// <param name="range">The lock's range, which contains the key.</param>
     /// <param name="key">Key to read around.</param>
+    /// <param name="expectedLookups">Null to read whole leaves. Otherwise the key is a directory entry's, and the lock
+    /// will be released after about this many lookups, so the neighbors are not worth caching.</param>
     /// <param name="items">Receives the newest version of each item that exists in the returned range.</param>
     /// <param name="cancellationToken">Cancels the wait for blocks.</param>
     /// <returns>None and the range; Stale when newer roots are needed; Corrupt, Io, NoBuffers, Cancelled.</returns>
     public async ValueTask<(FsError Error, ItemKey Start, ItemKey End)> ReadAsync(
-        WireRoots roots, LockRange range, ItemKey key, ItemBatch items, CancellationToken cancellationToken)
+        WireRoots roots,
+        LockRange range,
+        ItemKey key,
+        int? expectedLookups,
+        ItemBatch items,
+        CancellationToken cancellationToken)
     {
         items.Clear();
         _cache.Counters.Add(Counter.ForestReadItems);
@@ -68,7 +77,7 @@ public sealed class LeafReader
             }
 
             for (int i = 0; i < _trees.Count && error == FsError.None; i++)
-                error = await AddLeafAsync(i, key, cancellationToken);
+                error = await AddLeafAsync(i, key, expectedLookups ?? 0, cancellationToken);
             if (error != FsError.None)
                 return (error, default, default);
             var start = range.Start;
@@ -79,9 +88,10 @@ public sealed class LeafReader
                 end = leaf.End < end ? leaf.End : end;
             }
 
+            if (expectedLookups is not null)
+                return (FsError.None, key, Merge(key, end, KeysPerLookup, items));
             ReadAhead(key, end, _scans.OnRead(start, end));
-            Merge(start, end, items);
-            return (FsError.None, start, end);
+            return (FsError.None, start, Merge(start, end, int.MaxValue, items));
         }
         finally
         {
@@ -168,7 +178,18 @@ public sealed class LeafReader
         }
     }
 
-    private async ValueTask<FsError> AddLeafAsync(int index, ItemKey key, CancellationToken cancellationToken)
+    // Names are ordered by hash, so the last lock holder has changed leaves all over the directory, and the next
+    // lookups would wait for them one at a time.
+    private void PrefetchDirectory(in BtreeRoot root, in ItemKey key, int expectedLookups) =>
+        BtreeDescent.PrefetchSiblings(
+            _cache,
+            root,
+            key,
+            (Keys.Dirent(key.First, 0, 0), Keys.Dirent(key.First, ulong.MaxValue, ulong.MaxValue)),
+            Math.Min(LeavesPerLookup * expectedLookups, MaxBlocksAhead));
+
+    private async ValueTask<FsError> AddLeafAsync(
+        int index, ItemKey key, int expectedLookups, CancellationToken cancellationToken)
     {
         var root = _trees[index];
         while (true)
@@ -189,6 +210,8 @@ public sealed class LeafReader
                     var loading = _cache.LoadAsync(needed, BlockMagic.Btree, cancellationToken);
                     for (int next = index + 1; next < Math.Min(_trees.Count, index + TreesAhead); next++)
                         Prefetch(_trees[next], key, 0);
+                    if (expectedLookups > 0)
+                        PrefetchDirectory(root, key, expectedLookups);
                     var result = await loading;
                     Fault = result.Corruption;
                     if (result.Error != FsError.None)
@@ -199,7 +222,8 @@ public sealed class LeafReader
     }
 
     // In an inode index, every mount's log tree has a leaf. The newest version of a key leaves the heap first.
-    private void Merge(in ItemKey start, in ItemKey end, ItemBatch items)
+    // Returns the last key that the items cover.
+    private ItemKey Merge(in ItemKey start, in ItemKey end, int maxItems, ItemBatch items)
     {
         _heap.Clear();
         foreach (var leaf in _leaves)
@@ -216,12 +240,16 @@ public sealed class LeafReader
             ref readonly var item = ref best.Item;
             if ((isFirst || item.Key != previous) && (item.Flags & BtreeItem.FlagDeletion) == 0)
                 items.Add(item.Key, item.Seq, best.Value);
+            if (items.Count == maxItems)
+                return item.Key;
             (isFirst, previous) = (false, item.Key);
             _ = _heap.Dequeue();
             best.Advance(end);
             if (best.Offset != 0)
                 _heap.Enqueue(best, best);
         }
+
+        return end;
     }
 
     private readonly record struct Source(BtreeRoot ItemRoot, BlockRef BloomRef);

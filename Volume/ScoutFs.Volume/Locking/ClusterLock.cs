@@ -32,27 +32,11 @@ public sealed class ClusterLock
     /// <summary>Whether an invalidation is in progress.</summary>
     internal bool IsInvalidating;
 
-    /// <summary>Whether local operations requested the lock while it was being invalidated, which shows that it is
-    /// still needed.</summary>
-    internal bool IsMissed;
-
     /// <summary>Whether the lock is being retained for local operations although another mount wants it.</summary>
     internal bool IsKept;
 
-    /// <summary>Whether an operation has needed the mode that is being invalidated since the last poll.</summary>
-    internal bool IsBusy;
-
-    /// <summary>How long after the last grant the lock may be retained; zero if it may not.</summary>
-    internal TimeSpan RetainFor;
-
-    /// <summary>The number of consecutive write grants for which the lock was missed, up to a limit.</summary>
-    internal byte MissCount;
-
-    /// <summary>The timestamp of the grant or, during an invalidation, of its start.</summary>
-    internal long Since;
-
-    /// <summary>The duration of the last invalidation.</summary>
-    internal TimeSpan GivingUp;
+    /// <summary>Null until the lock is first invalidated. May be read without the mount lock.</summary>
+    internal LockContention? Contention;
 
     /// <summary>The number of file data blocks that may still be relocated under this grant to avoid a
     /// commit.</summary>

@@ -82,7 +82,7 @@ public sealed partial class LockClient
         RevokingLeaseCount++;
         await Task.Yield();
         while (!TryClose(lease))
-            await Task.Delay(MinKept, _time);
+            await Task.Delay(LockContention.PollInterval, _time);
         await lease.LeaseHolder.FlushAndDropAsync(clusterLock.Range);
         lock (_gate)
         {

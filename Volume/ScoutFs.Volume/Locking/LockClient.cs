@@ -94,9 +94,11 @@ public sealed partial class LockClient : ILockMessages
     public bool TryFind(in LockRange range, LockMode mode, out ClusterLock clusterLock) =>
         _locks.TryGetValue(range.Start, out clusterLock!) && Satisfies(clusterLock, mode);
 
-    /// <summary>Finds a lock that is granted for reading and that no other mount wants; otherwise null.</summary>
-    public ClusterLock? FindUncontended(in LockRange range) =>
-        _locks.GetValueOrDefault(range.Start) is { IsContended: false } held && IsReadable(held.Mode) ? held : null;
+    /// <summary>Finds a lock that is granted for reading and is not about to be released; otherwise null.</summary>
+    public ClusterLock? FindRetained(in LockRange range) =>
+        _locks.GetValueOrDefault(range.Start) is { } held && IsReadable(held.Mode) && (held.IsKept || !held.IsContended)
+            ? held
+            : null;
 
     /// <summary>Becomes a user of a lock that <see cref="TryFind"/> returned. The mount lock must have been held since
     /// then.</summary>
@@ -108,7 +110,11 @@ public sealed partial class LockClient : ILockMessages
     }
 
     /// <summary>Records a change that the caller made without becoming a user.</summary>
-    public static void MarkDirty(ClusterLock clusterLock, ulong transSeq) => clusterLock.DirtyTransSeq = transSeq;
+    public static void MarkDirty(ClusterLock clusterLock, ulong transSeq)
+    {
+        clusterLock.DirtyTransSeq = transSeq;
+        clusterLock.Contention?.OnChange();
+    }
 
     /// <summary>Acquires a lock, waiting for the leader if necessary. Takes the mount lock itself.</summary>
     /// <remarks>A wait is reported for <c>ino</c>, the inode that the caller needs the lock for, or 0.</remarks>
@@ -139,7 +145,7 @@ public sealed partial class LockClient : ILockMessages
         users--;
         _counters.AddGated(Counter.LockUnlock);
         if (mode != LockMode.Read)
-            clusterLock.DirtyTransSeq = transSeq;
+            MarkDirty(clusterLock, transSeq);
         if (clusterLock.InvalidationCount > 0)
             StartInvalidation(clusterLock);
         Settle(clusterLock);
@@ -165,7 +171,7 @@ public sealed partial class LockClient : ILockMessages
             Downgraded?.Invoke(clusterLock);
         clusterLock.WriteSeq = grant.WriteSeq;
         clusterLock.IsRequested = false;
-        AllowKeeping(clusterLock);
+        StartHoldTime(clusterLock);
 
         // Reserve the lock for its waiters. Otherwise an invalidation right after the grant could take it before they
         // wake up, and two mounts could livelock by passing it back and forth.
@@ -282,7 +288,7 @@ public sealed partial class LockClient : ILockMessages
             return true;
         }
 
-        clusterLock.IsBusy = true;
+        clusterLock.Contention!.OnUse();
         return clusterLock.IsKept || IsBlockedByLease(clusterLock);
     }
 
@@ -339,14 +345,14 @@ public sealed partial class LockClient : ILockMessages
         if (!_locks.TryGetValue(range.Start, out var clusterLock))
         {
             _counters.AddGated(Counter.LockAlloc);
-            clusterLock = new ClusterLock(range);
+            clusterLock = new ClusterLock(range) { Contention = FindContention(range.Start) };
             _locks.Add(range.Start, clusterLock);
             _ = _keys.Add(range.Start);
         }
 
         Unlist(clusterLock);
         if (clusterLock.InvalidationCount > 0)
-            clusterLock.IsMissed = true;
+            clusterLock.Contention!.IsMissed = true;
         else if (!clusterLock.IsRequested && !Covers(clusterLock.Mode, mode))
             Request(clusterLock, mode);
 
@@ -383,7 +389,7 @@ public sealed partial class LockClient : ILockMessages
         }
 
         clusterLock.IsInvalidating = true;
-        clusterLock.Since = _time.GetTimestamp();
+        clusterLock.Contention!.BeginRelease();
         clusterLock.InvalidatingMode = clusterLock.Mode;
         clusterLock.Mode = mode;
         _ = InvalidateAsync(clusterLock, clusterLock.InvalidatingMode, mode);
@@ -400,7 +406,7 @@ public sealed partial class LockClient : ILockMessages
             var (requestId, message) = clusterLock.Invalidations.Dequeue();
             clusterLock.InvalidatingMode = LockMode.Null;
             clusterLock.IsInvalidating = false;
-            clusterLock.GivingUp = _time.GetElapsedTime(clusterLock.Since);
+            clusterLock.Contention!.EndRelease(from, to);
             Downgraded?.Invoke(clusterLock);
             Answer(requestId, message, to);
             StartInvalidation(clusterLock);
@@ -456,6 +462,8 @@ public sealed partial class LockClient : ILockMessages
     {
         _counters.AddGated(Counter.LockGrantRequest);
         clusterLock.IsRequested = true;
+        if (mode == LockMode.Read && clusterLock.Contention is { ExpectsWrite: true })
+            mode = LockMode.Write;
         if (BackoffOf(clusterLock) > TimeSpan.Zero)
             _ = RequestLaterAsync(clusterLock, mode);
         else

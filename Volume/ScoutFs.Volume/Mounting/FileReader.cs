@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
@@ -18,17 +19,17 @@ internal sealed class FileReader : IDisposable
     private readonly Mount _mount;
     private readonly ReadLatency _latency;
     private readonly DeviceReader _dataReader;
-    private readonly RecentFileStates _states;
+    private readonly RecentInodes _inodes;
     private readonly Readahead? _readahead;
     private readonly Stack<List<DeviceRead>> _readLists = new();
 
     /// <summary>Creates the reader of a mount.</summary>
-    public FileReader(Mount mount, IBlockDevice dataDevice, IShareModes? shares)
+    public FileReader(Mount mount, RecentInodes inodes, IBlockDevice dataDevice, IShareModes? shares)
     {
         _mount = mount;
         _latency = new ReadLatency(mount.Time, mount.Options.ReadaheadLatency);
         _dataReader = new DeviceReader(dataDevice, _latency);
-        _states = new RecentFileStates(mount);
+        _inodes = inodes;
         if (mount.Files is { } cache)
             _readahead = new(new Prefetcher(mount.Runner, mount.Data, cache, dataDevice), _latency, shares, mount.Time);
     }
@@ -90,7 +91,10 @@ internal sealed class FileReader : IDisposable
             DeviceReader.ClearHoles(reads, target);
         if (error == FsError.None && reads.Count > 0)
         {
+            done.Contention?.BeginTransfer();
             error = await _dataReader.ReadAsync(reads, target, cancellationToken);
+            done.Contention?.EndTransfer(
+                continues: done.Bytes >= FileCache.PieceBytes && offset + (ulong)done.Bytes < done.State.Size);
             lock (_mount.Gate)
                 _mount.Data.EndRead(ino);
 
@@ -119,11 +123,23 @@ internal sealed class FileReader : IDisposable
         CancellationToken cancellationToken)
     {
         var cache = _mount.Files!;
-        var (error, seen) = await _states.GetAsync(ino, accessed, cancellationToken);
-        var state = seen.State;
+        var error = FsError.None;
+        if (!TryGetState(ino, accessed, out var state, out var contention))
+        {
+            var operation = new RevalidateFileOperation(ino, accessed);
+            (error, operation) = await _mount.Runner.RunAsync(operation, cancellationToken);
+            (state, contention) = (operation.State, operation.Contention);
+        }
+
         if (error != FsError.None || offset >= state.Size)
             return (error, 0);
         int bytes = (int)Math.Min((ulong)target.Length, state.Size - offset);
+        if (cache.TryReadAgain(state, offset, target.Span[..bytes], pinned))
+        {
+            _readahead!.OnRead(state, offset, bytes, ReadSource.Cached, osReadsAhead);
+            return (FsError.None, bytes);
+        }
+
         bool isHit = cache.TryRead(state, offset, target.Span[..bytes], pinned);
 
         // A Linux node that held the lock in between may have overwritten blocks and crashed before its commit.
@@ -149,11 +165,15 @@ internal sealed class FileReader : IDisposable
         if (isHit)
             source = cache.Consume(state, offset, bytes, Keeps(state)) ? ReadSource.Prefetched : ReadSource.Cached;
         _readahead!.OnRead(state, offset, bytes, source, osReadsAhead);
-        if (isHit || await TryReadLoadedAsync(state, offset, target[..bytes], pinned, cancellationToken))
+        var transferring = source is ReadSource.Prefetched or ReadSource.Loading ? contention : null;
+        transferring?.BeginTransfer();
+        isHit = isHit || await TryReadLoadedAsync(state, offset, target[..bytes], pinned, cancellationToken);
+        transferring?.EndTransfer(continues: offset + (ulong)bytes < state.Size);
+        if (isHit)
             return (FsError.None, bytes);
         if (cancellationToken.IsCancellationRequested)
             return (FsError.Cancelled, 0);
-        if (_mount.Options.KeepsReadData && !seen.IsOffline && bytes < FileCache.PieceBytes
+        if (_mount.Options.KeepsReadData && state.OfflineBlocks == 0 && bytes < FileCache.PieceBytes
             && cache.IsWorthWhole(ino, offset, bytes) && await FillAsync(cache, state, offset, bytes, cancellationToken)
             && cache.TryRead(state, offset, target.Span[..bytes], pinned))
         {
@@ -170,6 +190,15 @@ internal sealed class FileReader : IDisposable
         if (error == FsError.None && read >= FileCache.PieceBytes && cache.Fits(slot.Value.Size))
             cache.Keep(slot.Value, offset, target.Span[..read]);
         return (error, read);
+    }
+
+    // False if the read needs an operation: to wait, to fail or to update the atime.
+    private bool TryGetState(ulong ino, Timespec? accessed, out ContentState state, out LockContention? contention)
+    {
+        bool isFile = _inodes.TryGet(ino, out var inode, out ulong generation) && InodeAccess.IsRegular(inode.Item);
+        state = ContentState.Of(ino, inode.Item, generation);
+        contention = isFile ? inode.Lock.Contention : null;
+        return isFile && !(accessed is { } now && _mount.Runner.AccessTimes.MustUpdate(inode.Item, now));
     }
 
     private bool Keeps(in ContentState state) => _mount.Options.KeepsReadData && _mount.Files!.Fits(state.Size);

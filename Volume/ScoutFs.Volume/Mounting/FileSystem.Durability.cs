@@ -90,7 +90,8 @@ public sealed partial class FileSystem
             // Agents rely on a greater seq for every change after a commit.
             var transaction = _mount.Transaction;
             bool isPending = claim.DurableAt > transaction.CommitStamp;
-            if (claim.MetaSeq == transaction.TransSeq && (isPending || transaction.HasCheckpoint))
+            bool mayBeOpen = claim.MetaSeq >= transaction.TransSeq && claim.MetaSeq <= transaction.ChangeSeq;
+            if (mayBeOpen && (isPending || transaction.HasCheckpoint))
                 return CloseAsync(Counter.TransCommitFsync, cancellationToken);
             if (isPending)
                 return SyncFileAsync(cancellationToken);

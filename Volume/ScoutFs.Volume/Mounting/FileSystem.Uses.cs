@@ -72,17 +72,19 @@ public sealed partial class FileSystem
     public async ValueTask<NameFound> FindNameAsync(
         ulong directory, ReadOnlyMemory<byte> name, bool isOpening, CancellationToken cancellationToken)
     {
-        var (error, done) = await _runner.RunAsync(
-            new LookupOperation(directory, name, isOpening ? _mount.OpenInodes : null), cancellationToken);
-        return new NameFound(error, done.Ino, done.Item, done.NextPos);
+        var error = FsError.None;
+        var lookup = new LookupOperation(directory, name, isOpening ? _mount.OpenInodes : null) { Recent = _lookups };
+        if (!lookup.TryRepeat())
+            (error, lookup) = await _runner.RunAsync(lookup, cancellationToken);
+        return new NameFound(error, lookup.Ino, lookup.Item, lookup.NextPos);
     }
 
     /// <summary>Like <see cref="FindNameAsync"/>, but only if no wait is needed.</summary>
     /// <returns>False if nothing was done.</returns>
     public bool TryFindName(ulong directory, ReadOnlyMemory<byte> name, bool isOpening, out LookupOperation found)
     {
-        found = new LookupOperation(directory, name, isOpening ? _mount.OpenInodes : null);
-        return _runner.TryRead(ref found);
+        found = new LookupOperation(directory, name, isOpening ? _mount.OpenInodes : null) { Recent = _lookups };
+        return found.TryRepeat() || _runner.TryRead(ref found);
     }
 
     /// <summary>Reads a directory entry without taking the cluster lock of its inode.</summary>

@@ -25,6 +25,8 @@ public sealed partial class FileSystem : IDisposable
     private readonly Mount _mount;
     private readonly OperationRunner _runner;
     private readonly FileReader _reader;
+    private readonly RecentInodes _inodes;
+    private readonly RecentLookups _lookups;
     private readonly TimeProvider _time;
 
     /// <summary>Creates the filesystem API of a mount.</summary>
@@ -32,7 +34,9 @@ public sealed partial class FileSystem : IDisposable
     {
         _mount = mount;
         _runner = mount.Runner;
-        _reader = new FileReader(mount, dataDevice, shares);
+        _inodes = new RecentInodes(_runner);
+        _lookups = new RecentLookups(_runner);
+        _reader = new FileReader(mount, _inodes, dataDevice, shares);
         Shares = shares;
         _time = time;
         Settings = new SettingStore(this, _runner);
@@ -68,9 +72,8 @@ public sealed partial class FileSystem : IDisposable
     /// <summary>Reads an existing inode, but only if no wait is needed.</summary>
     public bool TryGetAttributes(ulong ino, out InodeItem item)
     {
-        var operation = new GetInodeOperation(ino);
-        bool isRead = _runner.TryRead(ref operation) && operation.Error == FsError.None;
-        item = operation.Item;
+        bool isRead = _inodes.TryGet(ino, out var inode, out _);
+        item = inode.Item;
         return isRead;
     }
 
@@ -79,8 +82,8 @@ public sealed partial class FileSystem : IDisposable
     public async ValueTask<(FsError Error, ulong Ino, InodeItem Item)> LookupAsync(
         ulong directory, ReadOnlyMemory<byte> name, CancellationToken cancellationToken)
     {
-        var (error, done) = await _runner.RunAsync(new LookupOperation(directory, name), cancellationToken);
-        return (error, done.Ino, done.Item);
+        var found = await FindNameAsync(directory, name, isOpening: false, cancellationToken);
+        return (found.Error, found.Ino, found.Item);
     }
 
     /// <summary>Lists directory entries, starting at a position. The caller handles "." and "..".</summary>

@@ -93,7 +93,8 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         };
         Locks = new LockClient(
             _gate, dependencies.LockTransport, this, options.LockIdleCount, dependencies.Time, dependencies.Counters);
-        _buffers = new DataBuffers(_gate, dependencies.DataDevice, options.DataBufferBytes, options.AdviseDataMemory);
+        _buffers = new DataBuffers(
+            _gate, dependencies.DataDevice, options.DataBufferBytes, dependencies.Time, options.AdviseDataMemory);
         Transaction = new Transaction(
             _gate, _items, _cache, meta, dependencies.Leader, _buffers, dependencies.Time,
             dependencies.Prng.Fork("blocks"))
@@ -418,19 +419,26 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         // Invalidate the OS caches concurrently with the commit, which takes longer.
         var invalidated = to == LockMode.Read ? Task.CompletedTask : InvalidateInodesAsync(clusterLock.Range);
 
-        // A checkpoint is not enough: the next holder may report seqs, which later changes must not have.
         bool mustCommit;
+        bool mustClose;
         lock (_gate)
         {
             // A change that waits for the thaw has marked its lock. An empty commit would make readers wait with it.
             bool isFrozenClean = IsFrozen && Transaction.IsClean && _buffers.FlushedStamp == _buffers.WriteStamp;
             mustCommit = from != LockMode.Read && clusterLock.DirtyTransSeq == Transaction.TransSeq && !isFrozenClean;
+            clusterLock.DirtyTransSeq = 0;
+
+            // The reader of an index expects the committed seq to cover what it finds.
+            mustClose = clusterLock.Range.Start.Zone != KeyZone.Fs || Locks.MayHaveLinux();
         }
 
         if (mustCommit)
         {
             Counters.Add(Counter.LockInvalidateSync);
-            _ = await Transaction.CloseAsync(CancellationToken.None);
+            if (mustClose)
+                _ = await Transaction.CloseAsync(CancellationToken.None);
+            else
+                await Transaction.PublishAsync();
         }
 
         await invalidated;

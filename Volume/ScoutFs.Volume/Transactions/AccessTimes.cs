@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Items;
 
 namespace ScoutFs.Volume.Transactions;
 
@@ -26,7 +27,8 @@ public enum AccessTimeRule
 /// <para>If another mount has modified the inode since the read, the pending atime is discarded. Guarded by the mount
 /// lock.</para>
 /// </remarks>
-public sealed class AccessTimes
+/// <param name="stamps">Advanced when the atime of an inode changes.</param>
+public sealed class AccessTimes(InodeStamps stamps)
 {
     /// <summary>This many pending atimes are stored even if nothing else has changed.</summary>
     public const int ManyInodes = 1 << 14;
@@ -55,21 +57,20 @@ public sealed class AccessTimes
     public static bool IsDue(in InodeItem item, in Timespec now) => !IsAfter(item.Atime, item.Mtime)
         || !IsAfter(item.Atime, item.Ctime) || now.Sec.Value - item.Atime.Sec.Value >= DaySec;
 
+    /// <summary>Whether the rule requires a read to update the atime. May be called without the mount lock.</summary>
+    public bool MustUpdate(in InodeItem item, in Timespec now) =>
+        Rule == AccessTimeRule.Always || (Rule == AccessTimeRule.Relative && IsDue(item, now));
+
     /// <summary>Records a read, updating the inode's pending atime if the rule requires it.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="item">The inode, with any pending atime applied.</param>
     /// <param name="now">Time of the read.</param>
     public void Note(ulong ino, in InodeItem item, in Timespec now)
     {
-        bool isDue = Rule switch
-        {
-            AccessTimeRule.Relative => IsDue(item, now),
-            AccessTimeRule.Always => true,
-            _ => false,
-        };
-        if (isDue && (_times.Count < MaxInodes || _times.ContainsKey(ino)))
+        if (MustUpdate(item, now) && (_times.Count < MaxInodes || _times.ContainsKey(ino)))
         {
             _times[ino] = (now, item.Version);
+            stamps.Advance(ino);
             Volatile.Write(ref _changeStamp, _changeStamp + 1);
         }
     }
@@ -91,8 +92,8 @@ public sealed class AccessTimes
     /// <summary>Drops a pending atime after it was stored in the inode item or the inode was deleted.</summary>
     public void Forget(ulong ino)
     {
-        if (_times.Count != 0)
-            _ = _times.Remove(ino);
+        if (_times.Count != 0 && _times.Remove(ino))
+            stamps.Advance(ino);
     }
 
     /// <summary>Lists the inodes with a pending atime in ascending order, so that adjacent inodes are stored

@@ -59,6 +59,7 @@ public sealed class OperationRunner
         Volume = volume;
         Gate = gate;
         Items = items;
+        AccessTimes = new AccessTimes(items.InodeStamps);
         _cache = cache;
         _leader = leader;
         ItemBytes = itemBytes;
@@ -74,7 +75,7 @@ public sealed class OperationRunner
     public ItemCache Items { get; }
 
     /// <summary>The pending atime updates.</summary>
-    public AccessTimes AccessTimes { get; } = new();
+    public AccessTimes AccessTimes { get; }
 
     /// <summary>Stays the same as long as every lookup would give the same result as before.</summary>
     public long ChangeStamp => Items.ChangeStamp + AccessTimes.ChangeStamp;
@@ -110,6 +111,9 @@ public sealed class OperationRunner
 
     /// <summary>Receives the key of each item that corruption has made unreadable. Must not block.</summary>
     internal Action<ItemKey>? CorruptItem { get; set; }
+
+    /// <summary>Whether the mount is neither isolated nor suspended. May be read without the mount lock.</summary>
+    internal bool IsServing => !Transaction.IsIsolated && Lease is not { IsExpired: true };
 
     /// <summary>What changes wait for while the volume is frozen; otherwise null. Guarded by the mount lock.</summary>
     internal PendingEvent? Thaw { get; set; }
@@ -329,6 +333,13 @@ public sealed class OperationRunner
     private async ValueTask<FsError> FillWithAsync(
         LeafReader reader, ItemBatch batch, ClusterLock clusterLock, ItemKey key, CancellationToken cancellationToken)
     {
+        int? expectedLookups = null;
+        lock (Gate)
+        {
+            if (key is { Zone: KeyZone.Fs, Type: KeyType.Dirent } && clusterLock.Contention is { IsAlternating: true })
+                expectedLookups = clusterLock.Contention.OnLookup();
+        }
+
         var stale = default(StaleCheck);
         int waits = 0;
         while (true)
@@ -340,7 +351,7 @@ public sealed class OperationRunner
             if (error != FsError.None)
                 return error;
             (error, var start, var end) = await reader.ReadAsync(
-                roots, clusterLock.Range, key, batch, cancellationToken);
+                roots, clusterLock.Range, key, expectedLookups, batch, cancellationToken);
             if (error == FsError.Stale)
             {
                 if (stale.IsDamage(roots.FsRoot.Ref, roots.LogsRoot.Ref))

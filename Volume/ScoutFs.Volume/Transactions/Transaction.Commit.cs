@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
@@ -114,6 +115,28 @@ public sealed partial class Transaction
             if (error != FsError.None)
                 return error;
         }
+    }
+
+    /// <summary>Makes all changes made before the call durable, and gives later changes a greater
+    /// <see cref="ChangeSeq"/>, so that another mount may report the seqs of these. Other writers continue. Called
+    /// without the mount lock.</summary>
+    internal async ValueTask PublishAsync()
+    {
+        _ = await SyncAsync(CancellationToken.None);
+        lock (_gate)
+        {
+            // The leader has issued this seq after those changes. If the commit has closed, a new transaction follows.
+            ulong seq = Math.Max(ChangeSeq, _minItemSeq);
+
+            // Agents list a transaction's uncommitted changes under one index lock.
+            if (seq / FormatConstants.LockGroupSize == TransSeq / FormatConstants.LockGroupSize)
+            {
+                ChangeSeq = seq;
+                return;
+            }
+        }
+
+        _ = await CloseAsync(CancellationToken.None);
     }
 
     /// <summary>Ends the transaction when nothing waits for that. A large generation is written by a checkpoint first,

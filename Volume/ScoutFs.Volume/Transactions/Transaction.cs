@@ -79,6 +79,10 @@ public sealed partial class Transaction : IDisposable
     /// <summary>Seq of the open transaction; 0 before the first.</summary>
     public ulong TransSeq { get; private set; }
 
+    /// <summary>The meta_seq and data_seq that changes get: the transaction's seq, or that of one of its checkpoints.
+    /// </summary>
+    public ulong ChangeSeq { get; private set; }
+
     /// <summary>The mount ID (rid); 0 before the first transaction.</summary>
     public ulong Rid => _writer.Log.Rid;
 
@@ -273,7 +277,7 @@ public sealed partial class Transaction : IDisposable
         if (_writer.Log.Nr != 0UL && _writer.Log.Nr != log.Nr)
             OnLogFinalized?.Invoke();
         _writer.Begin(log);
-        TransSeq = log.GetTransSeq;
+        ChangeSeq = TransSeq = log.GetTransSeq;
         Generation = CommitStamp + 1;
         HasCheckpoint = false;
         FreedDataBlocks = 0;

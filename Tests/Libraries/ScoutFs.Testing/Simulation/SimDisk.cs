@@ -15,6 +15,12 @@ public readonly record struct SimLatency(long MinTicks, long MaxTicks, int SlowP
     /// <summary>A disk of 50 to 250 µs, which now and then takes up to 25 ms.</summary>
     public static SimLatency Usual => new(500, 2500, 10);
 
+    /// <summary>A disk array with 2 ms of latency and 400 MiB/s.</summary>
+    public static SimLatency San => new(20_000, 21_000, 0) { BytesPerSecond = 400 << 20 };
+
+    /// <summary>The bandwidth that all reads and writes share, in order of arrival; 0 for no limit.</summary>
+    public long BytesPerSecond { get; init; }
+
     /// <summary>A disk of 5 to 200 ms, which now and then takes 20 s.</summary>
     public static SimLatency Slow => new(50_000, 2_000_000, 5);
 }
@@ -66,6 +72,7 @@ public sealed class SimDisk
 
     private readonly SimScheduler? _scheduler;
     private readonly SimLatency? _latency;
+    private long _busyUntilTicks;
     private readonly Prng _prng;
     private readonly List<SimWrite> _pending = [];
 
@@ -210,7 +217,8 @@ public sealed class SimDisk
         _scheduler?.Trace(Name + " read", offsetBytes);
         if (_latency is null)
             return new(Transfer(offsetBytes, buffers, fails));
-        return new(LaterAsync(view, () => Transfer(offsetBytes, buffers, fails), view.ReadsWhenFenced));
+        long bytes = buffers.Sum(static buffer => buffer.Length);
+        return new(LaterAsync(view, () => Transfer(offsetBytes, buffers, fails), bytes, view.ReadsWhenFenced));
     }
 
     internal ValueTask<FsError> WriteAsync(
@@ -226,7 +234,7 @@ public sealed class SimDisk
             return SimDiskView.NeverAsync();
         if (_latency is null)
             return new(EndWrite(write, fails));
-        return new(LaterAsync(view, () => EndWrite(write, fails)));
+        return new(LaterAsync(view, () => EndWrite(write, fails), buffers.Sum(static buffer => buffer.Length)));
     }
 
     internal ValueTask<FsError> FlushAsync(SimDiskView view)
@@ -426,13 +434,20 @@ public sealed class SimDisk
         return prng.NextInt32(16) >= tornOf16 ? [write] : write.Torn(prng, AtomicBytes, WholePage, below);
     }
 
-    private Task<FsError> LaterAsync(SimDiskView view, Func<FsError> end, bool passesFence = false)
+    private Task<FsError> LaterAsync(SimDiskView view, Func<FsError> end, long bytes = 0, bool passesFence = false)
     {
         var latency = _latency!.Value;
         long stalled = view.StalledUntilTicks - _scheduler!.NowTicks;
         long ticks = latency.MinTicks + (long)_prng.NextUInt64((ulong)(latency.MaxTicks - latency.MinTicks + 1));
         if (_prng.NextInt32(1000) < latency.SlowPerMille)
             ticks *= 100;
+        if (latency.BytesPerSecond > 0 && bytes > 0)
+        {
+            _busyUntilTicks = Math.Max(_busyUntilTicks, _scheduler.NowTicks)
+                + (bytes * TimeSpan.TicksPerSecond / latency.BytesPerSecond);
+            ticks += _busyUntilTicks - _scheduler.NowTicks;
+        }
+
         var done = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = _scheduler.Schedule(Math.Max(Math.Max(ticks, stalled), 1), () =>
         {

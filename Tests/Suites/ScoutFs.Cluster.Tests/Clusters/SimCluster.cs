@@ -31,7 +31,8 @@ internal sealed class SimCluster : IFencing
     private readonly QuorumSlot[] _slots;
     private readonly List<SimMember> _members = [];
 
-    public SimCluster(ulong seed, int slots = 3, long metaBlocks = 400_000, long dataBlocks = 3_000_000)
+    public SimCluster(
+        ulong seed, int slots = 3, long metaBlocks = 400_000, long dataBlocks = 3_000_000, SimLatency? latency = null)
     {
         _prng = new Prng(seed);
         _scheduler = new SimScheduler(_prng.Fork("order"))
@@ -40,11 +41,12 @@ internal sealed class SimCluster : IFencing
             MaxTime = TimeSpan.FromMinutes(30),
         };
         _time = new SimTime(_scheduler);
+        var speed = latency ?? SimLatency.Usual;
         var faults = new SimFaults(seed);
         _meta = new SimDisk(
-            "meta", metaBlocks * FormatConstants.LargeBlockBytes, faults, _scheduler, SimLatency.Usual, seed);
+            "meta", metaBlocks * FormatConstants.LargeBlockBytes, faults, _scheduler, speed, seed);
         _data = new SimDisk(
-            "data", dataBlocks * FormatConstants.SmallBlockBytes, faults, _scheduler, SimLatency.Usual, seed);
+            "data", dataBlocks * FormatConstants.SmallBlockBytes, faults, _scheduler, speed, seed);
         Network = new SimNetwork(_scheduler, _prng.Fork("network"));
         _slots = [.. Enumerable.Range(0, slots).Select(nr => new QuorumSlot(nr, 0x0a000001 + (uint)nr, 5000))];
     }

@@ -58,7 +58,7 @@ internal sealed class CounterRowTests : AcceptanceFixture
         }
 
         Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
-        Assert.That(Counters[Counter.ItemLookup] - lookups, Is.EqualTo(3000));
+        Assert.That(Counters[Counter.ItemLookup] - lookups, Is.EqualTo(2000), "a repeated stat reads no item");
     }
 
     [Test]

@@ -1,0 +1,203 @@
+using System;
+using System.Threading;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Volume.Locking;
+
+/// <summary>The history of a cluster lock that this mount has had to release, and the hold time that follows from it
+/// (docs/internals/locking.md).</summary>
+/// <remarks>It affects only speed and fairness: a hold time always ends. Guarded by the mount lock, except for
+/// transfers.</remarks>
+/// <param name="key">The lock's start key.</param>
+/// <param name="time">Clock.</param>
+internal sealed class LockContention(ItemKey key, TimeProvider time)
+{
+    /// <summary>The timer resolution, and the shortest hold time.</summary>
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
+
+    // With a longer hold time than this many releases, a writer would gain little.
+    private const int MaxReleasesPerHold = 8;
+
+    // So many changes under one grant suggest that more will follow.
+    private const int MinStreak = 4;
+
+    // A writer's hold time and release together, so that each of three nodes waits less than half a second.
+    private static readonly TimeSpan MaxWriterTurn = TimeSpan.FromMilliseconds(145);
+
+    // All readers share one turn, so a writer that alternates with them may take longer.
+    private static readonly TimeSpan MaxTurnBesideReaders = TimeSpan.FromMilliseconds(500);
+
+    // Longer still, so that the reader of a growing file catches up.
+    private static readonly TimeSpan MaxReaderTurn = TimeSpan.FromMilliseconds(700);
+
+    // Kernel-module nodes have no hold time, and the lock of an index stops the writers of all files.
+    private static readonly TimeSpan MaxShortHold = TimeSpan.FromMilliseconds(20);
+
+    // Time for a Linux leader to send its grant, and for the Linux mount to wake the task that waits for it.
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan RecentWindow = TimeSpan.FromSeconds(1);
+
+    // Null while the mount has all that it was last granted.
+    private long? _lostAt;
+    private long _releaseBeganAt;
+    private long? _releasedAt;
+    private long _grantedAt;
+    private long _busyAt;
+    private TimeSpan _lastRelease;
+    private TimeSpan? _lastWriteRelease;
+    private bool _hasYieldedToReaders;
+
+    // Of the last grant.
+    private TimeSpan _holdTime;
+    private TimeSpan _anyUseTime;
+    private TimeSpan _maxPause;
+    private bool _isShort = true;
+    private bool _wasRecent;
+    private int _missCount;
+    private long _changeCount;
+    private int _lookupCount;
+    private int _previousLookupCount;
+
+    // Since the last poll.
+    private bool _isUsed;
+    private volatile bool _hasProgress;
+    private volatile bool _expectsMore;
+    private int _transferCount;
+
+    /// <summary>The lock's start key.</summary>
+    public ItemKey Key => key;
+
+    /// <summary>Whether the mount still needed the lock when it released it.</summary>
+    public bool IsMissed { get; set; }
+
+    /// <summary>Whether the mount has just regained the lock, and is likely to lose it again.</summary>
+    public bool IsAlternating => _wasRecent && time.GetElapsedTime(_grantedAt) < RecentWindow;
+
+    /// <summary>Whether a read is likely to be followed by a change, as a lookup is by a create. Requesting the modes
+    /// one after the other would take two handoffs.</summary>
+    public bool ExpectsWrite => !_isShort && IsMissed && _changeCount >= MinStreak && IsRecent;
+
+    /// <summary>How long to wait before the next request to a kernel-module leader.</summary>
+    public TimeSpan Backoff =>
+        _releasedAt is { } at ? Clamp(_lastRelease, MinBackoff, MaxShortHold) - time.GetElapsedTime(at) : default;
+
+    /// <summary>The time between calls of <see cref="ContinueHold"/>. Each takes CPU time from the holder.</summary>
+    public TimeSpan PollDelay => _expectsMore ? Clamp(_maxPause / 4, PollInterval, 4 * PollInterval) : PollInterval;
+
+    private bool IsRecent => _releasedAt is { } at && time.GetElapsedTime(at) < RecentWindow;
+
+    /// <summary>Computes the hold time of a grant.</summary>
+    public void OnGrant(LockMode mode, bool mayHaveLinux)
+    {
+        var absence = _lostAt is { } lostAt ? time.GetElapsedTime(lostAt) : TimeSpan.Zero;
+        _isShort = mayHaveLinux || key.Zone != KeyZone.Fs;
+        _wasRecent = IsRecent;
+        _missCount = IsMissed ? Math.Min(_missCount + 1, 2) : 0;
+        if (_isShort)
+        {
+            _holdTime = _anyUseTime = IsMissed ? Clamp(_lastRelease, PollInterval, MaxShortHold) : default;
+            _maxPause = default;
+        }
+        else if (mode == LockMode.Read)
+        {
+            _holdTime = IsMissed || _wasRecent ? Clamp(2 * absence, PollInterval, MaxReaderTurn) : default;
+            _anyUseTime = _maxPause = _holdTime / 8;
+        }
+        else
+        {
+            SetWriterTimes(absence);
+        }
+
+        _expectsMore = mode == LockMode.Write && _missCount > 1;
+        (_previousLookupCount, _lookupCount, _changeCount) = (_lookupCount, 0, 0);
+        (_grantedAt, _lostAt, IsMissed) = (time.GetTimestamp(), null, false);
+    }
+
+    /// <summary>Decides whether another mount's request has to wait. If so, poll <see cref="ContinueHold"/>.</summary>
+    /// <param name="hasUsers">Whether operations use the lock, or were promised it.</param>
+    public bool BeginHold(bool hasUsers)
+    {
+        _hasProgress = true;
+        return _lostAt is null && time.GetElapsedTime(_grantedAt) < _holdTime
+            && (_missCount > 0 || hasUsers || _expectsMore);
+    }
+
+    /// <summary>Decides whether to keep the lock for another <see cref="PollDelay"/>.</summary>
+    /// <param name="hasUsers">Whether operations use the lock, or were promised it.</param>
+    public bool ContinueHold(bool hasUsers)
+    {
+        var held = time.GetElapsedTime(_grantedAt);
+
+        // A program that only repeats cached reads may be waiting for the other node's change.
+        bool isBusy = _hasProgress || hasUsers || Volatile.Read(ref _transferCount) > 0
+            || (_isUsed && held < _anyUseTime);
+        _isUsed = _hasProgress = false;
+        if (isBusy)
+            _busyAt = time.GetTimestamp();
+        else if (!_expectsMore || time.GetElapsedTime(_busyAt) >= _maxPause)
+            return false;
+        IsMissed |= held >= _holdTime && _changeCount >= MinStreak;
+        return held < _holdTime;
+    }
+
+    /// <summary>Records that an operation needs the mode that another mount is waiting for.</summary>
+    public void OnUse() => _isUsed = true;
+
+    /// <summary>Records an operation that has used the lock for writing.</summary>
+    public void OnChange()
+    {
+        _changeCount++;
+        _hasProgress = true;
+    }
+
+    /// <summary>Records that a name is read from the forest.</summary>
+    /// <returns>How many such lookups to expect under one grant.</returns>
+    public int OnLookup() => Math.Max(_lookupCount++, _previousLookupCount);
+
+    /// <summary>Records the start of a read of file data that was not read before. Thread-safe.</summary>
+    public void BeginTransfer() => _ = Interlocked.Increment(ref _transferCount);
+
+    /// <summary>Ends <see cref="BeginTransfer"/>. Thread-safe.</summary>
+    /// <param name="continues">Whether the reader is likely to read on.</param>
+    public void EndTransfer(bool continues)
+    {
+        _hasProgress = true;
+        _expectsMore = continues;
+        _ = Interlocked.Decrement(ref _transferCount);
+    }
+
+    /// <summary>Records the start of a downgrade.</summary>
+    public void BeginRelease()
+    {
+        _releaseBeganAt = time.GetTimestamp();
+        _lostAt ??= _releaseBeganAt;
+    }
+
+    /// <summary>Records the end of a downgrade.</summary>
+    public void EndRelease(LockMode from, LockMode to)
+    {
+        _hasYieldedToReaders = to == LockMode.Read;
+        _releasedAt = time.GetTimestamp();
+        _lastRelease = time.GetElapsedTime(_releaseBeganAt);
+        if (from == LockMode.Write)
+            _lastWriteRelease = _lastRelease;
+    }
+
+    private void SetWriterTimes(TimeSpan absence)
+    {
+        var release = Clamp(_lastWriteRelease ?? absence, PollInterval, MaxWriterTurn);
+        var limit = Clamp(MaxWriterTurn - release, release, MaxReleasesPerHold * release);
+        _holdTime = IsMissed ? Clamp(absence, PollInterval, limit) : default;
+        _anyUseTime = _holdTime / 4;
+
+        // A pause that is shorter than a handoff is cheaper to wait out.
+        _maxPause = Clamp(_anyUseTime, default, release);
+
+        // The release does not count here, so that a stat does not earn the writer a long turn.
+        if (IsMissed && _hasYieldedToReaders && _releasedAt is { } at)
+            _holdTime = Clamp(3 * time.GetElapsedTime(at), _holdTime / 2, MaxTurnBesideReaders - release);
+    }
+
+    private static TimeSpan Clamp(TimeSpan value, TimeSpan min, TimeSpan max) =>
+        new(Math.Clamp(value.Ticks, min.Ticks, max.Ticks));
+}
