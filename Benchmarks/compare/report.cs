@@ -246,7 +246,7 @@ IEnumerable<Target> Speeds(string subject, double wanted, string[] peers, string
     }
 }
 
-// The brief form, which is published, has only the host and the measured speeds.
+// The brief form, which is published, has only the host, the measured speeds and the targets with latency.
 IEnumerable<string> Markdown(bool isBrief)
 {
     foreach (string line in Lines("machine"))
@@ -278,12 +278,9 @@ string[] DelayedTables(bool isBrief)
     string[] peers = [Device, Prototype, Xfs, .. frontEnds, .. earlier];
     string[] subjects = [.. frontEnds.Intersect(delayedTargets.Select(target => target.Subject))];
     string[] kinds = ["reads", "writes", "flushes"];
-    string[] values = PeerTable(["Line", "Workload"], "", WithSpread);
-    if (isBrief)
-        return values;
-    return
+    string[] brief =
     [
-        .. values,
+        .. PeerTable(["Line", "Workload"], "", WithSpread),
         .. Table(
             ["Line", "Target", .. subjects],
             from target in delayedTargets
@@ -295,6 +292,10 @@ string[] DelayedTables(bool isBrief)
                     ? $"{one.Reached} {(one.Share < 1 ? "**missed**" : "met")}"
                     : "–"),
             ]),
+    ];
+    return isBrief ? brief :
+    [
+        .. brief,
         .. PeerTable(["CPU time, µs per file or ms per GiB"], ".cpu", (name, peer) => Value(name + ".cpu", peer)),
         .. PeerTable(["p99 latency of a call or file, ms"], ".p99", (name, peer) => Value(name + ".p99", peer)),
         .. PeerTable(

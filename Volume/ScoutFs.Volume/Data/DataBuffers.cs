@@ -609,7 +609,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         var result = FsError.None;
         for (bool isFirst = true; result == FsError.None; isFirst = false)
         {
-            Task? dirtied;
+            TaskCompletionSource? dirtied;
             lock (_gate)
             {
                 // A sync that waits for this writeback takes the remaining chunks itself.
@@ -618,15 +618,14 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                 else
                     TakeDirty(chunks, isFirst ? 1 : ChunksToContinue, syncStamp: null);
                 bool takesMore = chunks.Count == 0 && writes.Count > 0 && !_isWaiting;
-                _dirtied = takesMore ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
-                dirtied = _dirtied?.Task;
+                dirtied = _dirtied = takesMore ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
             }
 
             if (chunks.Count > 0)
                 result = await WriteRunsAsync(chunks, writes, mayBlock: false);
             else if (!writes.TryPeek(out var oldest))
                 break;
-            else if (dirtied is null || await Task.WhenAny(oldest.Task, dirtied) != dirtied)
+            else if (dirtied is null || await Task.WhenAny(oldest.Task, InContextAsync(dirtied)) == oldest.Task)
                 result = await writes.Dequeue().Task;
         }
 
@@ -645,6 +644,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
         return result;
     }
+
+    // WhenAny would resume on the thread pool, outside a simulation, if given a task with asynchronous continuations.
+    private static async Task InContextAsync(TaskCompletionSource source) => await source.Task;
 
     // Skips chunks in flight: the device could reorder two writes of one block.
     private void TakeDirty(List<BufferChunk> chunks, int minChunks, long? syncStamp)

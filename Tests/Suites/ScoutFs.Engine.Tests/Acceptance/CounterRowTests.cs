@@ -53,12 +53,14 @@ internal sealed class CounterRowTests : AcceptanceFixture
 
             var lookup = Fs.LookupAsync(Root, name, None);
             var attributes = Fs.GetAttributesAsync(ino, None);
-            if (!lookup.IsCompletedSuccessfully || !attributes.IsCompletedSuccessfully)
+            bool isOpen = Fs.TryFindName(Root, name, isOpening: true, out _);
+            if (!lookup.IsCompletedSuccessfully || !attributes.IsCompletedSuccessfully || !isOpen)
                 Assert.Fail("Everything is cached.");
+            Fs.Close(ino, hasNoLinks: false);
         }
 
         Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
-        Assert.That(Counters[Counter.ItemLookup] - lookups, Is.EqualTo(2000), "a repeated stat reads no item");
+        Assert.That(Counters[Counter.ItemLookup] - lookups, Is.EqualTo(2000), "only the open reads items again");
     }
 
     [Test]

@@ -43,7 +43,7 @@ internal sealed class ConcurrentReadTests : MountedFixture
         for (int i = 0; i < inos.Length; i++)
             await WriteAsync(inos[i] = await CreateAsync($"f{i}"), 0, new byte[8192]);
         await RemountAsync(new MountOptions { FileCacheBytes = 8 << 20, ReadaheadLatency = TimeSpan.Zero });
-        foreach (ulong ino in inos)
+        foreach (ulong ino in inos.Concat(inos))
             _ = await Fs.ReadAsync(ino, 0, new byte[100], None);
         bool isServed = false;
         var reader = new Thread(() => isServed =
