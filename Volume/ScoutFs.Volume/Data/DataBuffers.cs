@@ -59,6 +59,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     // Background writeback is waiting for a write, and could start further ones.
     private TaskCompletionSource? _dirtied;
+    private int _wakeAtChunks;
 
     // Writes have completed that no flush covers yet.
     private bool _mustFlush;
@@ -276,7 +277,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     {
         if (_writing is null && !_isWaiting && _chunks.Count >= ChunksToBegin)
             _writing = WriteOutAsync();
-        else if (_dirtied is not null && _dirty.Count >= ChunksToContinue + WritebackRun.MaxChunks)
+        else if (_dirtied is not null && _dirty.Count >= _wakeAtChunks)
             _ = _dirtied.TrySetResult();
     }
 
@@ -481,6 +482,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         {
             lock (_gate)
                 _syncing = null;
+
+            // Its chunks would stay in flight, and later syncs would skip them.
+            OnLost?.Invoke("Internal error while syncing file data: " + exception);
             _ = syncing.TrySetException(exception);
         }
     }
@@ -617,6 +621,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                     chunks.Clear();
                 else
                     TakeDirty(chunks, isFirst ? 1 : ChunksToContinue, syncStamp: null);
+                _wakeAtChunks = Math.Max(_dirty.Count, ChunksToContinue) + WritebackRun.MaxChunks;
                 bool takesMore = chunks.Count == 0 && writes.Count > 0 && !_isWaiting;
                 dirtied = _dirtied = takesMore ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
             }

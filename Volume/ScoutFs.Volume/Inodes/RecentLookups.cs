@@ -20,7 +20,7 @@ internal sealed class RecentLookups(OperationRunner runner)
     /// <summary>Finds an earlier result, if a lookup would return the same.</summary>
     public bool TryGet(ulong directory, ReadOnlySpan<byte> name, out Result found) =>
         SlotOf(directory, name).TryRead(out found) && found.Directory.Ino == directory
-        && name.SequenceEqual(found.Name[..found.NameBytes])
+        && found.Name is var known && name.SequenceEqual(known[..found.NameBytes])
         && found.Directory.IsCurrent(runner) && found.Inode.IsCurrent(runner) && runner.IsServing;
 
     /// <summary>Records the result of the running attempt.</summary>
@@ -28,16 +28,15 @@ internal sealed class RecentLookups(OperationRunner runner)
     {
         if (name.Length > MaxNameBytes)
             return;
-        var result = new Result
-        {
-            Directory = InodeCopyStamp.Of(runner, directory),
-            Inode = InodeCopyStamp.Of(runner, inode),
-            Item = inode.Item,
-            NextPos = directory.Item.NextReaddirPos,
-            NameBytes = name.Length,
-        };
-        name.CopyTo(result.Name);
-        SlotOf(directory.Ino, name).Write(result);
+        var bytes = default(ShortName);
+        name.CopyTo(bytes);
+        SlotOf(directory.Ino, name).Write(new Result(
+            InodeCopyStamp.Of(runner, directory),
+            InodeCopyStamp.Of(runner, inode),
+            inode.Item,
+            directory.Item.NextReaddirPos,
+            bytes,
+            name.Length));
     }
 
     private ref SeqLocked<Result> SlotOf(ulong directory, ReadOnlySpan<byte> name)
@@ -49,15 +48,8 @@ internal sealed class RecentLookups(OperationRunner runner)
     }
 
     /// <summary>What a <see cref="LookupOperation"/> has found.</summary>
-    internal struct Result
-    {
-        public InodeCopyStamp Directory;
-        public InodeCopyStamp Inode;
-        public InodeItem Item;
-        public ulong NextPos;
-        public int NameBytes;
-        public ShortName Name;
-    }
+    internal readonly record struct Result(
+        InodeCopyStamp Directory, InodeCopyStamp Inode, InodeItem Item, ulong NextPos, ShortName Name, int NameBytes);
 
     /// <summary>The bytes of a name.</summary>
     [InlineArray(MaxNameBytes)]

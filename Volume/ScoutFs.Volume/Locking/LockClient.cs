@@ -462,6 +462,7 @@ public sealed partial class LockClient : ILockMessages
     {
         _counters.AddGated(Counter.LockGrantRequest);
         clusterLock.IsRequested = true;
+        clusterLock.Contention?.OnRequest();
         if (mode == LockMode.Read && clusterLock.Contention is { ExpectsWrite: true })
             mode = LockMode.Write;
         if (BackoffOf(clusterLock) > TimeSpan.Zero)

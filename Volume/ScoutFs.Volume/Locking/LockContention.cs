@@ -86,6 +86,9 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
 
     private bool IsRecent => _releasedAt is { } at && time.GetElapsedTime(at) < RecentWindow;
 
+    /// <summary>Records a request for the lock. After a long pause, the last release was not too early.</summary>
+    public void OnRequest() => IsMissed &= IsRecent;
+
     /// <summary>Computes the hold time of a grant.</summary>
     public void OnGrant(LockMode mode, bool mayHaveLinux)
     {

@@ -103,7 +103,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         };
         Runner.Locks = Locks;
         Runner.Transaction = Transaction;
-        Transaction.OnIsolated = OnIsolated;
+        Transaction.Isolation.OnIsolated = OnIsolated;
         _buffers.OnLost = Transaction.Isolate;
         Data = new FileIoContext(Runner, _buffers, options.Policy, dependencies.Time);
         if (options.FileCacheBytes > 0)

@@ -142,7 +142,7 @@ public sealed class OperationRunner
         if (!hasEnded)
             return RunSlowAsync(operation, context, borrowed, cancellationToken);
         if (error == FsError.Isolated)
-            Transaction.NotifyIsolated();
+            Transaction.Isolation.Notify();
         return new((error != FsError.None ? error : operation.Error, operation));
     }
 
@@ -192,7 +192,7 @@ public sealed class OperationRunner
             if (!hasEnded)
                 continue;
             if (error == FsError.Isolated)
-                Transaction.NotifyIsolated();
+                Transaction.Isolation.Notify();
 
             // A caller with a borrowed lock is itself freeing space, so it must not wait for pending frees.
             if (error != FsError.NoSpace || borrowed is not null || Returns is null
@@ -269,7 +269,7 @@ public sealed class OperationRunner
 
     private FsError Poison(Exception exception)
     {
-        Transaction.Poison("Internal error in a filesystem operation: " + exception);
+        Transaction.Isolation.Poison("Internal error in a filesystem operation: " + exception);
         return FsError.Isolated;
     }
 

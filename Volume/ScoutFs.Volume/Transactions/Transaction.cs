@@ -47,7 +47,6 @@ public sealed partial class Transaction : IDisposable
     private readonly CommitBudget _budget;
     private List<SrchEntry> _srchEntries = [];
     private ExtentSet _freedData = new();
-    private bool _mustNotifyIsolated;
 
     /// <summary>Creates a transaction that is not open yet.</summary>
     public Transaction(
@@ -61,6 +60,7 @@ public sealed partial class Transaction : IDisposable
         Prng prng)
     {
         _gate = gate;
+        Isolation = new MountIsolation(gate);
         _items = items;
         _counters = cache.Counters;
         _leader = leader;
@@ -107,7 +107,7 @@ public sealed partial class Transaction : IDisposable
 
     /// <summary>Whether the mount was fenced or has isolated itself after a fault. Nothing is changed or committed
     /// afterward.</summary>
-    public bool IsIsolated { get; private set; }
+    public bool IsIsolated => Isolation.Reason is not null;
 
     /// <summary>Whether free metadata blocks are scarce, so that space-consuming operations are rejected. May be read
     /// without the mount lock.</summary>
@@ -117,7 +117,7 @@ public sealed partial class Transaction : IDisposable
     public ulong GrantedDataBlocks => _writer.UntakenDataBlocks + DataSpace.FreeBlocks + DataSpace.Windows.Blocks;
 
     /// <summary>The reason that the mount was isolated, for use in messages.</summary>
-    public string IsolationReason { get; private set; } = "";
+    public string IsolationReason => Isolation.Reason ?? "";
 
     /// <summary>The latest error of a commit that is being retried, or None. May be read without the mount
     /// lock.</summary>
@@ -135,8 +135,8 @@ public sealed partial class Transaction : IDisposable
 
     private bool IsCheckpointing => _phase == CommitPhase.Checkpoint;
 
-    /// <summary>Called once, without the mount lock, when the mount is isolated.</summary>
-    public Action? OnIsolated { get; set; }
+    /// <summary>Whether and why the mount is isolated.</summary>
+    internal MountIsolation Isolation { get; }
 
     /// <summary>Called with the mount lock held when the leader has finalized the mount's log tree and granted a new
     /// one. Must not block.</summary>
@@ -219,35 +219,8 @@ public sealed partial class Transaction : IDisposable
     /// mount lock.</summary>
     public void Isolate(string reason)
     {
-        Poison(reason);
-        NotifyIsolated();
-    }
-
-    /// <summary>Forbids any further change or commit. Call it before releasing the mount lock, so that no commit can
-    /// see a partial change. Then call <see cref="NotifyIsolated"/> without the mount lock.</summary>
-    internal void Poison(string reason)
-    {
-        lock (_gate)
-        {
-            if (IsIsolated)
-                return;
-            IsIsolated = true;
-            IsolationReason = reason;
-            _mustNotifyIsolated = true;
-        }
-    }
-
-    /// <summary>Invokes <c>OnIsolated</c> once after <see cref="Poison"/>, which wakes all waiters.</summary>
-    internal void NotifyIsolated()
-    {
-        lock (_gate)
-        {
-            if (!_mustNotifyIsolated)
-                return;
-            _mustNotifyIsolated = false;
-        }
-
-        OnIsolated?.Invoke();
+        Isolation.Poison(reason);
+        Isolation.Notify();
     }
 
     /// <summary>Stops the transaction and waits for any commit or refill in progress. Called without the mount
