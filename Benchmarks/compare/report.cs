@@ -73,7 +73,7 @@ string[] fusePeers = ["ntfs3g", "bindfs", .. clusterPeers];
     ("stream_beside", "the same beside an fsync loop"),
     ("stream_beside.loop", "that loop, files/s"),
     ("streams", "write 8 streams, MiB/s"),
-    ("streams_beside", "the same beside an fsync loop"),
+    ("streams_beside", "8 streams beside an fsync loop, MiB/s"),
     ("streams_beside.loop", "that loop, files/s"),
     ("stream_read", "read one stream by 1 MiB, MiB/s"),
     ("read_64k", "read by 64 KiB, MiB/s"),
@@ -253,14 +253,10 @@ IEnumerable<string> Markdown(bool isBrief)
         yield return $"- {line}";
     foreach (string line in Lines("faults"))
         yield return $"- **{line}**";
-    string[] tables =
-    [
-        .. DelayedTables(isBrief),
-        .. SpeedTable(Ours, [.. earlierMounts, .. others]),
-        .. SpeedTable(Cluster, [.. earlierClusters, .. clusterPeers]),
-    ];
     string[] details =
     [
+        .. SpeedTable(Ours, [.. earlierMounts, .. others]),
+        .. SpeedTable(Cluster, [.. earlierClusters, .. clusterPeers]),
         .. CpuTable(),
         .. Table(
             ["Target", "Met", "Missed"],
@@ -269,7 +265,7 @@ IEnumerable<string> Markdown(bool isBrief)
             let missed = all.Where(one => one.Share < 1).Select(one => $"{one.Figure} {one.Reached}").ToArray()
             select (string[])[all.Key, $"{all.Count() - missed.Length} of {all.Count()}", string.Join(", ", missed)]),
     ];
-    foreach (string line in isBrief ? tables : [.. tables, .. details])
+    foreach (string line in DelayedTables(isBrief).Concat(isBrief ? MedianTable() : details))
         yield return line;
 }
 
@@ -289,7 +285,7 @@ string[] DelayedTables(bool isBrief)
             [
                 $"`{row.Key.Figure}`", row.Key.Wanted,
                 .. subjects.Select(subject => row.FirstOrDefault(one => one.Subject == subject) is { } one
-                    ? $"{one.Reached} {(one.Share < 1 ? "**missed**" : "met")}"
+                    ? one.Reached + (one.Share < 1 ? " **missed**" : "")
                     : "–"),
             ]),
     ];
@@ -328,6 +324,17 @@ string[] DelayedTables(bool isBrief)
                 .. present.Select(peer => measured.Has(one.Name + suffix, peer) ? cell(one.Name, peer) : "–"),
             ]);
     }
+}
+
+string[] MedianTable()
+{
+    string[] all = [Ours, Cluster, .. earlier, .. others];
+    string[] peers = [.. all.Where(peer => figures.Any(one => measured.Has(one.Name, peer)))];
+    return Table(
+        ["", .. peers],
+        from one in figures
+        where peers.Any(peer => measured.Has(one.Name, peer))
+        select (string[])[one.Title, .. peers.Select(peer => Number(measured.Median(one.Name, peer)))]);
 }
 
 IEnumerable<string> SpeedTable(string subject, string[] candidates)
