@@ -29,6 +29,10 @@ public sealed partial class ManualTests
     }
 
     [Test]
+    public void Words_Benchmarks_AreWithinTheLimit() =>
+        Assert.That(CountWords(SourceTree.Find("Benchmarks/README.md")!), Is.Positive.And.AtMost(3000));
+
+    [Test]
     public void CountWords_Table_CountsLikeWc() =>
         Assert.That(CountWords(new SourceFile("a.md", "# A\n\n| b-c  d |\n")), Is.EqualTo(6));
 
