@@ -69,7 +69,7 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
         _syncsNames = options.SyncsNames;
         _writablePages = new WritablePages(notifier.Device);
         _pinnedBuffers = new PinnedBuffers(callerFiles);
-        _pages = new PageCacheCoherence(fs, notifier, files, _writablePages);
+        _pages = new PageCacheCoherence(fs, notifier, files, new OpenFileTable(fs, _writablePages));
         _names = new KernelNames(fs);
 
         // Without kernel stacks, a caller that has locked a directory may have to wait for a dentry's timeout.
@@ -168,6 +168,8 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     /// <inheritdoc/>
     public ulong AttributesValidSec(FuseRequest request, ulong ino, in InodeItem item)
     {
+        _pages.Sizes.OnReplying(ino, item.Size);
+
         // Valid attributes would let path walks use the stale dentries of an unverified directory.
         if (InodeAccess.IsDirectory(item) && _leases.FindUnverifiedLoss(ino) != 0)
             return 0;
@@ -184,6 +186,9 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
 
     /// <inheritdoc/>
     public ValueTask ReportExtensionAsync(ulong ino, ulong sizeBytes) => _notices.OnExtendedAsync(ino, sizeBytes);
+
+    /// <inheritdoc/>
+    public InodeSizeSync.Resize BeginTruncation(ulong ino) => _pages.Sizes.BeginResize(ino);
 
     /// <inheritdoc/>
     public ValueTask ReportTruncationAsync(ulong ino, ulong sizeBytes) => _notices.OnTruncatedAsync(ino, sizeBytes);

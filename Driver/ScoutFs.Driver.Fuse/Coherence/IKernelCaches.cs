@@ -162,6 +162,9 @@ internal interface IKernelCaches
     /// <summary>Returns when all kernels know that FALLOCATE has extended a file.</summary>
     ValueTask ReportExtensionAsync(ulong ino, ulong sizeBytes);
 
+    /// <summary>Records that a request changes the size of a file, until the result is disposed.</summary>
+    InodeSizeSync.Resize BeginTruncation(ulong ino);
+
     /// <summary>Returns when all kernels know that a file was truncated.</summary>
     ValueTask ReportTruncationAsync(ulong ino, ulong sizeBytes);
 

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -14,11 +15,13 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <summary>Corrects the size that the kernel has cached for an open file after other nodes have changed it.</summary>
 /// <remarks>The kernel never requests the size for a page fault, and discards replies that crossed an invalidation,
 /// although their callers still see them. An access past the cached size gets SIGBUS, and the kernel zeroes the tail of
-/// the last page. Thread-safe.</remarks>
+/// the last page. A read(2) returns the zeros of a page up to the cached size. So the kernel gets the page at EOF only
+/// while no size that it has, or is about to get, exceeds the true one. Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
 /// <param name="notifier">Sends notifications to the kernel.</param>
 /// <param name="files">Opens files of this mount.</param>
-internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMountFiles files)
+/// <param name="open">Files that are open.</param>
+internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMountFiles files, OpenFileTable open)
 {
     private const int FewInodes = 1024;
 
@@ -35,6 +38,9 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     // Inodes whose cached size may be wrong in either direction, with the serial of their last MarkStale. Same lock.
     private readonly Dictionary<ulong, long> _unverified = [];
     private long _countDoubts;
+
+    // Sizes that a reply or a notification is about to give to the kernel. Same lock.
+    private readonly List<Resize> _resizes = [];
 
     /// <summary>Records that the sizes of inodes may change without the kernel's knowledge.</summary>
     public void MarkStale(params ReadOnlySpan<ulong> inos)
@@ -63,24 +69,54 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     public bool IsUnverified(ulong ino) => LastDoubtOf(ino) != 0;
 
     /// <summary>Whether the kernel's size of an open file may be too large.</summary>
-    public bool MayBeTooLarge(OpenFileState file) => LastDoubtOf(file.Ino) is not 0 and var doubt
-        && doubt != file.CheckedDoubt;
+    public bool MayBeTooLarge(OpenFileState file) =>
+        LastDoubtOf(file) is not 0 and var doubt && doubt != file.CheckedDoubt;
+
+    /// <summary>Records that the kernel's size of a file lags behind the true one, until the result is disposed.
+    /// </summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="sizeBytes">The size that the kernel will get; 0 while the file does not have it yet.</param>
+    public Resize BeginResize(ulong ino, ulong sizeBytes = 0)
+    {
+        var resize = new Resize(this, ino, sizeBytes);
+        lock (_stale)
+            _resizes.Add(resize);
+        return resize;
+    }
+
+    /// <summary>Records that a reply has the size of a file.</summary>
+    public void OnReplying(ulong ino, ulong sizeBytes)
+    {
+        if (sizeBytes % FormatConstants.SmallBlockBytes != 0 && open.FindOpen(ino) is { ReaderCount: > 0 } file
+            && (PendingSizeOf(ino) is not null || MayBeTooLarge(file)))
+        {
+            file.OnCut(sizeBytes);
+        }
+    }
 
     /// <summary>Records the open of a file that was closed, and whose lock has not been lost recently. The kernel has
     /// refreshed the attributes for its permission check, and no notification can have crossed that reply.</summary>
-    public void OnFirstOpen(OpenFileState file) => file.CheckedDoubt = LastDoubtOf(file.Ino);
+    public void OnFirstOpen(OpenFileState file) => file.CheckedDoubt = LastDoubtOf(file);
 
     /// <summary>Ensures that the kernel's size of a file is at most the true one, while a READ of it is pending.
     /// </summary>
     /// <remarks>The caller holds a lease, so the true size is stable. The stat(2) that lowers the size then blocks on
     /// the pages of that READ, so a second call observes the result.</remarks>
-    /// <returns>False after a timeout, so that the caller returns its lease.</returns>
+    /// <returns>False during a resize, which may need the lock, or after a timeout. The caller then returns its lease.
+    /// </returns>
     public async ValueTask<bool> TryLowerAsync(OpenFileState file)
     {
         const int blockedMs = 2;
-        long doubt = LastDoubtOf(file.Ino);
-        if (!MayBeTooLarge(file) || await fs.GetAttributesAsync(file.Ino, default) is not (FsError.None, var item))
+        ulong? pending = PendingSizeOf(file.Ino);
+        long doubt = LastDoubtOf(file);
+        if ((pending is null && !MayBeTooLarge(file))
+            || await fs.GetAttributesAsync(file.Ino, default) is not (FsError.None, var item))
+        {
             return true;
+        }
+
+        if (pending > item.Size.Value)
+            return false;
         var timeout = Task.Delay(LongestLoan);
         while (true)
         {
@@ -89,6 +125,8 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
                 return false;
             if (await peeked is not { } cached || cached <= item.Size.Value)
                 break;
+            if (PendingSizeOf(file.Ino) is not null)
+                return false;
             _ = await Task.WhenAny(files.GetCachedSizeAsync(file.Ino, refreshes: true), Task.Delay(blockedMs));
             if (timeout.IsCompleted)
                 return false;
@@ -132,6 +170,16 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     }
 
     /// <summary>Raises the kernel's size of a file to one that another node has reported.</summary>
+    public async Task OnReportedAsync(OpenFileState file, ulong sizeBytes)
+    {
+        using var resize = BeginResize(file.Ino, sizeBytes);
+
+        // Leased pages are newer than any notice, and so is the size that came with them.
+        if (file.HasStalePages || !file.HasPages)
+            await RaiseAsync(file.Ino, sizeBytes);
+    }
+
+    /// <summary>Raises the kernel's size of a file to one that it has had.</summary>
     public async Task RaiseAsync(ulong ino, ulong sizeBytes)
     {
         // The file may have been truncated since.
@@ -150,7 +198,10 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
         {
             lock (_stale)
             {
-                if (!_stale.Remove(file.Ino))
+                bool isResized = file.CachedReaderCount > 0
+                    && (file.SettledResize != file.LastResize || PendingSizeOf(file.Ino) is not null);
+                file.SettledResize = file.LastResize;
+                if (!_stale.Remove(file.Ino) && !isResized)
                     return;
             }
 
@@ -164,6 +215,36 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
         {
             file.Sizing.Leave();
         }
+    }
+
+    /// <summary>Waits for a raise that has read the size before a truncate, and must not follow the reply.</summary>
+    public async ValueTask AwaitRaiseAsync(ulong ino)
+    {
+        if (open.FindOpen(ino) is { } file && await file.Sizing.EnterAsync(default) == FsError.None)
+            file.Sizing.Leave();
+    }
+
+    private void End(Resize resize)
+    {
+        var file = open.FindOpen(resize.Ino);
+        lock (_stale)
+        {
+            file?.LastResize = ++_countDoubts;
+            _ = _resizes.Remove(resize);
+        }
+    }
+
+    // The largest size among the resizes of a file; null if it has none.
+    private ulong? PendingSizeOf(ulong ino)
+    {
+        ulong? largest = null;
+        lock (_stale)
+        {
+            foreach (var resize in _resizes)
+                largest = resize.Ino == ino ? Math.Max(largest ?? 0, resize.SizeBytes) : largest;
+        }
+
+        return largest;
     }
 
     // The first GETATTR after a lock handoff raises the size by a notification, so the kernel discards its reply.
@@ -181,6 +262,12 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
         if (isLocked)
             MarkVerified(ino, doubt);
         return true;
+    }
+
+    private long LastDoubtOf(OpenFileState file)
+    {
+        lock (_stale)
+            return Math.Max(LastDoubtOf(file.Ino), file.LastResize);
     }
 
     private long LastDoubtOf(ulong ino)
@@ -211,5 +298,12 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
         {
             return null;
         }
+    }
+
+    /// <summary>See <see cref="BeginResize"/>. The default value stands for none.</summary>
+    internal readonly record struct Resize(InodeSizeSync? Owner, ulong Ino, ulong SizeBytes) : IDisposable
+    {
+        /// <inheritdoc/>
+        public void Dispose() => Owner?.End(this);
     }
 }

@@ -51,6 +51,9 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
     /// <summary>This node has truncated a file; returns when the other kernels know.</summary>
     public async ValueTask OnTruncatedAsync(ulong ino, ulong sizeBytes)
     {
+        using var resize = pages.Sizes.BeginResize(ino, sizeBytes);
+        await pages.Sizes.AwaitRaiseAsync(ino);
+
         // Recipients need the lock, which may need a writeback that the kernel holds back until SETATTR is answered.
         var sent = SendAsync(new ChangeNotice(NoticeKind.Truncated, ino, sizeBytes)).AsTask();
         while (!sent.IsCompleted && await Task.WhenAny(sent, Task.Delay(PollMs)) != sent)
@@ -89,12 +92,12 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
         if (notice.Kind == NoticeKind.LockRefused && LockOwners is not null)
             await LockOwners.AwaitReleasesAsync(notice.Ino);
         if (notice.Kind is not (NoticeKind.Extended or NoticeKind.Truncated)
-            || pages.Files.FindOpen(notice.Ino) is not { ReaderCount: > 0 })
+            || pages.Files.FindOpen(notice.Ino) is not { ReaderCount: > 0 } file)
         {
             return false;
         }
 
-        await pages.Sizes.RaiseAsync(notice.Ino, notice.SizeBytes);
+        await pages.Sizes.OnReportedAsync(file, notice.SizeBytes);
         if (notice.Kind == NoticeKind.Truncated)
             await pages.CorrectSizeAsync(notice.Ino, isLocked: false);
         return true;

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Threading;
+using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
@@ -20,6 +21,7 @@ internal sealed class OpenFileState(ulong ino)
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
     private readonly List<(ulong From, ulong To)> _unanswered = [];
+    private Dictionary<ulong, long>? _cutAtMs;
     private int _readsBegun;
 
     private volatile LockMode _lent;
@@ -72,8 +74,14 @@ internal sealed class OpenFileState(ulong ino)
     /// to be dropped before it is next opened for reading. Set under the same guard.</summary>
     public bool HasStalePages { get; set; }
 
-    /// <summary>The loss of the lock after which the kernel's size was last found not to be too large.</summary>
+    /// <summary>The lock loss or resize after which the kernel's size was last found not to be too large.</summary>
     public long CheckedDoubt { get; set; }
+
+    /// <summary>Serial of the last resize; guarded by <see cref="InodeSizeSync"/>.</summary>
+    public long LastResize { get; set; }
+
+    /// <summary>The resize after which the kernel's size was last raised; same guard.</summary>
+    public long SettledResize { get; set; }
 
     /// <summary>The append whose next request is expected, or null; accessed with Interlocked.</summary>
     public ref SplitAppend? Append => ref _append;
@@ -128,6 +136,7 @@ internal sealed class OpenFileState(ulong ino)
     {
         lock (_mutex)
         {
+            ExpireCuts();
             _unanswered.Add(pages);
             _readsBegun++;
         }
@@ -138,6 +147,35 @@ internal sealed class OpenFileState(ulong ino)
     {
         lock (_mutex)
             _ = _unanswered.Remove(pages);
+    }
+
+    /// <summary>Records a reply that may lower the kernel's size. Its caller then zeroes the rest of that page, after
+    /// any READ of it.</summary>
+    public void OnCut(ulong sizeBytes)
+    {
+        lock (_mutex)
+        {
+            ExpireCuts();
+            (_cutAtMs ??= [])[sizeBytes] = Environment.TickCount64;
+        }
+    }
+
+    /// <summary>Removes and returns the sizes within a byte range from which the kernel may zero a page.</summary>
+    public ulong[] TakeCuts(ulong from, ulong to)
+    {
+        ulong[] cuts = [];
+        lock (_mutex)
+        {
+            if (_cutAtMs is null)
+                return cuts;
+            foreach (var (size, _) in _cutAtMs)
+            {
+                if (size > from && size < to && _cutAtMs.Remove(size))
+                    cuts = [.. cuts, size];
+            }
+        }
+
+        return cuts;
     }
 
     /// <summary>Returns the parts of a range that have no pending READ, in ascending order.</summary>
@@ -165,5 +203,19 @@ internal sealed class OpenFileState(ulong ino)
         if (at < pages.To)
             parts.Add((at, pages.To));
         return parts;
+    }
+
+    private void ExpireCuts()
+    {
+        if (_cutAtMs is null)
+            return;
+        foreach (var (size, atMs) in _cutAtMs)
+        {
+            bool isBlocked = false;
+            foreach (var (from, to) in _unanswered)
+                isBlocked |= size > from && size < to;
+            if (!isBlocked && Environment.TickCount64 - atMs > DentryLeases.ReplyMarginMs)
+                _ = _cutAtMs.Remove(size);
+        }
     }
 }

@@ -20,26 +20,26 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <param name="fs">The filesystem.</param>
 /// <param name="notifier">Sends notifications to the kernel.</param>
 /// <param name="files">Opens files of this mount.</param>
-/// <param name="writable">Counts the files whose pages may be mapped writable.</param>
+/// <param name="open">Files that are open or have pages.</param>
 internal sealed class PageCacheCoherence(
-    FileSystem fs, FuseNotifier notifier, SelfMountFiles files, WritablePages writable)
+    FileSystem fs, FuseNotifier notifier, SelfMountFiles files, OpenFileTable open)
     : IPageCacheLeaseHolder
 {
     private const int PollMs = 1;
     private const int BlockedPollMs = 10;
 
     // The daemon may be unable to open the file, or the kernel may ignore sizes while a local call changes them.
-    private const int MaxSizeChecks = 10;
+    private const int MaxSizeCheckMs = 10_000;
 
     // Writeback of a partly offline file would have to wait on this node while others make their own changes. Writable
     // pages are therefore handed out only for a file that is fully online.
     private const WriteFlags UntilAllIsThere = WriteFlags.IsWriteBack | WriteFlags.OnlyWaits;
 
     /// <summary>Files that are open or have pages.</summary>
-    public OpenFileTable Files { get; } = new(fs, writable);
+    public OpenFileTable Files { get; } = open;
 
     /// <summary>Keeps the kernel's file sizes current.</summary>
-    public InodeSizeSync Sizes { get; } = new(fs, notifier, files);
+    public InodeSizeSync Sizes { get; } = new(fs, notifier, files, open);
 
     /// <summary>The kernel ignores the page cache in direct reads and writes; valid after INIT.</summary>
     public bool IsIgnoredByDirectIo { get; set; }
@@ -86,19 +86,23 @@ internal sealed class PageCacheCoherence(
         var file = Files.FindOpen(ino)!;
         var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
         file.OnReadBegun(pages);
-        for (int attempt = 1; ; attempt++)
+        for (long? staleSinceMs = null; ;)
         {
-            bool checksSize = file.CachedReaderCount > 0 && attempt <= MaxSizeChecks;
+            bool checksSize = file.CachedReaderCount > 0 && !(Environment.TickCount64 - staleSinceMs > MaxSizeCheckMs);
             var (error, read) = await FetchAsync(
                 file, offset, target, request.Pinned, isAccess, checksSize, interrupted);
             if (error == FsError.None)
                 return (error, read);
             request.Pinned?.Release();
-            if (error == FsError.WouldBlock || (error == FsError.Stale && checksSize)
-                || (error == FsError.Cancelled && !interrupted.IsCancellationRequested))
+            if (error == FsError.Stale && checksSize)
             {
+                staleSinceMs ??= Environment.TickCount64;
+                await Task.Delay(PollMs);
                 continue;
             }
+
+            if (error == FsError.WouldBlock || (error == FsError.Cancelled && !interrupted.IsCancellationRequested))
+                continue;
 
             // Wait without a lease, because the agent that stages the file needs the lock.
             if (error == FsError.Offline && waits)
@@ -280,13 +284,15 @@ internal sealed class PageCacheCoherence(
             if (error != FsError.None)
                 return (error, 0);
             await Sizes.SettleAsync(file, CancellationToken.None);
+            file.OnLeased(mode);
             if (checksSize && read < target.Length && !await Sizes.TryLowerAsync(file))
                 return (FsError.Stale, 0);
             var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
-            file.OnLeased(mode);
             file.Buffered?.OnSupplied(pages);
             if (mode == LockMode.Write)
                 Files.OnSupplying(file);
+            foreach (ulong cut in file.TakeCuts(offset, offset + (ulong)read))
+                _ = DropCutAsync(file, cut);
             file.OnReadReady(pages);
             if (!fs.IsSuspended)
                 return (error, read);
@@ -326,6 +332,16 @@ internal sealed class PageCacheCoherence(
 
         Files.Close(ino, SharedAccess.None);
         return error;
+    }
+
+    // The file has grown again, so the kernel may zero valid data. Nothing tells when, so the drop is repeated.
+    private async Task DropCutAsync(OpenFileState file, ulong sizeBytes)
+    {
+        for (int delayMs = PollMs; delayMs < 2 * DentryLeases.ReplyMarginMs; delayMs *= 8)
+        {
+            await Task.Delay(delayMs);
+            _ = await DropRangeAsync(file.Ino, sizeBytes, 1, CancellationToken.None);
+        }
     }
 
     private async Task DropAllAsync(OpenFileState file)

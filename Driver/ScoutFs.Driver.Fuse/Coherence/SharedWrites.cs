@@ -35,9 +35,14 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         var file = pages.Files.FindOpen(request.Header.Node)!;
         var wanted = request.Arguments<FuseWriteIn>();
         var buffered = IsBuffered(wanted) ? file.Buffered : null;
+        bool resizes = file.CachedReaderCount > 0
+            && (wanted.Offset + wanted.Length > sizeBytes || pages.Sizes.IsUnverified(file.Ino));
+        using var resize = resizes ? pages.Sizes.BeginResize(file.Ino) : default;
         buffered?.OnBegun(wanted);
         var outcome = await PlaceAsync(request, file, sizeBytes);
         buffered?.OnEnded();
+        ulong end = wanted.Offset + (ulong)outcome.Written;
+        using var reply = resizes ? pages.Sizes.BeginResize(file.Ino, end) : default;
         if (outcome.SizeBytes > sizeBytes && Volatile.Read(ref file.Append) is null)
             await notices.OnExtendedAsync(file.Ino, outcome.SizeBytes);
         return (outcome.Error, outcome.Written);

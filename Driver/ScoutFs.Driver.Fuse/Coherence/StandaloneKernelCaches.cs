@@ -202,6 +202,9 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public ValueTask ReportExtensionAsync(ulong ino, ulong sizeBytes) => default;
 
     /// <inheritdoc/>
+    public InodeSizeSync.Resize BeginTruncation(ulong ino) => default;
+
+    /// <inheritdoc/>
     public ValueTask ReportTruncationAsync(ulong ino, ulong sizeBytes) => default;
 
     /// <inheritdoc/>

@@ -144,6 +144,7 @@ internal sealed partial class FuseOperations
     private async ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
         ulong ino, ulong size, CancellationToken interrupted)
     {
+        using var resize = _kernelCaches.BeginTruncation(ino);
         var (error, item) = _deferred.Has(ino)
             ? await _deferred.SetSizeAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
             : await _fs.TruncateAsync(ino, size, interrupted);

@@ -176,6 +176,81 @@ public sealed class CrossCacheTests : ClusterFixture
         await rewriting;
     }
 
+    [Test]
+    public async Task CachedReader_WhileItsNodeTruncates_GetsNoZerosPastTheEnd()
+    {
+        const int pages = 200;
+        Here.Write("shrinking", new string('x', pages * Page));
+        using OpenFile reader = OpenCached("shrinking");
+        using OpenFile watcher = There.Open("shrinking");
+        using OpenFile writer = Here.Open("shrinking", O_WRONLY);
+        var truncating = Task.Run(() =>
+        {
+            for (int left = pages - 8; left > 0; left -= 8)
+                writer.Truncate(left * Page).Ok();
+        });
+        bool hasZeros = false;
+        while (!truncating.IsCompleted)
+        {
+            reader.DropCache();
+            hasZeros |= reader.TextAt(0, pages * Page).Contains('\0');
+        }
+
+        await truncating;
+        Assert.That(hasZeros, Is.False);
+    }
+
+    [Test]
+    public async Task CachedReader_WhileItsNodeAppends_ReadsUpToTheSizeThatItWasTold()
+    {
+        Here.Write("growing", "x");
+        using OpenFile reader = OpenCached("growing");
+        using OpenFile watcher = There.Open("growing");
+        using OpenFile writer = Here.Open("growing", O_WRONLY | O_APPEND);
+        var appending = Task.Run(() =>
+        {
+            for (int round = 0; round < TestSize.Of(500, 5000); round++)
+                writer.Write(new string('x', Page + 1000)).Ok();
+        });
+        int[] shortReads = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Task.Run(() =>
+        {
+            int count = 0;
+            while (!appending.IsCompleted)
+                count += 1 - reader.TextAt(reader.Stat().Size - 1, 1).Length;
+            return count;
+        })));
+
+        await appending;
+        Assert.That(shortReads, Is.All.Zero);
+    }
+
+    [Test]
+    public async Task CachedPage_OfAFileThatShrinksAndGrowsAtOnce_DoesNotKeepZeros()
+    {
+        Here.Write("rotated", new string('x', 2 * Page));
+        using OpenFile reader = OpenCached("rotated");
+        using OpenFile appender = Here.Open("rotated", O_WRONLY | O_APPEND);
+        using OpenFile truncater = There.Open("rotated", O_WRONLY);
+        for (int round = 0; round < TestSize.Of(40, 200); round++)
+        {
+            var truncating = Task.Run(() => truncater.Truncate(1000).Ok());
+            await Task.WhenAll(
+                truncating,
+                RepeatAsync(() => appender.Write(new string('x', Page)).Ok()),
+                RepeatAsync(() => reader.TextAt(0, Page)),
+                RepeatAsync(() => reader.Stat()));
+
+            for (var watch = Stopwatch.StartNew(); reader.TextAt(0, Page).Contains('\0'); await Task.Delay(10))
+                Assert.That(watch.Elapsed, Is.LessThan(TimeSpan.FromSeconds(30)), $"round {round}");
+
+            Task RepeatAsync(Action call) => Task.Run(() =>
+            {
+                while (!truncating.IsCompleted)
+                    call();
+            });
+        }
+    }
+
     /// <summary>The caller holds the directory's inode lock, which the invalidation of the stale dentry needs.
     /// </summary>
     [Test]
@@ -217,5 +292,12 @@ public sealed class CrossCacheTests : ClusterFixture
 
             return worst;
         }
+    }
+
+    // The RELEASE of the file's creator is asynchronous, and a file with a writer is not cached.
+    private OpenFile OpenCached(string name)
+    {
+        Thread.Sleep(100);
+        return Here.Open(name);
     }
 }
