@@ -153,7 +153,8 @@ public struct TruncateOperation(
 /// <param name="data">The mount's file I/O context.</param>
 public struct RemoveExtentsOperation(ulong ino, bool isDeleting, FileIoContext data) : IOperation
 {
-    private const int BatchExtents = 32;
+    /// <summary>The most extents that one transaction removes.</summary>
+    internal const int BatchExtents = 32;
 
     /// <summary>None; NotFound, Corrupt.</summary>
     public FsError Error { get; private set; }

@@ -44,6 +44,7 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     private long _grantedAt;
     private long _busyAt;
     private TimeSpan _lastRelease;
+    private TimeSpan _lastAbsence;
     private TimeSpan? _lastWriteRelease;
     private bool _hasYieldedToReaders;
 
@@ -190,7 +191,11 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     {
         var release = Clamp(_lastWriteRelease ?? absence, PollInterval, MaxWriterTurn);
         var limit = Clamp(MaxWriterTurn - release, release, MaxReleasesPerHold * release);
-        _holdTime = IsMissed ? Clamp(absence, PollInterval, limit) : default;
+
+        // The next node has waited through the same delay, such as a log merge or the arrival of another writer.
+        limit -= Clamp(absence - _lastAbsence - release, default, limit / 2);
+        _lastAbsence = absence;
+        _holdTime = IsMissed ? Clamp(absence, PollInterval, Clamp(limit, PollInterval, MaxWriterTurn)) : default;
         _anyUseTime = _holdTime / 4;
 
         // A pause that is shorter than a handoff is cheaper to wait out.

@@ -113,10 +113,10 @@ public sealed partial class FileSystem
     public bool TryRepeatLookup(long stamp, ulong ino, bool isOpening)
     {
         if (!isOpening)
-            return stamp == ChangeStamp && !IsIsolated && !IsSuspended;
+            return stamp == ChangeStamp && _runner.IsServing;
         lock (_runner.Gate)
         {
-            if (stamp != ChangeStamp || IsIsolated || IsSuspended)
+            if (stamp != ChangeStamp || !_runner.IsServing)
                 return false;
             _mount.OpenInodes.Open(ino);
             return true;

@@ -1,13 +1,15 @@
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Transactions;
 
-namespace ScoutFs.Volume.Inodes;
+namespace ScoutFs.Volume.Data;
 
-/// <summary>Removes an unlinked inode and its orphan item, unless it still has extents or xattrs.</summary>
+/// <summary>Removes an unlinked inode and its orphan item, unless it has xattrs or many extents.</summary>
 /// <param name="ino">Inode number.</param>
-public struct DeleteInodeOperation(ulong ino) : IOperation
+/// <param name="data">The mount's file I/O context.</param>
+public struct DeleteInodeOperation(ulong ino, FileIoContext data) : IOperation
 {
     /// <summary>None, even if the inode does not exist or has links; Corrupt.</summary>
     public FsError Error { get; private set; }
@@ -23,11 +25,13 @@ public struct DeleteInodeOperation(ulong ino) : IOperation
         Error = error == FsError.NotFound ? FsError.None : error;
         if (error != FsError.None || inode.Item.Nlink != 0U)
             return true;
-        if (!FindParts(context, inode, out bool hasParts))
+        if (!FindParts(context, inode, out bool hasParts, out ulong end))
             return false;
         HasParts = hasParts;
         if (hasParts)
             return true;
+        if (end > 0 && !(FileExtents.Touch(context, inode, 0, end) && data.MayFree(context, ino)))
+            return false;
         ulong parts = 0;
         if ((inode.Item.Mode & FileMode.TypeMask) == FileMode.Symlink)
         {
@@ -53,6 +57,11 @@ public struct DeleteInodeOperation(ulong ino) : IOperation
         if (!context.Hold(isAllocating: false))
             return false;
 
+        bool wasOffline = inode.Item.OfflineBlocks != 0UL;
+        if (end > 0)
+            FileExtents.FreeRange(context, ref inode, 0, end, data.Buffers);
+        if (wasOffline)
+            data.Waiters.Wake(ino, 0, end);
         for (ulong part = 0; part < parts; part++)
             context.Items.Remove(Keys.Symlink(ino, part), context.ItemSeq(inode.Lock));
         context.Items.ForceRemove(Keys.Orphan(ino), context.ItemSeq(orphanLock, inode.Lock));
@@ -61,19 +70,16 @@ public struct DeleteInodeOperation(ulong ino) : IOperation
         return true;
     }
 
-    private static bool FindParts(OperationContext context, in InodeHandle inode, out bool hasParts)
+    private static bool FindParts(OperationContext context, in InodeHandle inode, out bool hasParts, out ulong end)
     {
-        hasParts = false;
+        (hasParts, end) = (false, 0);
         if (inode.Item.NextXattrId != 0UL
             && !Xattrs.Next(context, inode, 0, 0, out hasParts, out _, out _))
         {
             return false;
         }
 
-        if (hasParts || !InodeAccess.IsRegular(inode.Item))
-            return true;
-        var first = Keys.DataExtent(inode.Ino, 0, 0);
-        var last = Keys.DataExtent(inode.Ino, ulong.MaxValue, ulong.MaxValue);
-        return context.Next(inode.Lock, first, last, out hasParts, out _, out _);
+        return hasParts || !InodeAccess.IsRegular(inode.Item)
+            || FileExtents.FindEnd(context, inode, 0, RemoveExtentsOperation.BatchExtents, out end, out hasParts);
     }
 }
