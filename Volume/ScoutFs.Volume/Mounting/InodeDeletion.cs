@@ -395,7 +395,8 @@ public sealed class InodeDeletion
         ulong ino, ClusterLock group, CancellationToken cancellationToken)
     {
         var runner = _mount.Runner;
-        var (error, whole) = await runner.RunAsync(new DeleteInodeOperation(ino, _mount.Data), cancellationToken, group);
+        var (error, whole) = await runner.RunAsync(
+            new DeleteInodeOperation(ino, _mount.Data), cancellationToken, group);
         if (error != FsError.None || !whole.HasParts)
             return error;
         (error, var inode) = await runner.RunAsync(new GetInodeOperation(ino), cancellationToken, group);
