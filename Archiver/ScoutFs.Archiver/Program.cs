@@ -37,6 +37,16 @@ internal static class Program
     /// <summary>Runs a command line, and returns its exit code.</summary>
     internal static async Task<int> RunAsync(string[] args, ArchiverHost host, CancellationToken cancellationToken)
     {
+        // Messages quote the arguments. Those of other commands are files of the volume, which may have any name.
+        if (args is [var verb, ..] && (verb == "init" || verb.Contains("key", StringComparison.Ordinal))
+            && args.Any(SecretText.IsIn))
+        {
+            await MarkedErrors.WriteAsync(
+                "scoutfs-archiver: The command line has a secret key or token, which other users can see. Put it into "
+                + "a file, and name that file.");
+            return ExitCodes.Usage;
+        }
+
         var parse = CreateRoot(host).Parse(args);
         if (parse.Errors.Count > 0)
         {
@@ -102,6 +112,11 @@ internal static class Program
         OwnershipCommands.CreateRetire(host),
         RebuildCommand.Create(host),
         UpgradeCommand.Create(host),
+        KeyCommands.CreateList(host),
+        KeyCommands.CreateProve(host),
+        KeyCommands.CreateAdd(host),
+        KeyCommands.CreateRemove(host),
+        KeyCommands.CreateExport(host),
         ExplorerCommand.Create(),
     });
 }

@@ -6,6 +6,7 @@ using System.Linq;
 using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.Json;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Hosting;
@@ -160,7 +161,7 @@ public sealed class SettingsReader
     /// <summary>Creates the exception for an invalid value.</summary>
     public NodeException Refusal(string key, string rule)
     {
-        string value = _configuration[key] is { } text ? $" is \"{text}\"" : "";
+        string value = _configuration[key] is { } text ? $" is \"{SecretText.Redact(text)}\"" : "";
         return new NodeException($"{FileOf(key)}: {Readable(key)}{value}; {rule}.", ExitCodes.Usage);
     }
 

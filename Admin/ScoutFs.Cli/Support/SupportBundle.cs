@@ -8,6 +8,7 @@ using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Cli.Support;
 
@@ -34,7 +35,8 @@ internal sealed partial class SupportBundle : IDisposable
 
     /// <summary>Removes the values of anything called a password, token or secret, and credentials in URLs.</summary>
     public static string Redact(string text, bool isJson = false) =>
-        UrlUser().Replace((isJson ? JsonSecret() : Secret()).Replace(text, "$1$2(removed)$2"), "(removed)");
+        UrlUser().Replace(
+            (isJson ? JsonSecret() : Secret()).Replace(SecretText.Redact(text), "$1$2(removed)$2"), "(removed)");
 
     /// <summary>Reads a text file that may be open for writing; of a large one, only the end.</summary>
     public static async Task<string> ReadAsync(string path, CancellationToken cancellationToken)

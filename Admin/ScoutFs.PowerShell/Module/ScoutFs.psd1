@@ -12,6 +12,7 @@
     VariablesToExport = @()
     AliasesToExport = @()
     CmdletsToExport = @(
+        'Add-ScoutFsArchiveKey'
         'Add-ScoutFsPin'
         'Add-ScoutFsQuotaRule'
         'Add-ScoutFsVoter'
@@ -19,6 +20,7 @@
         'Backup-ScoutFsFile'
         'Clear-ScoutFsOfflineRange'
         'Compare-ScoutFsFile'
+        'Confirm-ScoutFsArchiveKey'
         'Confirm-ScoutFsFence'
         'Dismount-ScoutFsVolume'
         'Expand-ScoutFsVolume'
@@ -30,6 +32,7 @@
         'Find-ScoutFsXattr'
         'Get-ScoutFsActivity'
         'Get-ScoutFsAllocatedInode'
+        'Get-ScoutFsArchiveKey'
         'Get-ScoutFsArchiverStatus'
         'Get-ScoutFsDataWaiter'
         'Get-ScoutFsDisk'
@@ -73,6 +76,7 @@
         'New-ScoutFsAuthority'
         'New-ScoutFsCertificate'
         'New-ScoutFsLink'
+        'Remove-ScoutFsArchiveKey'
         'Remove-ScoutFsIdMap'
         'Remove-ScoutFsPin'
         'Remove-ScoutFsQuotaRule'

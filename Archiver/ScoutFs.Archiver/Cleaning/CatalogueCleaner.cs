@@ -81,12 +81,22 @@ internal sealed class CatalogueCleaner(
             $"Other archivers keep cleaning {store.Name}, or restoring from it. Try again when they have finished.");
     }
 
-    /// <summary>Records the time of a cleaning, and gives the stores their reserves back if there is space.</summary>
+    /// <summary>Records the time of a cleaning, restores the reserves of the stores, and moves data to its tier.
+    /// </summary>
     public async Task FinishAsync(ulong fsid, CancellationToken cancellationToken)
     {
         await MaintenanceTimes.NoteCleanedAsync(store, fsid, time, cancellationToken);
         foreach (var one in store.Set.All.Where(one => one.Fault is null))
+        {
             await one.Reserve.RequireAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // The store's notice or its health check reports a failure.
+            for (bool isDue = one.MayBeCold; isDue;)
+            {
+                isDue = await Attempt.OrDefaultAsync(
+                    () => one.MaintainAsync(cancellationToken), exception => exception is StoreException);
+            }
+        }
     }
 
     /// <summary>The failure of a cleaning that lacks records.</summary>

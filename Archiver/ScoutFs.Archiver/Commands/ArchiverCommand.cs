@@ -60,6 +60,9 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
         return paths;
     }
 
+    /// <summary>Reads the configuration that a command line names.</summary>
+    public ArchiverSettings ReadSettings(ParseResult parse) => host.ReadSettings(parse.GetValue<string?>(Config));
+
     /// <summary>Sets the action, which returns the exit code.</summary>
     public Command WithAction(Func<ParseResult, CancellationToken, Task<int>> run)
     {

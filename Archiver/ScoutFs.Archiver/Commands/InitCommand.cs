@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.IO;
 using System.Linq;
@@ -44,10 +45,17 @@ internal static class InitCommand
         var store = command.AddOperand<string?>(
             "ARCHIVE",
             ArgumentArity.ZeroOrOne,
-            "Directory for the copies, on a different disk from the volume; or s3://BUCKET/PREFIX.");
+            "Directory for the copies, on a different disk from the volume; s3://BUCKET/PREFIX; or "
+            + "https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX.");
         var endpoint = command.AddValue<string?>(
             "--endpoint", "URL", "URL of an S3 service, such as https://s3.example.org. [default: Amazon S3]");
         var region = command.AddValue<string?>("--region", "REGION", "Region of an S3 service. [default: us-east-1]");
+        var credentials = command.AddValue<string?>(
+            "--credentials", "FILE", "File with the keys of an S3 service, or the key of an Azure storage account.");
+        var keyFile = command.AddValue<string?>(
+            "--key-file",
+            "FILE",
+            "Encrypt a new store, and write its key to this file. For an encrypted store: its key or recovery key.");
         var replace = command.AddValue<string[]>(
             "--replace",
             "STORE",
@@ -62,7 +70,18 @@ internal static class InitCommand
             string file = Path.GetFullPath(parse.GetValue(config) ?? ArchiverConfiguration.DefaultFile);
             string? mount = parse.GetValue(volume);
             if (mount is not null)
-                WriteFile(file, mount, parse.GetValue(store), parse.GetValue(endpoint), parse.GetValue(region));
+            {
+                var service = (parse.GetValue(endpoint), parse.GetValue(region), PathOf(credentials));
+                WriteFile(file, mount, DescribeStore(parse.GetValue(store), service, PathOf(keyFile)));
+            }
+            else if ((PathOf(keyFile) ?? PathOf(credentials)) is not null)
+            {
+                throw new NodeException(
+                    $"--key-file and --credentials need VOLUME and ARCHIVE. For the stores of {file}, set "
+                    + "encryption.keyFile or credentialsFile there.",
+                    ExitCodes.Usage);
+            }
+
             try
             {
                 string[] replaced = parse.GetValue(replace) ?? [];
@@ -75,10 +94,14 @@ internal static class InitCommand
                 File.Delete(file);
                 throw;
             }
+
+            string? PathOf(Option<string?> option) => parse.GetValue(option) is not { } path ? null
+                : path.Length > 0 ? Path.GetFullPath(path)
+                : throw new NodeException($"{option.Name} needs a file name.", ExitCodes.Usage);
         });
     }
 
-    private static void WriteFile(string file, string volume, string? store, string? endpoint, string? region)
+    private static void WriteFile(string file, string volume, JsonObject? store)
     {
         if (File.Exists(file))
         {
@@ -90,7 +113,7 @@ internal static class InitCommand
         if (store is null)
             throw new NodeException("ARCHIVE is missing. Specify a directory or s3://BUCKET/PREFIX.", ExitCodes.Usage);
         var json = new JsonObject { ["volume"] = Path.GetFullPath(volume) };
-        json["store"] = DescribeStore(store, endpoint, region);
+        json["store"] = store;
         byte[] text = Encoding.UTF8.GetBytes(json.ToJsonString(Readable) + "\n");
         TrustedPaths.WriteNewFile(file, "configuration file", text);
     }
@@ -104,8 +127,10 @@ internal static class InitCommand
         CancellationToken cancellationToken)
     {
         var settings = host.ReadSettings(file);
-        foreach (var store in settings.Stores.Where(store => store.Bucket is null))
+        foreach (var store in settings.Stores.Where(store => store.IsDirectory))
             await host.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
+        foreach (string keyFile in settings.Stores.Select(store => store.KeyFile).OfType<string>())
+            await host.RequireKeyApartAsync(keyFile, settings, cancellationToken);
         using var setup = new StoreSetup(settings.Stores, host.OpenStore, host.Time);
         await setup.InspectAsync(replaced, cancellationToken);
         if (setup.IsNewArchive && !takesOver)
@@ -125,6 +150,7 @@ internal static class InitCommand
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
 
+        (await setup.ListKeyStepsAsync(cancellationToken)).ForEach(Console.WriteLine);
         if (setup.HasFirst)
         {
             using var set = await host.OpenStoresAsync(settings, cancellationToken);
@@ -159,7 +185,7 @@ internal static class InitCommand
             await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."));
         if (OperatingSystem.IsWindows())
         {
-            var directories = settings.Stores.Where(store => store.Bucket is null).Select(store => store.Location);
+            var directories = settings.Stores.Where(store => store.IsDirectory).Select(store => store.Location);
             await DaemonAccess.ReportAsync(settings.Volume, directories, cancellationToken);
         }
 
@@ -223,19 +249,31 @@ internal static class InitCommand
             ExitCodes.Usage);
     }
 
-    private static JsonObject DescribeStore(string store, string? endpoint, string? region)
+    private static JsonObject? DescribeStore(
+        string? store, (string?, string?, string?) service, string? keyFile)
     {
-        const string Scheme = "s3://";
-        if (!store.StartsWith(Scheme, StringComparison.Ordinal))
-            return new JsonObject { ["directory"] = ResolveDirectory(store) };
-        string[] place = store[Scheme.Length..].Split('/', 2);
-        var s3 = new JsonObject { ["bucket"] = place[0] };
-        if (place.Length > 1 && place[1].Length > 0)
-            s3["prefix"] = place[1];
-        if (endpoint is not null)
-            s3["endpoint"] = endpoint;
-        if (region is not null)
-            s3["region"] = region;
-        return new JsonObject { ["s3"] = s3 };
+        var (endpoint, region, credentials) = service;
+        JsonObject? json = store?.Split("://", 2) switch
+        {
+            null => null,
+            ["http" or "https", _] => new() { ["azure"] = Group(("url", store), ("credentialsFile", credentials)) },
+            ["s3", var place] => new()
+            {
+                ["s3"] = Group(
+                    ("bucket", place.Split('/')[0]),
+                    ("prefix", place.Split('/', 2).ElementAtOrDefault(1)),
+                    ("endpoint", endpoint),
+                    ("region", region),
+                    ("credentialsFile", credentials)),
+            },
+            _ => new() { ["directory"] = ResolveDirectory(store) },
+        };
+        if (keyFile is not null)
+            json?["encryption"] = Group(("keyFile", keyFile));
+        return json;
+
+        static JsonObject Group(params (string Key, string? Value)[] entries) => new(
+            entries.Where(one => one.Value is not null)
+                .Select(one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value)));
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.CommandLine;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
@@ -104,6 +105,16 @@ internal static class VerifyCommand
                 return check.Totals.Add(new CheckTotals(Faults: failed));
             }
         });
+        foreach (var one in session.Stores.All.Where(one => one.Fault is null))
+        {
+            if (await one.FindRecoveryFaultAsync(cancellationToken) is not { } fault)
+                continue;
+            await Console.Error.WriteLineAsync($"Store \"{one.Label.Name}\": {fault}");
+            totals = totals.Add(new CheckTotals(Faults: 1));
+        }
+
+        if (totals.Cold > 0)
+            await Console.Error.WriteLineAsync($"{totals.Cold} copies are cold, so only their lengths were compared.");
         if (totals.Online > 0)
             await Console.Error.WriteLineAsync($"The data of {totals.Online} online files was compared, too.");
         Console.WriteLine(Describe(totals));

@@ -39,20 +39,11 @@ internal sealed class ContainerStore(ArchiveView store)
     }
 
     /// <summary>Opens a range, which is empty if it begins past the end of the object.</summary>
-    public async Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await store.OpenAsync(key, offset, length, cancellationToken);
-        }
-        catch (StoreException exception) when (!exception.IsMissing && !exception.IsCold)
-        {
-            // S3 rejects a range past the end of a truncated object.
-            if (await store.FindLengthAsync(key, cancellationToken) <= offset)
-                return Stream.Null;
-            throw;
-        }
-    }
+    public Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken) =>
+        store.OpenAsync(key, offset, length, cancellationToken);
+
+    /// <summary>Opens what can be read of a tar file.</summary>
+    public Stream Salvage(string key) => new SalvageStream(store, key);
 
     /// <summary>The tar files that may have the members of a container. Readers get the first that exists.</summary>
     public async IAsyncEnumerable<string> ListKeysAsync(

@@ -118,7 +118,7 @@ internal sealed class MemberReader(
 
     private async Task<Dictionary<string, ulong[]>> ScanAsync(string key, CancellationToken cancellation)
     {
-        await using var tar = new BufferedStream(await containers.OpenAsync(key, 0, null, cancellation), 64 << 10);
+        await using var tar = new BufferedStream(containers.Salvage(key), 64 << 10);
         return ByChecksum(await ContainerImage.ScanAsync(tar, cancellation).ToListAsync(cancellation));
     }
 

@@ -5,6 +5,9 @@ namespace ScoutFs.Archiver.Format;
 /// <summary>What an <see cref="Verifying.ArchiveCheck"/> has found in some inodes.</summary>
 internal sealed record CheckTotals(long Copies = 0, long Bytes = 0, long Faults = 0, long Repaired = 0, long Online = 0)
 {
+    /// <summary>Copies that were not read, because they need a restore.</summary>
+    public long Cold { get; init; }
+
     /// <summary>An offline file has no intact copy.</summary>
     [JsonPropertyName("lost_files")]
     public bool HasLostFiles { get; init; }
@@ -27,6 +30,7 @@ internal sealed record CheckTotals(long Copies = 0, long Bytes = 0, long Faults 
         Repaired + (sign * other.Repaired),
         Online + (sign * other.Online))
     {
+        Cold = Cold + (sign * other.Cold),
         HasLostFiles = HasLostFiles || other.HasLostFiles,
         IsIncomplete = IsIncomplete || other.IsIncomplete,
         OmitsStore = OmitsStore || other.OmitsStore,

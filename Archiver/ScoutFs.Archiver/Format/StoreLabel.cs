@@ -15,7 +15,7 @@ namespace ScoutFs.Archiver.Format;
 internal sealed record StoreLabel(string Name, string Stores)
 {
     /// <summary>The object. An archive that never had several stores lacks it.</summary>
-    public const string Key = "scoutfs-store";
+    public const string Key = StoreKeys.Label;
 
     /// <summary>The label that a configuration implies.</summary>
     public static StoreLabel Of(string name, IReadOnlyList<string> names) =>

@@ -134,7 +134,7 @@ internal sealed record ArchiveStatus
         if (IsRebuilding)
             yield return "A rebuild has not finished. If it is not running, repeat \"scoutfs-archiver rebuild\".";
         if (IsRolledBack)
-            yield return "The store was rolled back. \"scoutfs-archiver run\" repairs it from the volume.";
+            yield return "The store was rolled back, or is newly the first. \"scoutfs-archiver run\" completes it.";
         if (settings.Release.EmergencyPercent > 0 && UsedPercent >= settings.Release.EmergencyPercent)
             yield return "The volume is above release.emergencyPercent. The archiver's log says what keeps it full.";
     }

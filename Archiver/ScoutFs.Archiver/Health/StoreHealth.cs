@@ -25,10 +25,14 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
     /// <inheritdoc cref="ReserveStore.IsSpentAsync"/>
     public bool IsFull { get; init; }
 
+    /// <inheritdoc cref="IObjectStore.FindRecoveryFaultAsync"/>
+    public string? RecoveryFault { get; init; }
+
     /// <summary>What an administrator must attend to; null: nothing.</summary>
     public string? FindProblem(TimeSpan overdueAfter) =>
         Fault is not null ? $"The store \"{Name}\" is unavailable: {Fault}"
         : IsFull ? $"The store \"{Name}\" is full. Add space, and run \"scoutfs-archiver clean\"."
+        : RecoveryFault is not null ? $"Copies in the store \"{Name}\" do not count for a release. {RecoveryFault}"
         : Lag > overdueAfter ? $"Replication to the store \"{Name}\" is overdue. See the archiver's log."
         : null;
 
@@ -49,7 +53,11 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
                 return health;
             try
             {
-                health = health with { IsFull = await store.Reserve.IsSpentAsync(cancellationToken) };
+                health = health with
+                {
+                    IsFull = await store.Reserve.IsSpentAsync(cancellationToken),
+                    RecoveryFault = await store.FindRecoveryFaultAsync(cancellationToken),
+                };
                 var pending = store.IsFirst ? [] : await CatalogueReplicas.ListPendingAsync(
                     store, fsid.Value, cancellationToken);
                 var lag = time.GetUtcNow() - pending.Min(part => (DateTimeOffset?)PartName.Of(part).Time);

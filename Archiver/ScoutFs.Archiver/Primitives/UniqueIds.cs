@@ -1,4 +1,5 @@
 using System;
+using System.Security.Cryptography;
 using System.Threading;
 
 namespace ScoutFs.Archiver.Primitives;
@@ -11,4 +12,9 @@ internal static class UniqueIds
 
     /// <summary>A version 4 UUID.</summary>
     public static Guid New() => Source.Value?.Invoke() ?? Guid.NewGuid();
+
+    /// <summary>Up to 32 bytes for a cryptographic key.</summary>
+    public static byte[] NewSecret(int length) => Source.Value is { } simulated
+        ? SHA256.HashData(simulated().ToByteArray())[..length]
+        : RandomNumberGenerator.GetBytes(length);
 }

@@ -26,6 +26,7 @@ internal sealed class ReleaseGate(
     private readonly HashSet<(ulong Ino, string Sha256)> _verified = [];
     private readonly CopyCheck _check = stores.NewRound();
     private readonly CopyCheck _sparing = stores.SparingCold();
+    private readonly Dictionary<ArchiveStore, string?> _recoveryFaults = [];
 
     // The stores that replication has not caught up with, and the files in each part that they lack.
     private Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>? _behind;
@@ -71,6 +72,9 @@ internal sealed class ReleaseGate(
 
         async Task<string?> WhyNotCountAsync(ArchiveStore store)
         {
+            if (available.Contains(store) && await FindRecoveryFaultAsync(store, cancellationToken) is { } fault)
+                return $"Its copy in the store \"{store.Label.Name}\" does not count. {fault}";
+
             // Data arrives before its records, without which that store alone could not rebuild the file.
             string waiting = $"Replication to the store \"{store.Label.Name}\" has not reached it yet.";
             if (_behind.TryGetValue(store, out var pending) && pending.Any(part => part.Contains(ino)))
@@ -102,6 +106,10 @@ internal sealed class ReleaseGate(
         ulong ino, CopyRecord copy, CancellationToken cancellationToken)
     {
         var findings = await _check.InspectAsync(copy, isQuick: false, cancellationToken);
+        findings = await findings.ToAsyncEnumerable().Select(async (found, end) =>
+            found.State == CopyState.Good && await FindRecoveryFaultAsync(found.Store, end) is { } fault
+                ? new CopyFinding(found.Store, CopyState.Unavailable, fault)
+                : found).ToListAsync(cancellationToken);
         if (findings.Any(found => found.State == CopyState.Good))
             _ = _verified.Add((ino, copy.Sha256));
         if (findings.Any(found => found.State == CopyState.Bad))
@@ -117,6 +125,19 @@ internal sealed class ReleaseGate(
             && _verified.Remove((file.Inode.Ino, file.Copy.Sha256)))
             ? volume.ReleaseAsync(files, cancellationToken)
             : throw new InvalidOperationException("A file was about to be released without a verified copy.");
+
+    private async Task<string?> FindRecoveryFaultAsync(ArchiveStore store, CancellationToken cancellationToken)
+    {
+        if (!_recoveryFaults.TryGetValue(store, out string? fault))
+        {
+            var outage = await Attempt.CatchAsync(
+                async () => fault = await store.FindRecoveryFaultAsync(cancellationToken),
+                exception => exception is StoreException && !store.IsFirst);
+            _recoveryFaults[store] = fault ??= outage?.Message;
+        }
+
+        return fault;
+    }
 
     // The files were described before this, so the parts that name their copies are listed.
     private async Task<Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>> FindBehindAsync(

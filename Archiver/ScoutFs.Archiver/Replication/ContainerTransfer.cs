@@ -202,7 +202,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
                 {
                     _ = await cursor.ReadAsync(member, cancellationToken);
                 }
-                catch (DamagedCopyException)
+                catch (Exception fault) when (fault is DamagedCopyException or StoreException { IsUnreadable: true })
                 {
                     lost.Add(member);
                 }
@@ -215,12 +215,13 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
     private async Task CopyBytesAsync(ContainerStore source, StoredObject tar, CancellationToken cancellationToken)
     {
         await using var writer = target.Create(tar.Key, tar.Bytes);
+        await using var bytes = source.Salvage(tar.Key);
         byte[] buffer = new byte[Math.Min(tar.Bytes, ContainerImage.MaxBytes)];
         for (long offset = 0; offset < tar.Bytes; offset += buffer.Length)
         {
             var chunk = buffer.AsMemory(0, (int)Math.Min(buffer.Length, tar.Bytes - offset));
-            if (!await source.FillAsync(tar.Key, offset, chunk, cancellationToken))
-                throw new StoreException($"{tar.Key} in {source.Name} has changed while it was copied.");
+            if (await bytes.ReadAtLeastAsync(chunk, chunk.Length, false, cancellationToken) < chunk.Length)
+                throw new StoreException($"{tar.Key} in {source.Name} has changed, or cannot be read to its end.");
             await writer.WriteAsync(chunk, cancellationToken);
         }
 

@@ -27,6 +27,9 @@ internal sealed class CopyCheck
     // The last container that was asked about in each store, and whether it is cold.
     private readonly ConcurrentDictionary<ArchiveStore, (string Key, bool IsCold)> _cold = new();
 
+    // The same, with the checksums of its members; none if it has the wrong length.
+    private readonly ConcurrentDictionary<ArchiveStore, (string Key, HashSet<string> Members)> _wholeContainers = new();
+
     // Parallel repairs of one container would each write all of it.
     private readonly ConcurrentDictionary<(ArchiveStore, string), Task> _repairs = new();
 
@@ -202,11 +205,20 @@ internal sealed class CopyCheck
         if (!_contents.ReadsBack || await UnverifiedCopies.ContainsAsync(store, key, cancellationToken))
             return false;
 
-        // Only its index tells whether a repacked container has the member.
-        return key == copy.Key
-            || ((await ContainerTransfer.FindIndexAsync(store, key, cancellationToken))
-                    ?.FirstOrDefault(member => member.Sha256 == copy.Sha256) is { } member
-                && await store.FindLengthAsync(key, cancellationToken) >= (long)(member.Offset + member.Bytes));
+        if (!copy.IsMember)
+            return true;
+
+        // Only its index tells whether a container has the member, and its whole length. An encrypted one that lacks
+        // a byte of its padding has lost its last chunk.
+        if (!_wholeContainers.TryGetValue(store, out var known) || known.Key != key)
+        {
+            var index = await ContainerTransfer.FindIndexAsync(store, key, cancellationToken) ?? [];
+            bool isWhole = await store.FindLengthAsync(key, cancellationToken)
+                == ContainerImage.SpaceOf(index) + ContainerImage.EndBytes;
+            _wholeContainers[store] = known = (key, isWhole ? [.. index.Select(member => member.Sha256)] : []);
+        }
+
+        return known.Members.Contains(copy.Sha256);
     }
 
     // If its repair fails, a damaged object must not count for a release after it has gone cold.

@@ -54,7 +54,11 @@ internal sealed class StoreSetup(
             try
             {
                 store = open(settings);
+                store.Keyring?.IsBeingSetUp = true;
                 var mark = await StoreMark.FindAsync(store, cancellationToken);
+                if (mark is null && store.Keyring is null
+                    && await Keyring.HasRemainsAsync(store, cancellationToken))
+                    throw StoreMark.NeedsKey(store, null);
                 _found.Add(new Found(settings, store, mark, await StoreLabel.ReadAsync(store, cancellationToken)));
             }
             catch (StoreException exception)
@@ -122,9 +126,19 @@ internal sealed class StoreSetup(
     {
         using var remaining = new StoreSet(
             null, [.. _found.Where(store => store.Mark is not null).Select(store => store.Settings)], open, time);
-        if (Removed.Except(abandoned).FirstOrDefault() is not { } name
-            || await OfflineCoverage.FindUncoveredAsync(volume, remaining.All, cancellationToken) is not { } ino)
+        if (Removed.Except(abandoned).FirstOrDefault() is not { } name)
             return;
+        var faults = await Task.WhenAll(remaining.All.Select(store => store.FindRecoveryFaultAsync(cancellationToken)));
+        var counted = remaining.All.Where((_, index) => faults[index] is null);
+        if (await OfflineCoverage.FindUncoveredAsync(volume, counted, cancellationToken) is not { } ino)
+            return;
+        if (remaining.All.Zip(faults).FirstOrDefault(one => one.Second is not null) is ({ } unproven, var fault))
+        {
+            throw new NodeException(
+                $"The store \"{name}\" was not removed: offline files need it, because copies in the store "
+                + $"\"{unproven.Label.Name}\" do not count yet. {fault}");
+        }
+
         throw new NodeException(NameText.Escape(
             $"{await volume.NameAsync(ino, cancellationToken)} is offline, and none of the available stores has its "
             + $"data. Nothing was changed. Put the store \"{name}\" back into the configuration until "
@@ -142,6 +156,8 @@ internal sealed class StoreSetup(
         foreach (var (_, store, mark, _) in _found)
         {
             store.Protect();
+            if (store.Keyring is { } keyring)
+                await keyring.SetUpAsync(cancellationToken);
             if (mark is null)
                 await Mark.WriteAsync(store, cancellationToken);
         }
@@ -159,6 +175,35 @@ internal sealed class StoreSetup(
         return [.. _found.Select(store => (store.Store.Name, store.Mark is null))];
     }
 
+    /// <summary>What the administrator must still do for the keys, after <see cref="ApplyAsync"/>.</summary>
+    public async Task<List<string>> ListKeyStepsAsync(CancellationToken cancellationToken)
+    {
+        var steps = new List<string>();
+        foreach (var (settings, store, mark, _) in _found)
+        {
+            if (store.Keyring is { HasReusedKey: true })
+                steps.Add($"The new store \"{settings.Name}\" got no new key, because {settings.KeyFile} exists.");
+            if (mark is null && store.Keyring is null && configured.Any(other => other.KeyFile is not null))
+                steps.Add($"The new store \"{settings.Name}\" is NOT encrypted: it has no encryption.keyFile.");
+            if (await store.FindRecoveryFaultAsync(cancellationToken) is not { } fault)
+                continue;
+            if (store.Keyring?.UnmovedRecoveryFile is { } file)
+            {
+                steps.AddRange(
+                    $"The store \"{settings.Name}\" is encrypted. WITHOUT A KEY, ITS DATA CANNOT BE RECOVERED.",
+                    $"  1. Copy its key, {settings.KeyFile}, to the other nodes.",
+                    $"  2. Move its recovery key, {file}, off site: not onto the volume, and not into a store.",
+                    "  3. Run \"scoutfs-archiver prove-key FILE\" with that copy. Until then, releases wait.");
+            }
+            else
+            {
+                steps.Add($"Copies in the store \"{settings.Name}\" do not count for a release. {fault}");
+            }
+        }
+
+        return steps;
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _found.ForEach(store => store.Store.Dispose());
 
@@ -166,7 +211,7 @@ internal sealed class StoreSetup(
     {
         foreach (var (index, one) in _found.SkipLast(1).Index())
         {
-            string key = $"probe-{UniqueIds.New():n}";
+            string key = $"{StoreKeys.Probe}{UniqueIds.New():n}";
             await one.Store.WriteTextAsync(key, "probe\n", cancellationToken);
             try
             {

@@ -19,11 +19,18 @@ internal class ArchiverHost
     /// <summary>This process.</summary>
     public virtual ProcessIdentity Process => ProcessIdentity.Current;
 
+    /// <summary>The files that have keys.</summary>
+    public virtual SecretFiles Secrets { get; } = new();
+
     /// <inheritdoc cref="ArchiverConfiguration.Read(string?)"/>
     public virtual ArchiverSettings ReadSettings(string? file) => ArchiverConfiguration.Read(file);
 
     /// <inheritdoc cref="StoreSettings.Open"/>
-    public virtual IObjectStore OpenStore(StoreSettings settings) => settings.Open();
+    public virtual IObjectStore OpenMedium(StoreSettings settings) => settings.Open(Time);
+
+    /// <summary>Connects to a store, with its encryption.</summary>
+    public IObjectStore OpenStore(StoreSettings settings) =>
+        settings.KeyFile is { } file ? new EncryptedStore(OpenMedium(settings), file, Secrets) : OpenMedium(settings);
 
     /// <summary>Connects to the daemon of a mount point, for the archive with some ID.</summary>
     public virtual async Task<IArchiveVolume> OpenVolumeAsync(
@@ -37,6 +44,11 @@ internal class ArchiverHost
     /// <inheritdoc cref="LocationChecks.RequireOffVolumeAsync"/>
     public virtual Task RequireOffVolumeAsync(string store, string volume, CancellationToken cancellationToken) =>
         LocationChecks.RequireOffVolumeAsync(store, volume, cancellationToken);
+
+    /// <inheritdoc cref="LocationChecks.RequireKeyApartAsync"/>
+    public virtual Task RequireKeyApartAsync(
+        string file, ArchiverSettings settings, CancellationToken cancellationToken) =>
+        LocationChecks.RequireKeyApartAsync(file, settings, cancellationToken);
 
     /// <inheritdoc cref="StoreSet.OpenAsync"/>
     public async Task<StoreSet> OpenStoresAsync(ArchiverSettings settings, CancellationToken cancellationToken)

@@ -152,7 +152,8 @@ internal sealed class ArchiverSession(
         if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
         {
             await Console.Error.WriteLineAsync(
-                $"The archive {Store.Name} was rolled back. \"scoutfs-archiver run\" repairs it from the volume.");
+                $"The archive {Store.Name} was rolled back, or has just become the first store. "
+                + "\"scoutfs-archiver run\" completes it from the volume.");
         }
 
         return epoch;

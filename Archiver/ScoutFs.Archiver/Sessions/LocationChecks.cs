@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
@@ -27,16 +28,25 @@ internal static class LocationChecks
     /// <summary>Refuses a store directory on the archived volume, through any of its mounts.</summary>
     public static async Task RequireOffVolumeAsync(string store, string volume, CancellationToken cancellationToken)
     {
-        string relative = Path.GetRelativePath(volume, store);
-        bool isBelow = !Path.IsPathRooted(relative) && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
-        if (isBelow || (await FindFsidAsync(store, cancellationToken) is { } fsid
-            && fsid == await FindFsidAsync(volume, cancellationToken)))
+        if (await IsOnVolumeAsync(store, volume, cancellationToken))
         {
             throw new NodeException(
                 $"The archive {store} is on the volume {volume}, and would be lost with it. Choose a directory on "
                 + "another disk, outside the volume.",
                 ExitCodes.Usage);
         }
+    }
+
+    /// <summary>Refuses a key file on the archived volume or in a store.</summary>
+    public static async Task RequireKeyApartAsync(string file, ArchiverSettings settings, CancellationToken end)
+    {
+        string? place = await IsOnVolumeAsync(file, settings.Volume, end)
+            || await IsOnVolumeAsync(Path.GetDirectoryName(file) ?? file, settings.Volume, end)
+                ? $"on the volume {settings.Volume}, and would be lost with it"
+                : settings.Stores.Where(store => store.IsDirectory && IsBelow(file, store.Directory))
+                    .Select(store => $"in the store {store.Location}, where it protects nothing").FirstOrDefault();
+        if (place is not null)
+            throw new NodeException($"The key file {file} is {place}. Choose another place.", ExitCodes.Usage);
     }
 
     /// <summary>Refuses a volume that has files, unless an earlier rebuild from the same volume made them.</summary>
@@ -54,6 +64,14 @@ internal static class LocationChecks
                 $"The volume at {volume.MountPoint} is not empty. Nothing was changed. Rebuild into a new volume.");
         }
     }
+
+    private static bool IsBelow(string path, string directory) =>
+        Path.GetRelativePath(directory, path) is var relative && !Path.IsPathRooted(relative)
+        && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
+
+    private static async Task<bool> IsOnVolumeAsync(string path, string volume, CancellationToken end) =>
+        IsBelow(path, volume)
+            || (await FindFsidAsync(path, end) is { } fsid && fsid == await FindFsidAsync(volume, end));
 
     private static async Task<ulong?> FindFsidAsync(string path, CancellationToken cancellationToken)
     {

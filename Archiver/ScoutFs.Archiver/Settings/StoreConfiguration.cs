@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Settings;
@@ -66,17 +67,31 @@ internal static class StoreConfiguration
             : rate;
     }
 
+    /// <summary>The path of a file with a secret; null when the key is absent.</summary>
+    public static string? SecretFile(this SettingsReader reader, string key)
+    {
+        // The refusal names the group, because it would quote the value, which may be the secret itself.
+        string path = reader.Text(key, "");
+        int dot = key.LastIndexOf(':');
+        return path.Length == 0 ? null
+            : Path.IsPathFullyQualified(path)
+                && !path.Contains('\0', StringComparison.Ordinal) && !SecretText.IsIn(path)
+            ? path
+            : throw reader.Refusal(key[..dot], $"its {key[(dot + 1)..]} must be the absolute path of a file");
+    }
+
     private static NodeException NoLocation(SettingsReader reader, string key)
     {
         string name = key.Replace(':', '.');
         return reader.Refusal(
-            $"{key}:directory", $"one of {name}.directory and {name}.s3.bucket must say where the archive is");
+            $"{key}:directory",
+            $"one of {name}.directory, {name}.s3.bucket and {name}.azure.url must say where the archive is");
     }
 
     // Symbolic links and second addresses of a service are found by the labels of the stores.
     private static bool Overlap(StoreSettings one, StoreSettings other)
     {
-        if (one.Bucket is not null || other.Bucket is not null)
+        if (!one.IsDirectory || !other.IsDirectory)
             return one.Location == other.Location && one.Bucket?.Endpoint == other.Bucket?.Endpoint;
         string first = one.Location + Path.DirectorySeparatorChar;
         string second = other.Location + Path.DirectorySeparatorChar;
@@ -97,14 +112,19 @@ internal static class StoreConfiguration
         string region = reader.Text($"{key}:s3:region", "us-east-1");
         string credentialsFile = reader.Text($"{key}:s3:credentialsFile", "");
         string profile = reader.Text($"{key}:s3:profile", "default");
-        if (directory.Length == 0 && bucket.Length == 0)
+        var azure = AzureConfiguration.TryRead(reader, $"{key}:azure");
+        string? keyFile = reader.SecretFile($"{key}:encryption:keyFile");
+        int locations = new[] { directory, bucket, $"{azure?.Url}" }.Count(location => location.Length > 0);
+        if (locations == 0 && keyFile is null)
             return null;
-        if (directory.Length > 0 && bucket.Length > 0)
+        if (locations != 1)
             throw NoLocation(reader, key);
         if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
             throw reader.Refusal($"{key}:name", "each store needs a name of letters, digits, -, _ and .");
         var store = new StoreSettings("", null, "", "") { Name = name, BytesPerSecond = bandwidth, IsCold = isCold };
-        store = store with { Reserve = (512 << 10, 32 << 20) };
+        store = store with { Reserve = (512 << 10, 32 << 20), KeyFile = keyFile, Azure = azure };
+        if (azure is not null)
+            return store;
         if (directory.Length > 0)
         {
             return Path.IsPathFullyQualified(directory) && !directory.Contains('\0', StringComparison.Ordinal)

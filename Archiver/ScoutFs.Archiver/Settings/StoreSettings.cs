@@ -1,11 +1,12 @@
+using System;
 using System.IO;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Settings;
 
-/// <summary>A store of the archive: a directory or a bucket.</summary>
-/// <param name="Directory">Directory; empty: a bucket.</param>
-/// <param name="Bucket">Bucket; null: a directory.</param>
+/// <summary>A store of the archive: a directory, a bucket or an Azure container.</summary>
+/// <param name="Directory">Directory, or empty.</param>
+/// <param name="Bucket">Bucket, or null.</param>
 /// <param name="CredentialsFile">File with its keys; empty: the environment, then ~/.aws/credentials.</param>
 /// <param name="Profile">Section of that file.</param>
 internal sealed record StoreSettings(string Directory, S3Location? Bucket, string CredentialsFile, string Profile)
@@ -25,14 +26,25 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
     /// <summary>The limits of the space that is kept for cleaning; 0: none.</summary>
     public (long MinBytes, long MaxBytes) Reserve { get; init; }
 
+    /// <summary>The container, or null.</summary>
+    public AzureLocation? Azure { get; init; }
+
+    /// <summary>The file with a key that opens it; null: it is not encrypted.</summary>
+    public string? KeyFile { get; init; }
+
+    /// <summary>Whether it is a directory.</summary>
+    public bool IsDirectory => Bucket is null && Azure is null;
+
     /// <summary>Its path or URL.</summary>
-    public string Location => Bucket is null
-        ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Directory))
+    public string Location =>
+        Azure is not null ? $"{Azure.Url}"
+        : Bucket is null ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Directory))
         : $"s3://{Bucket.Bucket}/{Bucket.Prefix}";
 
-    /// <summary>Connects to it.</summary>
+    /// <summary>Connects to its medium.</summary>
     /// <exception cref="StoreException">The directory or the credentials are missing.</exception>
-    public IObjectStore Open() => Bucket is null
-        ? new DirectoryStore(Directory)
+    public IObjectStore Open(TimeProvider time) =>
+        Azure is not null ? new TieredStore(new AzureStore(new(Azure, new())), Azure.Tier ?? BlobTier.Hot, time)
+        : Bucket is null ? new DirectoryStore(Directory)
         : new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile), isSlow: IsCold);
 }

@@ -32,7 +32,7 @@ internal sealed class ArchiveStore : ArchiveView
         : base(set)
     {
         (Label, _store, _time, Restores) = (label, store, set.Time, new PendingRestores(set.Time));
-        (IsCold, MayBeCold) = (settings.IsCold, settings.IsCold || settings.Bucket is not null);
+        (IsCold, MayBeCold) = (settings.IsCold, settings.IsCold || !settings.IsDirectory);
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, _time);
         _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), _time)
         {
@@ -62,8 +62,8 @@ internal sealed class ArchiveStore : ArchiveView
     /// <summary>The space that it keeps for cleaning.</summary>
     public ReserveStore Reserve { get; }
 
-    /// <inheritdoc cref="S3Versions.Notice"/>
-    public string? Notice => _store.Notice;
+    /// <inheritdoc/>
+    public override string? Notice => _store.Notice;
 
     /// <summary>At its last check it held the archive and could be read, whatever its label.</summary>
     public bool IsReadable => _fault is null || _fault == _labelFault;

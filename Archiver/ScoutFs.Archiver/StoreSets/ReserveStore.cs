@@ -15,7 +15,7 @@ namespace ScoutFs.Archiver.StoreSets;
 internal sealed class ReserveStore(
     IObjectStore inner, (long MinBytes, long MaxBytes) size, TimeProvider time) : ForwardingStore
 {
-    private const string Key = "reserve";
+    private const string Key = StoreKeys.Reserve;
     private const long MaxBufferedBytes = 64 << 20;
     private const int Share = 8;
     private const int ChunkBytes = 64 << 10;

@@ -14,8 +14,8 @@ internal sealed class StoreConnection(string location, string? archiveId, Func<I
     /// <inheritdoc/>
     public override string Name => location;
 
-    /// <inheritdoc cref="S3Versions.Notice"/>
-    public string? Notice => Volatile.Read(ref _store)?.Notice;
+    /// <inheritdoc/>
+    public override string? Notice => Volatile.Read(ref _store)?.Notice;
 
     /// <summary>Reads the mark again, and fails unless it is that of the archive.</summary>
     public async Task RequireArchiveAsync(CancellationToken cancellationToken) =>

@@ -14,6 +14,17 @@ internal abstract class ForwardingStore : IObjectStore
     public abstract string Name { get; }
 
     /// <inheritdoc/>
+    public virtual string? Notice => null;
+
+    /// <inheritdoc/>
+    public virtual Keyring? Keyring => null;
+
+    /// <summary>Does nothing: the other store belongs to the code that opened it.</summary>
+    public virtual void Protect()
+    {
+    }
+
+    /// <inheritdoc/>
     public virtual IObjectWriter Create(string key, long expectedBytes) => new Writer(this, key, expectedBytes);
 
     /// <inheritdoc/>
@@ -42,6 +53,10 @@ internal abstract class ForwardingStore : IObjectStore
         await (await GetInnerAsync(cancellationToken)).RequireAvailableAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public virtual async Task<string?> FindRecoveryFaultAsync(CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).FindRecoveryFaultAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public virtual async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
         await (await GetInnerAsync(cancellationToken)).IsColdAsync(key, cancellationToken);
 
@@ -54,21 +69,33 @@ internal abstract class ForwardingStore : IObjectStore
         await (await GetInnerAsync(cancellationToken)).DropUnfinishedAsync(before, cancellationToken);
 
     /// <inheritdoc/>
+    public virtual async Task<bool> MaintainAsync(CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).MaintainAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public virtual async Task FlushAsync(CancellationToken cancellationToken) =>
         await (await GetInnerAsync(cancellationToken)).FlushAsync(cancellationToken);
 
     /// <summary>Does nothing: the other store belongs to the code that opened it.</summary>
-    public void Dispose()
+    public virtual void Dispose()
     {
     }
 
     /// <summary>The store that calls go to.</summary>
     protected abstract ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken);
 
+    /// <summary>Begins an object at its first use.</summary>
+    protected virtual async ValueTask<IObjectWriter> CreateAsync(
+        string key, long expectedBytes, CancellationToken cancellationToken) =>
+        (await GetInnerAsync(cancellationToken)).Create(key, expectedBytes);
+
     /// <summary>Writes bytes of an object.</summary>
     protected virtual ValueTask WriteAsync(
         IObjectWriter writer, string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
         writer.WriteAsync(bytes, cancellationToken);
+
+    /// <summary>Ends a write after which the key has an object.</summary>
+    protected virtual Task OnStoredAsync(string key, CancellationToken cancellationToken) => Task.CompletedTask;
 
     private sealed class Writer(ForwardingStore store, string key, long expectedBytes) : IObjectWriter
     {
@@ -83,15 +110,22 @@ internal abstract class ForwardingStore : IObjectStore
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
             await store.WriteAsync(await OpenAsync(cancellationToken), key, bytes, cancellationToken);
 
-        public async Task CompleteAsync(CancellationToken cancellationToken) =>
+        public async Task CompleteAsync(CancellationToken cancellationToken)
+        {
             await (await OpenAsync(cancellationToken)).CompleteAsync(cancellationToken);
+            await store.OnStoredAsync(key, cancellationToken);
+        }
 
-        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
-            await (await OpenAsync(cancellationToken)).TryCompleteNewAsync(cancellationToken);
+        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
+        {
+            bool isNew = await (await OpenAsync(cancellationToken)).TryCompleteNewAsync(cancellationToken);
+            await store.OnStoredAsync(key, cancellationToken);
+            return isNew;
+        }
 
         public ValueTask DisposeAsync() => _inner?.DisposeAsync() ?? ValueTask.CompletedTask;
 
         private async ValueTask<IObjectWriter> OpenAsync(CancellationToken cancellationToken) =>
-            _inner ??= (await store.GetInnerAsync(cancellationToken)).Create(key, expectedBytes);
+            _inner ??= await store.CreateAsync(key, expectedBytes, cancellationToken);
     }
 }

@@ -17,6 +17,9 @@ internal interface IObjectStore : IDisposable
     /// <summary>A lasting property of the store that the administrator should know of; null: none.</summary>
     string? Notice => null;
 
+    /// <summary>Its keys; null: it is not encrypted, or only forwards to a store that is.</summary>
+    Keyring? Keyring => null;
+
     /// <summary>Gives the objects that exist already the permissions that new ones get.</summary>
     void Protect()
     {
@@ -31,7 +34,7 @@ internal interface IObjectStore : IDisposable
     /// <summary>Reads bytes of an object from the medium, never from a cache of this host.</summary>
     /// <param name="key">Its name.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="length">Bytes; null: to the end.</param>
+    /// <param name="length">Bytes; null: to the end. The stream ends early where the object does.</param>
     /// <param name="cancellationToken">Cancels this call, but not later reads of the stream.</param>
     /// <exception cref="StoreException">The object does not exist (<c>IsMissing</c>).</exception>
     Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken);
@@ -49,6 +52,10 @@ internal interface IObjectStore : IDisposable
     /// point.</summary>
     Task RequireAvailableAsync(CancellationToken cancellationToken);
 
+    /// <summary>Why its objects might be unreadable after the loss of all hosts, so that they must not count for a
+    /// release; null if there is no such reason.</summary>
+    Task<string?> FindRecoveryFaultAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
     /// <summary>Whether reading an object needs a restore, costs a retrieval fee, or moves it to a more expensive tier.
     /// This call does none of that. False if there is no such object.</summary>
     Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) => Task.FromResult(false);
@@ -58,6 +65,10 @@ internal interface IObjectStore : IDisposable
 
     /// <summary>Removes the remains of incomplete writes that started before a given time.</summary>
     Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken);
+
+    /// <summary>Does a bounded amount of the work that is due after a cleaning.</summary>
+    /// <returns>Whether to call it again.</returns>
+    Task<bool> MaintainAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <summary>Makes all previously completed writes and deletions durable.</summary>
     Task FlushAsync(CancellationToken cancellationToken);

@@ -10,7 +10,6 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -18,12 +17,6 @@ namespace ScoutFs.Archiver.Stores;
 /// <remarks>Large objects use multipart uploads with parts of equal size, which some services require.</remarks>
 internal sealed class S3Store : IObjectStore
 {
-    /// <summary>The largest object that is sent in one request, and the minimum part size of larger ones.</summary>
-    internal const int MinPartBytes = 16 << 20;
-
-    // S3 allows 10,000 parts. The margin is for files that grow while they are read.
-    private const int MaxParts = 9000;
-
     // How long a restored object stays readable.
     private const int RestoreDays = 7;
 
@@ -36,13 +29,11 @@ internal sealed class S3Store : IObjectStore
     private readonly AmazonS3Client _client;
     private readonly S3Location _place;
     private readonly S3Versions _versions;
+    private readonly MarkWitness _mark;
     private readonly bool _isSlow;
 
     // The service has refused If-None-Match.
     private volatile bool _lacksConditions;
-
-    // The archive's mark has been read. If it disappears, no object is reported as missing.
-    private volatile bool _isArchive;
 
     /// <summary>Creates the client, which connects on first use.</summary>
     /// <param name="place">The bucket.</param>
@@ -52,7 +43,7 @@ internal sealed class S3Store : IObjectStore
     {
         // Credentials and region are explicit, so the SDK must not query the instance metadata service.
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
-        (_place, _isSlow) = (place, isSlow);
+        (_place, _isSlow, _mark) = (place, isSlow, new MarkWitness(this));
         var configuration = new AmazonS3Config
         {
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
@@ -89,12 +80,7 @@ internal sealed class S3Store : IObjectStore
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <inheritdoc/>
-    public IObjectWriter Create(string key, long expectedBytes)
-    {
-        const int Unit = 1 << 20;
-        long part = Math.Max(MinPartBytes, ((expectedBytes / MaxParts / Unit) + 1) * Unit);
-        return new Writer(this, key, (int)Math.Min(part, Array.MaxLength), expectedBytes);
-    }
+    public IObjectWriter Create(string key, long expectedBytes) => new Writer(this, key, expectedBytes);
 
     /// <inheritdoc/>
     public async Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
@@ -104,9 +90,12 @@ internal sealed class S3Store : IObjectStore
         var range = offset > 0 || length is not null
             ? new ByteRange(offset, length is { } limit ? offset + limit - 1 : long.MaxValue)
             : null;
-        var first = await GetAsync(key, range, null, cancellationToken);
-        if (key == StoreMark.Key)
-            _isArchive = true;
+        var first = await Attempt.OrDefaultAsync(
+            () => GetAsync(key, range, null, cancellationToken),
+            exception => StatusOf(exception) == HttpStatusCode.RequestedRangeNotSatisfiable);
+        if (first is null)
+            return Stream.Null;
+        _mark.OnOpened(key);
         return new ResumingStream(first.ResponseStream, ResumeAsync, $"{key} in {Name}", StallTimeout);
 
         async Task<Stream> ResumeAsync(long done, CancellationToken cancellation)
@@ -163,13 +152,7 @@ internal sealed class S3Store : IObjectStore
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
-    public async Task RequireAvailableAsync(CancellationToken cancellationToken)
-    {
-        if (!_isArchive)
-            return;
-        if (await Attempt.OnStoreAsync(() => StoreMark.ReadAsync(this, cancellationToken)) is { } exception)
-            throw new StoreException($"The archive {Name} is unavailable: {exception.Message}", inner: exception);
-    }
+    public Task RequireAvailableAsync(CancellationToken cancellationToken) => _mark.RequireAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
@@ -278,7 +261,7 @@ internal sealed class S3Store : IObjectStore
         }
     }
 
-    private static HttpStatusCode? StatusOf(StoreException exception) =>
+    private static HttpStatusCode? StatusOf(Exception exception) =>
         (exception.InnerException as AmazonS3Exception)?.StatusCode;
 
     private async Task<GetObjectMetadataResponse?> TryHeadAsync(string key, CancellationToken cancellationToken)
@@ -381,47 +364,23 @@ internal sealed class S3Store : IObjectStore
             : throw new StoreException($"Cannot write {key} in {Name}: the response is not from an S3 service.");
     }
 
-    private sealed class Writer(S3Store store, string key, int partBytes, long expectedBytes) : IObjectWriter
+    private sealed class Writer(S3Store store, string key, long expectedBytes) : PartWriter(expectedBytes)
     {
-        // How many parts may be in flight while the next one is filled.
-        private const int MaxSending = 3;
-
         private const int MaxCreateAttempts = 5;
 
         private static readonly TimeSpan ConflictBackoff = TimeSpan.FromMilliseconds(100);
 
         private readonly string _bucket = store._place.Bucket;
         private readonly string _fullKey = store._place.Prefix + key;
-        private readonly CancellationTokenSource _ending = new();
-        private readonly Queue<Task<PartETag>> _sending = new();
-        private readonly List<PartETag> _sent = [];
         private string? _uploadId;
 
-        // The part that is being filled. One that is being sent belongs to its upload.
-        private UploadBuffer? _part = new(BufferPool.Shared.Rent((int)Math.Clamp(expectedBytes, 0, partBytes)));
-
-        public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
-        {
-            while (bytes.Length > 0)
-            {
-                // Send a full part only when more data follows, so that a small object takes one request.
-                if (_part!.Length == partBytes)
-                {
-                    await BeginPartAsync(cancellationToken);
-                    _part = new UploadBuffer(await RentAsync(cancellationToken));
-                }
-
-                bytes = bytes[_part.Append(bytes.Span, partBytes)..];
-            }
-        }
-
-        public async Task CompleteAsync(CancellationToken cancellationToken)
+        public override async Task CompleteAsync(CancellationToken cancellationToken)
         {
             await EndPartsAsync(cancellationToken);
             await PublishAsync(null, cancellationToken);
         }
 
-        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
+        public override async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
         {
             await EndPartsAsync(cancellationToken);
             for (int attempt = 1; ; attempt++)
@@ -445,13 +404,9 @@ internal sealed class S3Store : IObjectStore
             }
         }
 
-        public async ValueTask DisposeAsync()
+        public override async ValueTask DisposeAsync()
         {
-            await _ending.CancelAsync();
-            Task uploads = Task.WhenAll(_sending);
-            await uploads.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _ending.Dispose();
-            _part?.Dispose();
+            await base.DisposeAsync();
             if (_uploadId is null)
                 return;
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
@@ -461,27 +416,28 @@ internal sealed class S3Store : IObjectStore
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        private async Task<BufferPool.Rental> RentAsync(CancellationToken cancellationToken)
+        protected override async Task BeginAsync(CancellationToken cancellationToken)
         {
-            while (_sending.Count > 0)
-            {
-                // Upload the first part alone: some services date an upload only by its parts.
-                if (_sent.Count > 0 && _sending.Count <= MaxSending
-                    && BufferPool.Shared.TryRent(partBytes) is { } more)
-                    return more;
-                await EndPartAsync(cancellationToken);
-            }
-
-            return BufferPool.Shared.Rent(partBytes);
+            var begin = new InitiateMultipartUploadRequest { BucketName = _bucket, Key = _fullKey };
+            var begun = await store.CallAsync(
+                "begin", key, end => store._client.InitiateMultipartUploadAsync(begin, end), cancellationToken);
+            _uploadId = begun.UploadId;
         }
 
-        private async Task EndPartsAsync(CancellationToken cancellationToken)
+        protected override async Task<string> SendPartAsync(int number, Stream body, string md5, CancellationToken end)
         {
-            if (_uploadId is null)
-                return;
-            await BeginPartAsync(cancellationToken);
-            while (_sending.Count > 0)
-                await EndPartAsync(cancellationToken);
+            var request = new UploadPartRequest
+            {
+                BucketName = _bucket,
+                Key = _fullKey,
+                UploadId = _uploadId,
+                PartNumber = number,
+                PartSize = body.Length,
+                InputStream = body,
+                MD5Digest = md5,
+                UseChunkEncoding = false,
+            };
+            return (await store.UploadAsync(key, token => store._client.UploadPartAsync(request, token), end)).ETag;
         }
 
         private async Task PublishAsync(string? ifNoneMatch, CancellationToken cancellationToken)
@@ -497,7 +453,7 @@ internal sealed class S3Store : IObjectStore
                     UseChunkEncoding = false,
                     IfNoneMatch = ifNoneMatch,
                 };
-                _ = await _part!.SendAsync((body, md5) =>
+                _ = await Whole!.SendAsync((body, md5) =>
                 {
                     (whole.InputStream, whole.MD5Digest) = (body, md5);
                     return store.UploadAsync(
@@ -511,7 +467,7 @@ internal sealed class S3Store : IObjectStore
                 BucketName = _bucket,
                 Key = _fullKey,
                 UploadId = _uploadId,
-                PartETags = _sent,
+                PartETags = [.. Parts.Select((etag, index) => new PartETag(index + 1, etag))],
                 IfNoneMatch = ifNoneMatch,
             };
             _ = await store.CallAsync(
@@ -521,52 +477,6 @@ internal sealed class S3Store : IObjectStore
                 cancellationToken,
                 UploadTimeout);
             _uploadId = null;
-        }
-
-        private async Task BeginPartAsync(CancellationToken cancellationToken)
-        {
-            if (_uploadId is null)
-            {
-                var begin = new InitiateMultipartUploadRequest { BucketName = _bucket, Key = _fullKey };
-                var begun = await store.CallAsync(
-                    "begin", key, end => store._client.InitiateMultipartUploadAsync(begin, end), cancellationToken);
-                _uploadId = begun.UploadId;
-            }
-
-            var (part, number) = (_part!, _sent.Count + _sending.Count + 1);
-            _part = null;
-            _sending.Enqueue(Task.Run(
-                async () =>
-                {
-                    using (part)
-                        return await part.SendAsync(SendAsync);
-                },
-                CancellationToken.None));
-
-            async Task<PartETag> SendAsync(Stream body, string md5)
-            {
-                var request = new UploadPartRequest
-                {
-                    BucketName = _bucket,
-                    Key = _fullKey,
-                    UploadId = _uploadId,
-                    PartNumber = number,
-                    PartSize = part.Length,
-                    InputStream = body,
-                    MD5Digest = md5,
-                    UseChunkEncoding = false,
-                };
-                var response = await store.UploadAsync(
-                    key, end => store._client.UploadPartAsync(request, end), _ending.Token);
-                return new PartETag(number, response.ETag);
-            }
-        }
-
-        // Waits for the oldest upload.
-        private async Task EndPartAsync(CancellationToken cancellationToken)
-        {
-            _sent.Add(await _sending.Peek().WaitAsync(cancellationToken));
-            _ = _sending.Dequeue();
         }
     }
 }

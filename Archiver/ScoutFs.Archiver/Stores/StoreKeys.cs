@@ -7,6 +7,15 @@ namespace ScoutFs.Archiver.Stores;
 /// <summary>The few keys that a store treats differently from others.</summary>
 internal static class StoreKeys
 {
+    /// <summary>The store's name and those of the others.</summary>
+    public const string Label = "scoutfs-store";
+
+    /// <summary>The space that is kept for cleaning.</summary>
+    public const string Reserve = "reserve";
+
+    /// <summary>The prefix of the objects with which "init" tells two stores apart.</summary>
+    public const string Probe = "probe-";
+
     /// <summary>Folder of all volumes.</summary>
     public const string Volumes = "volumes/";
 

@@ -15,6 +15,12 @@ internal sealed record StoreMark
     /// <summary>The key of the mark.</summary>
     public const string Key = "scoutfs-archive.json";
 
+    /// <summary>Where an encrypted store has the archive's mark. Its own mark identifies only the store.</summary>
+    public const string EncryptedKey = Key + ".age";
+
+    /// <summary>The format in that plain mark. No program without the key can take the objects for damaged.</summary>
+    public const int EncryptedFormat = 1000;
+
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
     public const int CurrentFormat = 5;
 
@@ -35,6 +41,11 @@ internal sealed record StoreMark
     [JsonPropertyName("id")]
     public required string Id { get; init; }
 
+    /// <summary>In the plain mark of an encrypted store, the ID of its key.</summary>
+    [JsonPropertyName("key")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyId { get; init; }
+
     /// <summary>Small files may be stored in containers.</summary>
     [JsonIgnore]
     public bool AllowsContainers => Format >= 2;
@@ -42,14 +53,25 @@ internal sealed record StoreMark
     /// <summary>Reads the mark of a store.</summary>
     /// <exception cref="StoreException">There is no archive (<c>IsMissing</c>), or it has a newer format, whose objects
     /// this version could mistake for garbage.</exception>
-    public static async Task<StoreMark> ReadAsync(IObjectStore store, CancellationToken cancellationToken)
+    public static async Task<StoreMark> ReadAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        await ReadAnyAsync(store, cancellationToken) is var mark && mark.Format != EncryptedFormat
+            ? mark
+            : throw NeedsKey(store, mark.KeyId);
+
+    /// <summary>The failure of an encrypted store whose configuration has no key.</summary>
+    public static StoreException NeedsKey(IObjectStore store, string? id) => new(
+        $"{store.Name} is encrypted{(id is null ? "" : $" with the key {id}")}. Name a file with its key or its "
+        + "recovery key as encryption.keyFile in the configuration, or with --key-file of \"init\".");
+
+    /// <summary>Like <see cref="ReadAsync"/>, but also returns the plain mark of an encrypted store.</summary>
+    public static async Task<StoreMark> ReadAnyAsync(IObjectStore store, CancellationToken cancellationToken)
     {
         try
         {
             await using var stream = await store.OpenAsync(Key, 0, null, cancellationToken);
             var mark = await JsonSerializer.DeserializeAsync(
                 stream, StoreMarkJson.Default.StoreMark, cancellationToken);
-            return mark is { Format: >= 1 and <= CurrentFormat }
+            return mark is { Format: (>= 1 and <= CurrentFormat) or EncryptedFormat }
                 ? mark
                 : throw new StoreException(
                     $"The archive {store.Name} has format {mark?.Format}, but this version supports formats 1 to "
@@ -104,8 +126,10 @@ internal sealed record StoreMark
 
     /// <summary>Writes this mark to a store and flushes it.</summary>
     public Task WriteAsync(IObjectStore store, CancellationToken cancellationToken) =>
-        store.WriteDurablyAsync(
-            Key, JsonSerializer.Serialize(this, StoreMarkJson.Default.StoreMark), cancellationToken);
+        store.WriteDurablyAsync(Key, ToJson(), cancellationToken);
+
+    /// <summary>The stored form.</summary>
+    public string ToJson() => JsonSerializer.Serialize(this, StoreMarkJson.Default.StoreMark);
 }
 
 /// <summary>Serializes <see cref="StoreMark"/>.</summary>

@@ -7,7 +7,7 @@ using ScoutFs.Archiver.Primitives;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>The body of one S3 request, in a pooled buffer that grows as needed. Not thread-safe.</summary>
+/// <summary>The body of one upload request, in a pooled buffer that grows as needed. Not thread-safe.</summary>
 internal sealed class UploadBuffer(BufferPool.Rental rental) : IDisposable
 {
     private BufferPool.Rental _rental = rental;

@@ -73,6 +73,10 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         RunAsync(inner.RequireAvailableAsync, isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
+    public Task<string?> FindRecoveryFaultAsync(CancellationToken cancellationToken) =>
+        new Session(watchdog).GetAsync(inner.FindRecoveryFaultAsync, isWrite: false, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
         new Session(watchdog).GetAsync(end => inner.IsColdAsync(key, end), isWrite: false, cancellationToken);
 
@@ -83,6 +87,10 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
     /// <inheritdoc/>
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) =>
         RunAsync(end => inner.DropUnfinishedAsync(before, end), isWrite: true, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> MaintainAsync(CancellationToken cancellationToken) =>
+        new Session(watchdog).GetAsync(inner.MaintainAsync, isWrite: true, cancellationToken);
 
     /// <inheritdoc/>
     public Task FlushAsync(CancellationToken cancellationToken) =>

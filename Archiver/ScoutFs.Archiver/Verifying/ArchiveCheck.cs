@@ -55,6 +55,7 @@ internal sealed class ArchiveCheck(
     private long _faultCount;
     private long _countRepaired;
     private long _onlineCount;
+    private long _coldCount;
 
     // Set from any thread, and never reset.
     private bool _hasLostFiles;
@@ -87,6 +88,7 @@ internal sealed class ArchiveCheck(
     /// <summary>Everything that this process has found so far.</summary>
     public CheckTotals Totals => new(CountCopies, _bytes, FaultCount, RepairedCount, _onlineCount)
     {
+        Cold = _coldCount,
         HasLostFiles = _hasLostFiles,
         IsIncomplete = _isIncomplete,
         OmitsStore = _copies?.Unavailable.Count > 0,
@@ -434,6 +436,7 @@ internal sealed class ArchiveCheck(
             ? await _copies!.InspectAsync(copy, IsQuick, cancellationToken)
             : [await _copies!.InspectAsync(_copies.Stores.First, copy, IsQuick, cancellationToken)];
         _ = Interlocked.Add(ref _copyCount, findings.Count);
+        _ = Interlocked.Add(ref _coldCount, findings.Count(found => found.State == CopyState.Cold));
         _ = Interlocked.Add(ref _bytes, findings.Count * (long)copy.Bytes);
 
         // A cold copy is not read, which must not pass for the end of a known loss.

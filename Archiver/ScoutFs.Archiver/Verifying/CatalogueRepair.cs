@@ -229,13 +229,11 @@ internal sealed class CatalogueRepair(
             await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
 
         using var bytes = new ScratchFile();
-        try
+        await using (var readable = new SalvageStream(store, part))
         {
-            _ = await store.ReadHashedAsync(part, chunk => bytes.Append(chunk.Span), cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsUnreadable)
-        {
-            // What could be read is kept.
+            byte[] buffer = new byte[64 << 10];
+            for (int count; (count = await readable.ReadAsync(buffer, cancellationToken)) > 0;)
+                bytes.Append(buffer.AsSpan(0, count));
         }
 
         _ = await store.WriteAsync(

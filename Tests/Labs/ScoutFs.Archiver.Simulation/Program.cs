@@ -115,7 +115,7 @@ internal static class Program
     private static async Task<ulong> RunSeedAsync(Results results, ulong seed, int level)
     {
         var world = new World(seed, new EventTrace(Output, level));
-        await results.RunAsync($"{seed}", "", world, new SeededRun(world).RunAsync);
+        await results.RunAsync($"{seed}", "", world, new SeededRun(world, seed).RunAsync);
         return world.Scheduler.Trace.Hash;
     }
 

@@ -19,8 +19,9 @@ internal sealed partial class ReferencePageTests
     private const string Sample = """
         {
           "volume": "v",
-          "store": { "s3": { "bucket": "one" } },
-          "stores": [ { "name": "two", "cold": false, "s3": { "bucket": "two" } } ],
+          "store": { "s3": { "bucket": "one" }, "azure": { "auth": "key", "tier": "hot" } },
+          "stores": [ { "name": "two", "cold": false, "s3": { "bucket": "two" },
+                        "azure": { "auth": "key", "tier": "hot" } } ],
           "policies": [ { "path": "/", "release": true, "minAgeHours": 1 } ]
         }
         """;
@@ -139,7 +140,7 @@ internal sealed partial class ReferencePageTests
     private static (string Key, string Text, string? Default)[] StoreKeys(string group, string? name) =>
     [
         ($"{group}.name", "Name of the store in policies, commands and messages.", name),
-        ($"{group}.directory", "Absolute path of a directory store. Give either this or `s3.bucket`.", null),
+        ($"{group}.directory", "Absolute path of a directory store. Give this, `s3.bucket` or `azure.url`.", null),
         ($"{group}.bandwidth", "Bytes per second of file data for one process, at least `64K`.", "unlimited"),
         ($"{group}.cold", "Treats all copies as [cold](archiver-behavior.md#cold-storage), as for tape behind a "
             + "gateway.", "`false`"),
@@ -149,6 +150,16 @@ internal sealed partial class ReferencePageTests
         ($"{group}.s3.region", "Region of the bucket.", null),
         ($"{group}.s3.credentialsFile", "File with the access keys.", "the environment, then `~/.aws/credentials`"),
         ($"{group}.s3.profile", "Section of the credentials file.", null),
+        ($"{group}.encryption.keyFile",
+            "Absolute path of the key of an [encrypted](../how-to/encrypt-a-store.md) store.", null),
+        ($"{group}.azure.url",
+            "Container and prefix of an [Azure store](../how-to/run-the-archiver.md#use-azure).", null),
+        ($"{group}.azure.auth", "Kind of credentials.", "`key`"),
+        ($"{group}.azure.credentialsFile", "Absolute path of the account key, SAS token or client secret.", null),
+        ($"{group}.azure.tenantId", "Entra tenant of a client secret.", null),
+        ($"{group}.azure.clientId", "Entra application, or user-assigned managed identity.", null),
+        ($"{group}.azure.authority", "Entra URL for a client secret.", "the public cloud"),
+        ($"{group}.azure.tier", "[Tier](archiver-behavior.md#azure-tiers) of file data.", "that of the account"),
     ];
 
     [GeneratedRegex("""

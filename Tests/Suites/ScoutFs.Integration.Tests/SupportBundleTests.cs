@@ -16,6 +16,7 @@ internal sealed class SupportBundleTests
     public void Redact_ASecret_RemovesOnlyThat(string text) =>
         Assert.That(SupportBundle.Redact(text), Does.Not.Contain("hunter2").And.Contain("kept"));
 
+    [TestCase("""["sv=1&sig=01234567890123456789%3D&sp=r"]""", ExpectedResult = """["sv=1&sig=(removed)&sp=r"]""")]
     [TestCase("""{"password":"x","a":1}""", ExpectedResult = """{"password":"(removed)","a":1}""")]
     [TestCase("""{"a":"--token x","b":"-p x"}""", ExpectedResult = """{"a":"--token (removed)","b":"-p (removed)"}""")]
     [TestCase("""["pass=x\",y", 1]""", ExpectedResult = """["pass=(removed)", 1]""")]

@@ -96,7 +96,7 @@ internal sealed class ModuleTests
         _shell.Set("archiver", Shell.Archiver);
         _ = _shell.Run("""
             $store = New-Item -ItemType Directory $mount/../store
-            & $archiver init $mount $store --config $mount/../archiver.json
+            & $archiver init $mount $store --key-file $mount/../store.key --config $mount/../archiver.json
             Backup-ScoutFsFile new.mov -Configuration $mount/../archiver.json
             """);
         foreach (var cmdlet in Cmdlets)

@@ -98,6 +98,8 @@ public sealed partial class DocumentTests
         Dictionary<string, string> families = new(StringComparer.Ordinal)
         {
             ["AWSSDK"] = "AWS SDK for .NET",
+            ["Azure"] = "Azure SDK for .NET",
+            ["BouncyCastle"] = "Bouncy Castle",
             ["Google"] = "Protocol Buffers",
             ["Grpc"] = "gRPC for .NET",
             ["Microsoft"] = ".NET and ASP.NET Core",

@@ -30,7 +30,7 @@ public sealed class Layering(string root, ImmutableArray<ImmutableArray<string>>
     /// <summary>The archiver: stores, format, catalogue, decisions, work and commands.</summary>
     public static Layering Archiver { get; } = new("ScoutFs.Archiver",
     [
-        ["Primitives"], ["Stores"],
+        ["Primitives"], ["Age"], ["Stores"],
         ["Format"], ["Settings"], ["Volumes"], ["StoreSets"],
         ["Catalogue"], ["Sharing"], ["Contents"],
         ["Planning"], ["Ownership"], ["Retention"],

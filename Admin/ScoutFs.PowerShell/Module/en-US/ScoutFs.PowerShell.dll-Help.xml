@@ -2,6 +2,113 @@
 <helpItems schema="maml" xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10" xmlns="http://msh">
   <command:command>
     <command:details>
+      <command:name>Add-ScoutFsArchiveKey</command:name>
+      <maml:description>
+        <maml:para>Lets an operator's key open encrypted stores.</maml:para>
+      </maml:description>
+      <command:verb>Add</command:verb>
+      <command:noun>ScoutFsArchiveKey</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lets an operator's key open encrypted stores.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Add-ScoutFsArchiveKey</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Name</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Generate</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Generate</maml:name>
+        <maml:description>
+          <maml:para>Creates the file with a new secret key, unless it exists.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>A name in lowercase.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>The file with the public or secret key.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a store. Default: all encrypted stores.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiveKey</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: A new key</maml:title>
+        <dev:code>Add-ScoutFsArchiveKey ann T:\ann.key -Generate</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Add-ScoutFsPin</command:name>
       <maml:description>
         <maml:para>Keeps files online: the archiver recalls them if necessary, and never releases them.</maml:para>
@@ -776,6 +883,93 @@
       <command:example>
         <maml:title>Example 2: After a repair, clear or restore the marked files</maml:title>
         <dev:code>Compare-ScoutFsFile -Marked -Restore</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Confirm-ScoutFsArchiveKey</command:name>
+      <maml:description>
+        <maml:para>Proves that a recovery key opens encrypted stores, which allows releases.</maml:para>
+      </maml:description>
+      <command:verb>Confirm</command:verb>
+      <command:noun>ScoutFsArchiveKey</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Proves that a recovery key opens encrypted stores, which allows releases.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Confirm-ScoutFsArchiveKey</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>The copy that you keep off site.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a store. Default: all encrypted stores.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiveKey</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: The off-site copy</maml:title>
+        <dev:code>Confirm-ScoutFsArchiveKey T:\store.key.recovery</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -1589,6 +1783,64 @@
       <command:example>
         <maml:title>Example 1: The first files of a volume</maml:title>
         <dev:code>Get-ScoutFsAllocatedInode 1 | Get-ScoutFsFile</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Get-ScoutFsArchiveKey</command:name>
+      <maml:description>
+        <maml:para>Lists the recovery and operator keys of encrypted stores.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsArchiveKey</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the recovery and operator keys of encrypted stores.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsArchiveKey</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a store. Default: all encrypted stores.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiveKey</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: All keys</maml:title>
+        <dev:code>Get-ScoutFsArchiveKey -Configuration T:\archiver.json</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -5154,6 +5406,93 @@
       <command:example>
         <maml:title>Example 1: Create a second hard link to a file</maml:title>
         <dev:code>New-ScoutFsLink S:\other.mov -Target S:\film.mov</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Remove-ScoutFsArchiveKey</command:name>
+      <maml:description>
+        <maml:para>Removes a key from encrypted stores, and lists the others.</maml:para>
+      </maml:description>
+      <command:verb>Remove</command:verb>
+      <command:noun>ScoutFsArchiveKey</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Removes a key from encrypted stores, and lists the others.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsArchiveKey</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Name</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>The key's name.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a store. Default: all encrypted stores.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiveKey</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: One key</maml:title>
+        <dev:code>Remove-ScoutFsArchiveKey ann</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

@@ -39,6 +39,8 @@ internal sealed class Invocation : ArchiverHost
 
     public override ProcessIdentity Process { get; }
 
+    public override SecretFiles Secrets => World.Site.Secrets;
+
     public SimVolume Volume => World.Site.Volumes[Node.Volume];
 
     public bool IsService => Args is ["run"];
@@ -65,8 +67,17 @@ internal sealed class Invocation : ArchiverHost
 
     public override ArchiverSettings ReadSettings(string? file) => Settings;
 
-    public override IObjectStore OpenStore(StoreSettings settings) =>
-        new StoreConnection(this, World.Site.Stores.First(store => store.Name == settings.Name));
+    public override IObjectStore OpenMedium(StoreSettings settings)
+    {
+        var store = World.Site.Stores.First(store => store.Name == settings.Name);
+        store.MayBeProven |= Args[0] == "prove-key";
+        var connection = new StoreConnection(this, store);
+        return store.Tier is { } tier ? new TieredStore(connection, tier, Time) : connection;
+    }
+
+    public override Task RequireKeyApartAsync(
+        string file, ArchiverSettings settings, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
     public override Task<IArchiveVolume> OpenVolumeAsync(
         string mountPoint, string archiveId, CancellationToken cancellationToken) =>

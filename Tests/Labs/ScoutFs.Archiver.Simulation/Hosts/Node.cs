@@ -36,6 +36,9 @@ internal sealed record Node(int Volume, int Mount)
     /// <summary>Whether <c>run</c> cleans and scrubs.</summary>
     public bool Maintains { get; init; }
 
+    /// <summary>The key file that it has in place of those of the stores.</summary>
+    public string? KeyName { get; init; }
+
     public static string PathOf(string path) => Path.Join(MountPoint, path);
 
     public ArchiverSettings ToSettings(IEnumerable<SimStore> media)
@@ -44,6 +47,8 @@ internal sealed record Node(int Volume, int Mount)
         {
             Name = store.Name,
             Reserve = (ReserveBytes, ReserveBytes),
+            KeyFile = store.IsEncrypted ? SimSecrets.PathOf(KeyName ?? store.Name) : null,
+            Azure = store.Tier is null ? null : new(new Uri($"simulated:{store.Name}"), default, ""),
         }).ToList();
         int percent = ReleasesEagerly ? 0 : 90;
         var interval = TimeSpan.FromDays(Maintains ? 1 : 0);

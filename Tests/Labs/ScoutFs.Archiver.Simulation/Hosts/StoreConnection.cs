@@ -15,8 +15,10 @@ using ScoutFs.Archiver.Stores;
 namespace ScoutFs.Archiver.Simulation.Hosts;
 
 /// <summary>The calls of one process to a <see cref="SimStore"/>, and their faults.</summary>
-internal sealed class StoreConnection(Invocation command, SimStore store) : IObjectStore
+internal sealed class StoreConnection(Invocation command, SimStore store) : ITieredStore
 {
+    public static readonly TimeSpan RehydrationTime = TimeSpan.FromHours(15);
+
     private static readonly TimeSpan HangDuration = TimeSpan.FromMinutes(6);
 
     public string Name => store.Name;
@@ -35,8 +37,10 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : IObj
             var fault = await BeginAsync("read", key, cancellationToken);
             if (Find(key, fault, offset, length) is not { } found)
                 return Task.FromException<Stream>(new StoreException($"{Name} has no {key}.", isMissing: true));
+            if (StateOf(found).Tier == BlobTier.Archive)
+                return Task.FromException<Stream>(new StoreException($"{key} is archived.") { IsCold = true });
             _ = command.Opened.Add(found);
-            int end = (int)Math.Min(found.Bytes.Length, offset + (length ?? int.MaxValue));
+            int end = (int)Math.Min(found.Stored.Length, offset + (length ?? int.MaxValue));
             return Task.FromResult<Stream>(new Reader(found, (int)Math.Min(offset, end), end, () =>
             {
                 command.DamageMet.Add((store, key, found));
@@ -46,8 +50,15 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : IObj
         }
     }
 
-    public async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken) =>
-        Find(key, await BeginAsync("stat", key, cancellationToken))?.Bytes.Length;
+    public async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
+    {
+        var found = Find(key, await BeginAsync("stat", key, cancellationToken));
+
+        // This is all that a release checks of a cold copy.
+        if (store.IsCold(key))
+            _ = command.Opened.Add(found!);
+        return found?.Stored.Length;
+    }
 
     public async IAsyncEnumerable<StoredObject> ListAsync(
         string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -69,7 +80,30 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : IObj
         if (World.Choices.Percent(50))
             found.Reverse();
         foreach (var (key, value) in found)
-            yield return new StoredObject(key, value.Bytes.Length);
+            yield return new StoredObject(key, value.Stored.Length);
+    }
+
+    public async Task<BlobState?> FindAsync(string key, CancellationToken cancellationToken) =>
+        Find(key, await BeginAsync("stat", key, cancellationToken)) is { } found ? StateOf(found) : null;
+
+    public async Task SetTierAsync(string key, BlobTier tier, CancellationToken cancellationToken)
+    {
+        _ = await BeginAsync("probe", key, cancellationToken);
+        var found = store[key] ?? throw new StoreException($"{Name} has no {key}.", isMissing: true);
+        store.Tiers = store.Tiers.SetItem(found.Version, (tier, World.Scheduler.Now));
+    }
+
+    public async Task BeginCopyAsync(string key, string version, string target, CancellationToken cancellationToken)
+    {
+        var fault = await BeginAsync("write", target, cancellationToken);
+        if (store[key] is not { } source || $"{source.Version}" != version)
+            throw new StoreException($"{key} has changed.");
+        if (store[target] is not null)
+            return;
+        store.Write(
+            target, new(source.Stored, -1) { Written = World.Scheduler.Now, Version = store.History.Count + 1 });
+        store.Tiers = store.Tiers.SetItem(store.History.Count, (BlobTier.Hot, World.Scheduler.Now + RehydrationTime));
+        _ = fault == Fault.LostReply ? throw Outage() : Find(target, fault);
     }
 
     public async Task DeleteAsync(string key, CancellationToken cancellationToken)
@@ -100,13 +134,35 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : IObj
         // A connection holds nothing.
     }
 
+    private BlobState StateOf(SimObject found)
+    {
+        var (tier, since) = store.Tiers.GetValueOrDefault(found.Version, (BlobTier.Hot, found.Written));
+        var state = new BlobState(found.Stored.Length, $"{found.Version}", tier, since);
+        return since > World.Scheduler.Now ? state with { Tier = BlobTier.Archive, IsPending = true } : state;
+    }
+
+    private byte[] Decrypt(string key, byte[] bytes)
+    {
+        if (!store.IsEncrypted || !key.StartsWith("volumes/", StringComparison.Ordinal))
+            return bytes;
+        byte[]? plain = ManualDecryption.TryRead(bytes, World.Site.Secrets.Files[SimSecrets.PathOf(Name)]);
+        if (plain is null)
+            World.Scheduler.Fail("an object is not encrypted with the store's key", key);
+        return plain ?? [];
+    }
+
     private StoreException Outage() => new($"{Name} does not respond.");
 
     private IEnumerable<(string Key, SimObject? Before)> ChangesOf(string verb, string key) => store.History.Where(
         change => verb == "list" ? change.Key.StartsWith(key, StringComparison.Ordinal) : change.Key == key);
 
+    // Azure is strongly consistent, so it gives no stale answers.
     private StoreCall Describe(string verb, string key) => new(
-        Name, verb, key, verb == "list" ? store.List(key).Any() : store[key] is not null, ChangesOf(verb, key).Any());
+        Name,
+        verb,
+        key,
+        verb == "list" ? store.List(key).Any() : store[key] is not null,
+        store.Tier is null && ChangesOf(verb, key).Any());
 
     private SimObject? Find(string key, Fault fault, long offset = 0, long? length = null)
     {
@@ -161,7 +217,12 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : IObj
         {
 
             // An upgrade rewrites the catalogues of all volumes, and records no version of its own.
-            store.Write(key, new SimObject(bytes, command.Args[0] == "upgrade" ? -1 : command.Node.Volume));
+            store.Write(key, new SimObject(bytes, command.Args[0] == "upgrade" ? -1 : command.Node.Volume)
+            {
+                Bytes = Decrypt(key, bytes),
+                Written = World.Scheduler.Now,
+                Version = store.History.Count + 1,
+            });
             _ = Find(key, fault);
             if (store == World.Site.Stores[0] && key.Contains("/reached/", StringComparison.Ordinal))
                 World.Numbers[command.Node.Volume] = ManualRecovery.NumberOf(key);
@@ -198,7 +259,7 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : IObj
             int count = Math.Min(buffer.Length, limit - position);
             if (count > 0 && source.DamagedAt == position)
                 meetDamage();
-            source.Bytes.AsMemory(position, count).CopyTo(buffer);
+            source.Stored.AsMemory(position, count).CopyTo(buffer);
             position += count;
             return new(count);
         }

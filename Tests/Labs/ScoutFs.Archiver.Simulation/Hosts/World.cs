@@ -103,9 +103,9 @@ internal sealed class World
     /// an object, if it exists and is intact.</summary>
     public void Damage(SimStore store, string key, Fault fault, long offset = 0, long? length = null)
     {
-        if (store[key] is not { DamagedAt: null } intact || (fault != Fault.Missing && offset >= intact.Bytes.Length))
+        if (store[key] is not { DamagedAt: null } intact || (fault != Fault.Missing && offset >= intact.Stored.Length))
             return;
-        int span = (int)Math.Min(length ?? long.MaxValue, intact.Bytes.Length - offset);
+        int span = (int)Math.Min(length ?? long.MaxValue, intact.Stored.Length - offset);
         int at = (int)offset + Choices.Below(Math.Max(1, span));
         Scheduler.Log($"{fault}", $"{store.Name} {key} at {at}");
         Damaged.Add((store, key));

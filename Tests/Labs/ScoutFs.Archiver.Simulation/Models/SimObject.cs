@@ -1,3 +1,5 @@
+using System;
+
 namespace ScoutFs.Archiver.Simulation.Models;
 
 /// <summary>One write of an object. Immutable.</summary>
@@ -5,7 +7,15 @@ namespace ScoutFs.Archiver.Simulation.Models;
 /// <param name="volume">The volume whose archiver wrote it.</param>
 internal sealed class SimObject(byte[] bytes, int volume)
 {
-    public byte[] Bytes { get; } = bytes;
+    public byte[] Stored { get; } = bytes;
+
+    /// <summary>What can be read of it with the store's key.</summary>
+    public byte[] Bytes { get; init; } = bytes;
+
+    public DateTimeOffset Written { get; init; }
+
+    /// <summary>Unique among the writes of its store.</summary>
+    public int Version { get; init; }
 
     public int Volume { get; } = volume;
 
@@ -16,8 +26,15 @@ internal sealed class SimObject(byte[] bytes, int volume)
 
     public SimObject Damage(int offset, bool isUnreadable)
     {
-        byte[] damaged = [.. Bytes];
+        byte[] damaged = [.. Stored];
         damaged[offset] ^= 1;
-        return new SimObject(damaged, Volume) { DamagedAt = offset, IsUnreadable = isUnreadable };
+        return new SimObject(damaged, Volume)
+        {
+            Bytes = Bytes == Stored ? damaged : [],
+            Written = Written,
+            Version = Version,
+            DamagedAt = offset,
+            IsUnreadable = isUnreadable,
+        };
     }
 }

@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Simulation.Models;
 
@@ -18,6 +20,17 @@ internal sealed class SimStore(string name)
     public List<(string Key, SimObject? Before)> History { get; private set; } = [];
 
     public bool IsDown { get; set; }
+
+    public bool IsEncrypted { get; set; }
+
+    /// <summary>An administrator has tried to prove its recovery key.</summary>
+    public bool MayBeProven { get; set; }
+
+    /// <summary>The tier for file data if it is in Azure; otherwise null.</summary>
+    public BlobTier? Tier { get; set; }
+
+    /// <summary>By version, each object's last change of tier. Until then it is being rehydrated.</summary>
+    public ImmutableDictionary<int, (BlobTier Tier, DateTimeOffset Since)> Tiers { get; set; } = [];
 
     public long UsedBytes { get; private set; }
 
@@ -38,6 +51,8 @@ internal sealed class SimStore(string name)
     public IEnumerable<KeyValuePair<string, SimObject>> List(string prefix) =>
         Objects.Where(entry => entry.Key.StartsWith(prefix, StringComparison.Ordinal));
 
+    public bool IsCold(string key) => this[key] is { } found && Tiers.GetValueOrDefault(found.Version).Tier != default;
+
     public bool IsDurable(string key) => !_durable.ContainsKey(key);
 
     /// <summary>Writes an object, or deletes it if it is null.</summary>
@@ -48,12 +63,14 @@ internal sealed class SimStore(string name)
         _ = _durable.TryAdd(key, this[key]);
         History.Add((key, this[key]));
         Replace(key, value);
+        if (Tier is not null)
+            Flush();
     }
 
     /// <summary>Changes the medium without a call, as a fault does.</summary>
     public void Replace(string key, SimObject? value)
     {
-        UsedBytes += (value?.Bytes.Length ?? 0) - (this[key]?.Bytes.Length ?? 0);
+        UsedBytes += (value?.Stored.Length ?? 0) - (this[key]?.Stored.Length ?? 0);
         if (value is null)
             _ = Objects.Remove(key);
         else

@@ -20,11 +20,14 @@ internal sealed class Site(Scheduler scheduler)
     /// <summary>By SHA-256, with and without holes.</summary>
     public Dictionary<string, Content> Contents { get; private init; } = [];
 
+    public SimSecrets Secrets { get; private init; } = new();
+
     public Site Copy(Scheduler other) => new(other)
     {
         Stores = [.. Stores.Select(store => store.Copy())],
         Volumes = [.. Volumes.Select(volume => volume.Copy(other, volume.Id))],
         Contents = new(Contents),
+        Secrets = new() { Files = Secrets.Files },
     };
 
     public Content NewContent(int length, bool hasHole = false)

@@ -93,7 +93,8 @@ internal sealed class Guarantees(Site site)
     public void CheckRelease(SimInode file, Copy copy, int requiredCount)
     {
         int count = site.Stores.Count(
-            store => ManualRecovery.Locate(store, copy, file.Content!) is { } key && store.IsDurable(key));
+            store => ManualRecovery.Locate(store, copy, file.Content!) is { } key && store.IsDurable(key)
+                && (store.MayBeProven || !store.IsEncrypted));
         if (count < requiredCount && !Unprotected.Contains(file.Content!))
         {
             site.Scheduler.Fail(

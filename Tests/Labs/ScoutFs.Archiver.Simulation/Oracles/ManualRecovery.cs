@@ -19,7 +19,7 @@ internal static class ManualRecovery
 
     public static bool IsPart(string key) => key.Contains("/catalogue/", StringComparison.Ordinal);
 
-    public static bool IsFileData(string key) => key.Contains("/contents/", StringComparison.Ordinal);
+    public static bool IsFileData(string key) => key.Split('/') is ["volumes", _, "contents", ..];
 
     public static bool IsContainer(string key) => key.EndsWith(".tar", StringComparison.Ordinal);
 

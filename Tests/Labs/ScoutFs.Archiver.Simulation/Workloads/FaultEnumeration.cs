@@ -60,10 +60,18 @@ internal static class FaultEnumeration
     {
         var command = await RepeatAsync(world, request);
 
+        if (command.Job.ExitCode != 0 && world.Site.Stores[0].List("rehydrated/").Any())
+        {
+            await world.PassAsync(StoreConnection.RehydrationTime);
+            command = await RepeatAsync(world, request);
+        }
+
         // A repair makes "verify" fail too.
         if (command.Job.ExitCode != 0 && request.Args[0] == "verify")
             command = await RepeatAsync(world, request);
         if (command.Job.ExitCode == 0)
+            return;
+        if (request.Args is ["remove-key", var name] && !world.Site.Stores[0].List($"keys/{name}.").Any())
             return;
         if (world.Damaged is [])
             throw new ViolationException($"{request.Args[0]} does not recover", $"{command}");

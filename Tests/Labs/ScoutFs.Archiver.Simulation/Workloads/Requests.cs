@@ -6,6 +6,7 @@ using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 
@@ -38,6 +39,9 @@ internal static class Requests
                 where command.RanAlone && file.Offline != 0
                 select $"inode {file.Ino} is offline",
         };
+
+    public static Request ProveKey(this Node node, string store, string? file = null) =>
+        new(node, "prove-key", SimSecrets.PathOf(file ?? $"{store}.recovery"), "--store", store);
 
     public static Request Clean(this Node node, params string[] options) => new(node, ["clean", .. options]);
 
@@ -138,6 +142,7 @@ internal static class Requests
             && !command.World.Guarantees.IsExcused(file.Content!)
         from store in command.World.Site.Stores
         where ManualRecovery.Locate(store, ManualRecovery.CopyOf(copy), file.Content!) is null
+            && !(store.Tier == BlobTier.Archive && store.IsCold(copy.Key) && Prints(command, "copies are cold"))
         select $"{store.Name} has no intact {copy.Key} for inode {file.Ino}";
 
     private static IEnumerable<string> ListKnownProblems(Invocation status) => status.Volume.Problems

@@ -1,16 +1,18 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 
 /// <summary>A command, and a world in which it has work to do.</summary>
 internal sealed record Scenario(string Name, World World, Request Request)
 {
-    /// <summary>Prepares every command for each of three installations.</summary>
+    /// <summary>Prepares every command for each of four installations, and those that Azure affects.</summary>
     public static async Task<List<Scenario>> ListAsync(EventTrace trace)
     {
         var node = new Node(0, 0) { KeepDays = 1 };
@@ -18,6 +20,10 @@ internal sealed record Scenario(string Name, World World, Request Request)
         await new Story("one", new World(1, trace), node with { CleansIncrementally = true }, all).RunAsync(1, null);
         await new Story("two", new World(2, trace), node, all).RunAsync(2, null);
         await new Story("old", new World(3, trace), node, all).RunAsync(1, 3);
+        await new Story("age", new World(4, trace), node, all).RunAsync(2, null, isEncrypted: true);
+        await new Story("azure", new World(5, trace), node with { KeepDays = 3 }, all).RunTieredAsync();
+        await new Story("replica", new World(6, trace), node with { CleansIncrementally = true }, all)
+            .RunTieredReplicaAsync();
         return all;
     }
 
@@ -28,10 +34,13 @@ internal sealed record Scenario(string Name, World World, Request Request)
 
         private Applications Files => new(world, Volume);
 
-        public async Task RunAsync(int storeCount, int? format)
+        public async Task RunAsync(int storeCount, int? format, bool isEncrypted = false)
         {
             Installation.Prepare(world, node, storeCount, format);
+            world.Site.Stores[0].IsEncrypted = isEncrypted;
             await AddAndRunAsync("init", new Request(node, "init"));
+            if (isEncrypted)
+                await ManageKeysAsync();
             Files.Write("d/small", Applications.SmallBytes);
             Files.Write("d/doomed", 4000);
             Files.Write("d/large", Applications.LargeBytes);
@@ -61,6 +70,58 @@ internal sealed record Scenario(string Name, World World, Request Request)
             await Branch().CloneAsync();
             await Branch().RollBackAsync();
             await RebuildAsync(first.Volume.Find("d/large")!);
+        }
+
+        public async Task RunTieredAsync()
+        {
+            Installation.Prepare(world, node, 1, null);
+            world.Site.Stores[0].Tier = BlobTier.Archive;
+            _ = await new Request(node, "init").RunAsync(world);
+            foreach (string path in new[] { "small", "other" })
+                Files.Write(path, Applications.SmallBytes);
+            Files.Write("sparse", Applications.SparseBytes);
+            await AddAndRunAsync("run-once", node.RunOnce());
+            await CleanDailyAsync("clean-tier", 2);
+            await AddAndRunAsync("release", node.Release());
+            Add("verify", node.Verify());
+            Add("run", new Request(node, "run"));
+            if ((await (node.Recall() with { MayFail = true }).RunAsync(world)).Job.ExitCode == 0)
+                throw new ViolationException("archived data is read without a rehydration", name);
+            await world.PassAsync(StoreConnection.RehydrationTime);
+            Add("recall", node.Recall());
+            await CleanDailyAsync("clean-copies", 7);
+            if (world.Site.Stores[0].List("rehydrated/").Any())
+                throw new ViolationException("a rehydrated copy stays", name);
+        }
+
+        public async Task RunTieredReplicaAsync()
+        {
+            Installation.Prepare(world, node, 2, null);
+            world.Site.Stores[1].Tier = BlobTier.Archive;
+            _ = await new Request(node, "init").RunAsync(world);
+            Files.Write("large", Applications.LargeBytes);
+            _ = await node.RunOnce().RunAsync(world);
+            await CleanDailyAsync("clean-tier", 2);
+            if (world.Site.Stores[1].Tiers.IsEmpty)
+                throw new ViolationException("data in a further store stays hot", name);
+        }
+
+        private async Task CleanDailyAsync(string last, int days)
+        {
+            for (int day = 1; day <= days; day++)
+            {
+                await AgeAsync();
+                _ = await (day < days ? node.Clean().RunAsync(world) : AddAndRunAsync(last, node.Clean()));
+            }
+        }
+
+        private async Task ManageKeysAsync()
+        {
+            await AddAndRunAsync("prove-key", node.ProveKey("primary"));
+            await AddAndRunAsync(
+                "add-key", new Request(node, "add-key", "ann", SimSecrets.PathOf("ann"), "--generate"));
+            Add("status-operator", (node with { KeyName = "ann" }).Status());
+            await AddAndRunAsync("remove-key", new Request(node, "remove-key", "ann"));
         }
 
         private void AddReaders(Checkpoint first)
@@ -123,7 +184,7 @@ internal sealed record Scenario(string Name, World World, Request Request)
         private async Task RebuildAsync(SimInode replaced)
         {
             var last = Checkpoint.Take(world, Volume);
-            var heir = node with { Volume = world.Site.AddVolume().Id };
+            var heir = node with { Volume = world.Site.AddVolume().Id, KeyName = "primary.recovery" };
             _ = world.Guarantees.Destroyed.Add(0);
             await AddAndRunAsync("rebuild", heir.Rebuild(last, isLatest: true));
             _ = await heir.RunOnce().RunAsync(world);

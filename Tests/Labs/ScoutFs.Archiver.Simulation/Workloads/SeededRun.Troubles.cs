@@ -254,7 +254,7 @@ internal sealed partial class SeededRun
         if (Choices.PickOrNull(_nodes.Where(other => other.Volume != node.Volume)) is not { } victim
             || !world.Numbers.TryGetValue(victim.Volume, out string? number)
             || world.Numbers.Values.Count(other => other == number) > 1
-            || _nodes.Any(other => !world.Numbers.ContainsKey(other.Volume) && $"{VolumeOf(other).Fsid:x16}" == number))
+            || IsOfSilentClone(number))
             return;
         Destroy(VolumeOf(victim));
         bool isImmediate = Choices.Percent(40);
@@ -269,11 +269,16 @@ internal sealed partial class SeededRun
     private async Task RetireEarlierAsync(Node node)
     {
         var earlier = _checkpoints.Where(one => !world.Numbers.ContainsValue(one.Number));
-        if (Choices.PickOrNull(earlier.Where(one => one.Volume.Id == node.Volume)) is not { } state)
+        if (Choices.PickOrNull(earlier.Where(one => one.Volume.Id == node.Volume)) is not { } state
+            || IsOfSilentClone(state.Number))
             return;
         _ = await ExecuteAsync(new Request(node, "retire", state.Number) { MayFail = true });
         await CleanAsync(node);
     }
+
+    // A clone that has recorded no change yet may still have the number of its original.
+    private bool IsOfSilentClone(string number) =>
+        _nodes.Any(node => !world.Numbers.ContainsKey(node.Volume) && $"{VolumeOf(node).Fsid:x16}" == number);
 
     private void Destroy(SimVolume volume)
     {
@@ -291,6 +296,15 @@ internal sealed partial class SeededRun
 
         // Their heartbeats must be old before the volume can be adopted or retired.
         world.Scheduler.Now += TimeSpan.FromSeconds(45);
+    }
+
+    private async Task UseWrongKeyAsync(Node node)
+    {
+        var calls = new List<StoreCall>();
+        var request = new Request(node with { KeyName = "absent" }, Choices.Pick("init", "verify", "clean"));
+        var command = await (request with { MayFail = true }).RunAsync(world, calls: calls);
+        if (command.Job.ExitCode == 0 || calls.Exists(call => call.Verb is "write" or "delete"))
+            throw new ViolationException("a command works without the key", $"{command}");
     }
 
     // As after the reinstallation of a host.

@@ -6,13 +6,14 @@ using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 
 /// <summary>The life of one archive, in random steps.</summary>
 /// <remarks>Each run has only some kinds of trouble, so that those come often and the others do not hide their effects.
 /// </remarks>
-internal sealed partial class SeededRun(World world)
+internal sealed partial class SeededRun(World world, ulong seed)
 {
     private const int StepCount = 8;
 
@@ -52,7 +53,15 @@ internal sealed partial class SeededRun(World world)
         _format = Choices.Percent(25) ? 1 + Choices.Below(5) : null;
         Installation.Prepare(world, first, Choices.Percent(30) ? 2 : 1, _format);
         _shortestRetention = Guarantees.Retention;
+        foreach (var (index, store) in world.Site.Stores.Index())
+        {
+            store.IsEncrypted = seed % (ulong)(5 - (3 * index)) == 0 && store.Objects.Count == 0;
+            store.Tier = seed % 7 == (ulong)index ? BlobTier.Cool : null;
+        }
+
         _ = await new Request(first, "init").RunAsync(world);
+        foreach (var store in world.Site.Stores.Where(store => store.IsEncrypted && Choices.Percent(85)))
+            _ = await first.ProveKey(store.Name).RunAsync(world);
         for (int count = 3 + Choices.Below(4); count > 0; count--)
             ApplicationsOf(first).WriteAny();
         await ArchiveAllAsync(first);
@@ -98,6 +107,8 @@ internal sealed partial class SeededRun(World world)
         _ = Enable(20, RollBackAsync, RollBackAsync, RollBackAsync, RetireEarlierAsync);
         _ = Enable(25, RebuildAsync, RebuildAsync, RetireAsync);
         _ = Enable(25, ReconfigureAsync, ShortenRetentionAsync);
+        if (world.Site.Stores.All(store => store.IsEncrypted))
+            steps.Add(UseWrongKeyAsync);
         _ = Enable(_format is null ? 0 : 60, UpgradeAsync);
         return steps;
 

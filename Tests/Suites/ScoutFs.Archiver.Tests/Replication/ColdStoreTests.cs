@@ -41,6 +41,19 @@ internal sealed class ColdStoreTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Release_OfAColdCopyThatLacksOnlyItsEnd_DoesNotCountIt([Values(1, 512)] int cut)
+    {
+        var site = await BeginAsync("a");
+        var (disk, key) = (site.Disks['a'], (await site.CopyOfAsync(10)).Key);
+        _ = await disk.WriteAsync(key, 0, [disk.Objects[key][..^cut]], mayReplace: true, None);
+        Freeze(disk);
+
+        _ = await site.ReleaseAsync();
+
+        Assert.That(site.Volume.Read(10), Is.Not.Null);
+    }
+
+    [Test]
     public async Task Release_OfCopiesThatWereNotReadBack_WaitsForTheirRestore(
         [Values("a", "ab")] string names, [Values] bool isColdImmediately)
     {

@@ -263,7 +263,7 @@ internal sealed class SimulatedSite
         public override ArchiverSettings ReadSettings(string? file) =>
             site.MoverSettings with { MoreStores = site.Settings[1..], Overdue = TimeSpan.FromDays(1000) };
 
-        public override IObjectStore OpenStore(StoreSettings settings) => site.Open(settings);
+        public override IObjectStore OpenMedium(StoreSettings settings) => site.Open(settings);
 
         public override Task<IArchiveVolume> OpenVolumeAsync(
             string mountPoint, string archiveId, CancellationToken cancellationToken) =>

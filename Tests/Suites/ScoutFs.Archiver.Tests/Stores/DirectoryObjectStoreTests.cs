@@ -1,7 +1,26 @@
+using System.IO;
 using NUnit.Framework;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Tests.Stores;
 
 /// <summary>The tests of every store, on a directory.</summary>
-[TestFixture]
-internal sealed class DirectoryObjectStoreTests() : ObjectStoreTests("directory");
+[TestFixture("plain")]
+[TestFixture("encrypted")]
+[TestFixture("watched")]
+[TestFixture("reserve")]
+[TestFixture("segmented")]
+[TestFixture("throttled")]
+internal sealed class DirectoryObjectStoreTests(string wrapper) : ObjectStoreTests(wrapper)
+{
+    private string _directory = "";
+
+    [TearDown]
+    public void Delete() => Directory.Delete(_directory, recursive: true);
+
+    protected override IObjectStore OpenMedium() =>
+        new DirectoryStore(_directory = Directory.CreateTempSubdirectory("scoutfs-store-").FullName);
+
+    protected override void AssertNoRemains(int objectCount) =>
+        Assert.That(Directory.GetFiles(_directory, "*", SearchOption.AllDirectories), Has.Length.EqualTo(objectCount));
+}

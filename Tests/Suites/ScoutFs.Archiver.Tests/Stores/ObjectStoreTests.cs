@@ -5,52 +5,66 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Tests.Stores;
 
-/// <summary>What the archiver relies on holds for each kind of store.</summary>
-internal abstract class ObjectStoreTests(string kind)
+/// <summary>What the archiver relies on holds for each kind of store, and through each wrapper.</summary>
+internal abstract class ObjectStoreTests(string wrapper)
 {
-    private const string Bucket = "archive";
+    private IObjectStore _medium = null!;
+    private IObjectStore _store = null!;
 
-    private string _directory = "";
-    private IObjectStore _store = new Simulated.SimulatedStore();
+    /// <summary>Whether cleaning ends unfinished writes; otherwise the service does.</summary>
+    protected virtual bool DropsUnfinished => true;
 
-    protected S3Server? Server { get; private set; }
-
-    [OneTimeSetUp]
-    public async Task StartAsync()
-    {
-        if (kind == "s3")
-            Server = await S3Server.StartAsync(Bucket);
-    }
-
-    [OneTimeTearDown]
-    public void Stop()
-    {
-        Server?.Dispose();
-        _store.Dispose();
-    }
+    protected static string Prefix => $"{TestContext.CurrentContext.Test.ID}/";
 
     [SetUp]
-    public void Open()
+    public async Task OpenAsync()
     {
-        _directory = Directory.CreateTempSubdirectory("scoutfs-store-").FullName;
-        _store.Dispose();
-        _store = Server?.OpenStore(Bucket, $"{TestContext.CurrentContext.Test.ID}/") as IObjectStore
-            ?? new DirectoryStore(_directory);
+        var time = TimeProvider.System;
+        _medium = OpenMedium();
+        _store = wrapper switch
+        {
+            "plain" => _medium,
+            "encrypted" => await new MemorySecrets().EncryptAsync(_medium),
+            "watched" => new WatchedStore(_medium, new("test", () => Task.FromResult<string?>(null), time)),
+            "reserve" => new ReserveStore(_medium, (1024, 1024), time),
+            "segmented" => new SegmentedStore(_medium, time),
+            _ => new StoreSet(null, [new("/a", null, "", "") { BytesPerSecond = 1 << 30 }], _ => _medium, time).First,
+        };
     }
 
     [TearDown]
     public void Close()
     {
         _store.Dispose();
-        Directory.Delete(_directory, recursive: true);
+        _medium.Dispose();
+    }
+
+    [Test]
+    public async Task Range_AtAnyBoundary_EndsWithTheObject([Values(0, 65_535, 65_536, 65_537, 196_608)] int length)
+    {
+        const string Key = "volumes/0000000000000abc/contents/0/a.1";
+        byte[] bytes = Bytes(length);
+        await WriteAsync(Key, bytes);
+
+        Assert.That(
+            await _store.ListAsync("volumes/", default).ToListAsync(), Is.EqualTo([new StoredObject(Key, length)]));
+        foreach (int offset in new[] { 0, 65_535, 65_536, length, 300_000 })
+        {
+            foreach (int? count in new int?[] { null, 0, 1, 65_536, 70_000 })
+            {
+                byte[] expected = [.. bytes.Skip(offset).Take(count ?? length)];
+                Assert.That((await ReadAsync(Key, offset, count)).SequenceEqual(expected), $"{count} at {offset}");
+            }
+        }
     }
 
     [Test]
     public async Task Object_OfAnyLength_ComesBack(
-        [Values(0, 1, S3Store.MinPartBytes, (2 * S3Store.MinPartBytes) + 12345)] int length)
+        [Values(0, 1, PartWriter.MinPartBytes, (2 * PartWriter.MinPartBytes) + 12345)] int length)
     {
         byte[] bytes = Bytes(length);
         await WriteAsync("a/b/c", bytes);
@@ -62,28 +76,29 @@ internal abstract class ObjectStoreTests(string kind)
     }
 
     [Test]
-    public async Task Object_Unfinished_DoesNotExist([Values(10, S3Store.MinPartBytes + 10)] int length)
+    public async Task Object_Unfinished_DoesNotExist([Values(10, PartWriter.MinPartBytes + 10)] int length)
     {
+        string[] before = await ListAsync("");
         await WriteAsync("key", [1, 2, 3]);
         await using (var writer = _store.Create("key", length))
             await writer.WriteAsync(Bytes(length), CancellationToken.None);
         Assert.That(await ReadAsync("key", 0, null), Is.EqualTo(new byte[] { 1, 2, 3 }), "The old one stays");
-        Assert.That(await ListAsync(""), Is.EqualTo(["key"]));
+        Assert.That(await ListAsync(""), Is.EquivalentTo([.. before, "key"]));
     }
 
     [Test]
     public async Task Rest_OfAnInterruptedObject_IsDropped()
     {
         // Never disposed, as when the program dies.
-        var writer = _store.Create("volumes/abc/key", S3Store.MinPartBytes + 10);
-        await writer.WriteAsync(Bytes(S3Store.MinPartBytes + 10), CancellationToken.None);
+        var writer = _store.Create("volumes/abc/key", 1 << 30);
+        await writer.WriteAsync(Bytes(PartWriter.MinPartBytes + (2 << 20)), CancellationToken.None);
         await WriteAsync("volumes/abc/other", [1]);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddDays(-1), CancellationToken.None);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);
         Assert.That(await ListAsync("volumes/abc/"), Is.EqualTo(["volumes/abc/other"]));
-        Assert.That(async () => await writer.CompleteAsync(CancellationToken.None), Throws.Exception);
-        if (kind == "directory")
-            Assert.That(Directory.GetFiles(_directory, "*", SearchOption.AllDirectories), Has.Length.EqualTo(1));
+        if (DropsUnfinished)
+            Assert.That(async () => await writer.CompleteAsync(CancellationToken.None), Throws.Exception);
+        AssertNoRemains((await ListAsync("")).Length);
     }
 
     [Test]
@@ -109,7 +124,7 @@ internal abstract class ObjectStoreTests(string kind)
     }
 
     [Test]
-    public async Task Object_CreatedExclusively_ReplacesNone([Values(10, S3Store.MinPartBytes + 10)] int length)
+    public async Task Object_CreatedExclusively_ReplacesNone([Values(10, PartWriter.MinPartBytes + 10)] int length)
     {
         Assert.That(await _store.TryWriteNewTextAsync("key", "old", CancellationToken.None));
         foreach (string key in new[] { "key", "other" })
@@ -121,10 +136,18 @@ internal abstract class ObjectStoreTests(string kind)
 
         Assert.That(await _store.ReadTextAsync("key", CancellationToken.None), Is.EqualTo("old"));
         Assert.That(await _store.FindLengthAsync("other", CancellationToken.None), Is.EqualTo(length));
-        Assert.That(Directory.GetFiles(_directory), kind == "s3" ? Is.Empty : Has.Length.EqualTo(2));
+        AssertNoRemains((await ListAsync("")).Length);
     }
 
-    private static byte[] Bytes(int length)
+    /// <summary>An empty store.</summary>
+    protected abstract IObjectStore OpenMedium();
+
+    /// <summary>Checks that the medium has nothing but its objects, if that can be seen.</summary>
+    protected virtual void AssertNoRemains(int objectCount)
+    {
+    }
+
+    protected static byte[] Bytes(int length)
     {
         byte[] bytes = new byte[length];
         new Random(length).NextBytes(bytes);

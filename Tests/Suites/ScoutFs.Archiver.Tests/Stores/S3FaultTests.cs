@@ -164,8 +164,8 @@ internal sealed class S3FaultTests
     [TestCase(3, 2, false, ExpectedResult = "True after 3")]
     [TestCase(3, 1, true, ExpectedResult = "False after 1")]
     [TestCase(3, 99, false, ExpectedResult = "failed after 5")]
-    [TestCase(S3Store.MinPartBytes + 1, 1, true, ExpectedResult = "False after 1")]
-    [TestCase(S3Store.MinPartBytes + 1, 1, false, ExpectedResult = "failed after 1")]
+    [TestCase(PartWriter.MinPartBytes + 1, 1, true, ExpectedResult = "False after 1")]
+    [TestCase(PartWriter.MinPartBytes + 1, 1, false, ExpectedResult = "failed after 1")]
     public async Task<string> Create_InConflictWithAnotherRequest_FindsTheWinner(int bytes, int conflicts, bool loses)
     {
         int attempts = 0;

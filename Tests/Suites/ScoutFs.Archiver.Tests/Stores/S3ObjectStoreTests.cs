@@ -5,13 +5,25 @@ using System.Threading.Tasks;
 using Amazon.S3;
 using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Testing.Sizes;
 
 namespace ScoutFs.Archiver.Tests.Stores;
 
 /// <summary>The tests of every store, and those of S3 alone, on a real S3 server.</summary>
-[TestFixture]
-internal sealed class S3ObjectStoreTests() : ObjectStoreTests("s3")
+[TestFixture("plain")]
+[TestFixture("encrypted", Category = TestCategories.Large)]
+internal sealed class S3ObjectStoreTests(string wrapper) : ObjectStoreTests(wrapper)
 {
+    private const string Bucket = "archive";
+
+    private S3Server? Server { get; set; }
+
+    [OneTimeSetUp]
+    public async Task StartAsync() => Server = await S3Server.StartAsync(Bucket);
+
+    [OneTimeTearDown]
+    public void Stop() => Server?.Dispose();
+
     [Test]
     public async Task Cleaning_InAVersionedBucket_FreesWhatTheArchiverDeletedOrRewrote()
     {
@@ -31,4 +43,6 @@ internal sealed class S3ObjectStoreTests() : ObjectStoreTests("s3")
             (await client.ListVersionsAsync(Versioned)).Versions.Select(version => version.Key),
             Is.EquivalentTo([Data + "0", Data + "0", Beat]));
     }
+
+    protected override IObjectStore OpenMedium() => Server!.OpenStore(Bucket, Prefix);
 }

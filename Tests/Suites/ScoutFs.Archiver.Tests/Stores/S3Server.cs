@@ -1,13 +1,11 @@
 using System;
 using System.Diagnostics;
 using System.IO;
-using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Tasks;
 using Amazon.Runtime;
 using Amazon.S3;
-using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Tests.Stores;
@@ -62,12 +60,7 @@ internal sealed class S3Server : IDisposable
     /// <summary>Starts one with a bucket; the test is left out where it is not installed.</summary>
     public static async Task<S3Server> StartAsync(string bucket)
     {
-        string? program = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-            .Select(folder => Path.Combine(folder, Program))
-            .FirstOrDefault(File.Exists);
-        if (program is null)
-            Assert.Ignore($"{Program} is missing: micromamba install -c conda-forge seaweedfs");
-        var server = new S3Server(program!);
+        var server = new S3Server(InstalledProgram.Require(Program, "micromamba install -c conda-forge seaweedfs"));
         var start = Stopwatch.StartNew();
         using var client = server.OpenClient();
         while (true)

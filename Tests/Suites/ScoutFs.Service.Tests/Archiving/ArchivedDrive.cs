@@ -76,7 +76,7 @@ internal sealed class ArchivedDrive : IAsyncDisposable
     public static async Task<ArchivedDrive> CreateAsync(string[]? kept = null, string[]? exclude = null)
     {
         var archived = new ArchivedDrive(kept ?? [], exclude ?? []);
-        using (var setup = new StoreSetup(archived._settings.Stores, store => store.Open(), TimeProvider.System))
+        using (var setup = new StoreSetup(archived._settings.Stores, new ArchiverHost().OpenStore, TimeProvider.System))
         {
             await setup.InspectAsync([], None);
             _ = await setup.ApplyAsync(None);
@@ -179,7 +179,8 @@ internal sealed class ArchivedDrive : IAsyncDisposable
 
     private async Task<ArchiverSession> OpenAsync(bool isWindows)
     {
-        var stores = await StoreSet.OpenAsync(_settings.Stores, store => store.Open(), TimeProvider.System, None);
+        var stores = await StoreSet.OpenAsync(
+            _settings.Stores, new ArchiverHost().OpenStore, TimeProvider.System, None);
         var node = await ScoutFsVolume.ConnectAsync(_drive.Service.Plan.SocketPath);
         return new ArchiverSession(
             _settings, await ClientVolume.OpenAsync(node, stores.ArchiveId, isWindows, None), stores);

@@ -153,4 +153,47 @@ rm -r /mnt/new/lost+found
 diff <(list expected) <(list /mnt/new)
 diff -r expected /mnt/new
 stop_archiver
+
+# The archive moves to an encrypted store.
+mkdir /mnt/usb /mnt/new/marked
+for number in $(seq 1000); do echo "marker-text-$number" >"/mnt/new/marked/marker-name-$number"; done
+seq -f 'marker-%.0f' 1500000 >/mnt/new/large
+seq 5000 | dd of=/mnt/new/sparse bs=1M seek=3 status=none
+truncate -s 9M /mnt/new/sparse
+configure '{ "policies": [] }'
+manual how-to/encrypt-a-store "Add an encrypted store"
+manual how-to/encrypt-a-store "Manage keys"
+enter "scoutfs-archiver run --once"
+if grep -r marker- /backup/vault || find /backup/vault | grep marker-; then exit 1; fi
+if grep -rL '^age-encryption.org/v1$' /backup/vault/*/ | grep .; then exit 1; fi
+rm -r expected
+cp -a /mnt/new expected
+enter "scoutfs-archiver release /mnt/new"
+
+# Changed, truncated and swapped objects are repaired from the plain store.
+object_of() { ls /backup/vault/volumes/*/contents/*/"$(printf %x "$(stat -c %i "/mnt/new/$1")")".*.map; }
+large=$(object_of large) sparse=$(object_of sparse)
+printf changed | dd of="$(ls -S /backup/vault/volumes/*/contents/tar/* | head -n 1)" bs=1 seek=99999 conv=notrunc
+truncate -s $((184 + 20 * 65552)) "${large%.map}"
+cp "$large" "$sparse"
+if scoutfs-archiver verify >output.log 2>&1; then echo "The damage was not found."; exit 1; fi
+for name in large sparse marker-name; do grep -m 1 "$name.*repaired from another store" output.log; done
+enter "scoutfs-archiver verify"
+
+touch "${large%/contents/*}"
+manual how-to/encrypt-a-store "Recover files without the archiver"
+for name in large sparse marked/marker-name-7; do cmp "expected/$name" "recovered/$(stat -c %i "/mnt/new/$name")"; done
+open "$(ls -S /backup/vault/volumes/*/contents/tar/* | head -n 1)" | tar -xO marked/marker-name-7 | grep marker-text-7
+
+# Only the encrypted store and its recovery key are left.
+configure '{ "store": {} }'
+enter "scoutfs-archiver init"
+scoutfs umount /mnt/new
+rm -r /etc/scoutfs store.key
+mount_new_volume /mnt/new
+enter "scoutfs-archiver init /mnt/new /backup/vault --key-file /mnt/usb/vault.key.*.recovery"
+enter "scoutfs-archiver rebuild /mnt/new --from $volume"
+enter "scoutfs-archiver recall /mnt/new"
+diff -r -x lost+found expected /mnt/new
+enter "scoutfs-archiver export-key /etc/scoutfs/vault.key"
 scoutfs umount /mnt/new
