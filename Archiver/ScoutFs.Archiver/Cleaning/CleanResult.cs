@@ -31,7 +31,7 @@ internal sealed record CleanResult
         UnprovedCount == 0 ? null :
             $"Old copies of {UnprovedCount} files are kept until archivers have seen clean.keepDays pass. If all "
             + $"clocks were right, \"scoutfs-archiver clean --trust-clock\" deletes them now.",
-    }.Concat(Remarks).OfType<string>();
+    }.Concat(Remarks).OfType<string>().Distinct();
 
     /// <summary>What the cleaning is doing, for a progress line; null: it examines inodes.</summary>
     public string? Phase { get; set; }

@@ -58,7 +58,11 @@ internal sealed class ContainerCleaner(
         if (borrowed.IsRestoring)
             return;
         var inventory = new ContainerInventory(store, expiry.ReportDamage);
-        var reclaimer = new ContainerReclaimer(store, fsid, expiry.Executor, time) { MergedBytes = expiry.MergedBytes };
+        var reclaimer = new ContainerReclaimer(store, fsid, expiry.Executor, time)
+        {
+            MergedBytes = expiry.MergedBytes,
+            Skipped = expiry.Result.Remarks.Add,
+        };
         var candidates = new List<ContainerCandidate>();
         int memberCount = 0;
         var stored = expiry.IsPartial

@@ -31,6 +31,9 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, Deletion
     /// <summary>The greatest length of a merged container; 0: the archive's format has none.</summary>
     public long MergedBytes { get; init; }
 
+    /// <summary>Receives the reason why a container keeps its dead members.</summary>
+    public required Action<string> Skipped { get; init; }
+
     /// <summary>Whether repacking has left so little of a container that it can be merged.</summary>
     public bool IsSmallRemainder(StoredContainer stored) =>
         stored.Generations.Min > 0 && stored.Lengths.Values.Sum() * MinSources < MergedBytes;
@@ -183,6 +186,8 @@ internal sealed class ContainerReclaimer(ArchiveView store, ulong fsid, Deletion
         }
         catch (StoreException exception) when (exception.IsConflict || exception.IsFull)
         {
+            if (exception.IsFull)
+                Skipped($"{store.Name} has no space to repack containers. Add space, and run \"clean --full\".");
             return false;
         }
         catch (StoreException exception) when (exception.IsMissing)

@@ -1,5 +1,7 @@
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Cleaning;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 
 namespace ScoutFs.Archiver.Tests.StoreSets;
@@ -22,6 +24,23 @@ public sealed class ReserveStoreTests
         Assert.That((await site.CommandAsync("run --once"), await site.CommandAsync("status")), Is.EqualTo((1, 1)));
         foreach (string line in (string[])["clean", "clean", "run --once", "verify", "status"])
             Assert.That(await site.CommandAsync(line), Is.Zero, line);
+    }
+
+    [Test]
+    public async Task Cleaning_WithoutSpaceToRepack_SaysSo()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: true);
+        site.Volume.Delete(10);
+        site.Volume.Delete(11);
+        site.Disks['a'].Accepts = key => StoreKeys.IsOfContents(key)
+            ? throw new StoreException("No space left.") { IsFull = true }
+            : true;
+        await site.CleanAsync();
+
+        var result = await new CatalogueCleaner(site.Volume, site.Contents.Store, site.Clean, site.Time)
+            .CleanAsync(SimulatedVolume.Fsid, isDry: false, null, default);
+
+        Assert.That(result.Notices, Has.One.Contain("no space to repack"));
     }
 
     [Test]
