@@ -43,7 +43,9 @@ public static class ProjectRules
             ],
 
             // It reaches a volume only through the daemon, like any other archive agent.
-            ["ScoutFs.Archiver"] = ["ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Client", "ScoutFs.AdminApi"],
+            ["ScoutFs.Tape"] = ["ScoutFs.Platform"],
+            ["ScoutFs.Archiver"] =
+                ["ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Client", "ScoutFs.AdminApi", "ScoutFs.Tape"],
             ["ScoutFs.Installer"] = [],
 
             // The package contains these assemblies, so they all target .NET 8.

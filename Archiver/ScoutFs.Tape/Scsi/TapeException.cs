@@ -1,0 +1,12 @@
+using System;
+using System.IO;
+
+namespace ScoutFs.Tape.Scsi;
+
+/// <summary>A drive, changer or cartridge has failed. The position of the tape is unknown afterwards.</summary>
+public sealed class TapeException(TapeFault fault, string message, Exception? inner = null)
+    : IOException(message, inner)
+{
+    /// <summary>What is to blame.</summary>
+    public TapeFault Fault => fault;
+}
