@@ -27,7 +27,8 @@ public static class CSharpRules
     private static readonly ImmutableArray<string> UnsafeFolders =
     [
         CoreFolder + "Primitives/", CoreFolder + "Blocks/", "Volume/ScoutFs.Devices/", "Driver/ScoutFs.Driver.Fuse/",
-        "Driver/ScoutFs.Driver.WinFsp/", "Platform/ScoutFs.Platform/", "Tests/", "Benchmarks/",
+        "Driver/ScoutFs.Driver.WinFsp/", "Platform/ScoutFs.Platform/", "Archiver/ScoutFs.Tape/Scsi/", "Tests/",
+        "Benchmarks/",
     ];
 
     /// <summary>Sources that hold a family of small types under the name of their topic, with the topic.</summary>

@@ -62,7 +62,10 @@ public static class ProjectRules
 
     /// <summary>Product projects that may contain unsafe code.</summary>
     public static ImmutableArray<string> MayBeUnsafe { get; } =
-        ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Driver.Fuse", "ScoutFs.Driver.WinFsp"];
+    [
+        "ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Driver.Fuse", "ScoutFs.Driver.WinFsp",
+        "ScoutFs.Tape",
+    ];
 
     /// <summary>Name of a project, its file name without the suffix.</summary>
     public static string NameOf(SourceFile project) => project.Name[..^".csproj".Length];

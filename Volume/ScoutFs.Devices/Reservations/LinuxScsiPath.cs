@@ -1,6 +1,7 @@
 using System;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Devices.Reservations;
 
@@ -38,13 +39,14 @@ internal sealed class LinuxScsiPath : IScsiPath
             return Fail(_openError);
         Span<byte> sense = stackalloc byte[64];
         uint timeoutMs = (uint)DiskReservation.CommandTimeout.TotalMilliseconds;
-        if (!LinuxNative.TrySendScsi(_handle, command, parameters, answer, sense, timeoutMs, out var reply))
+        if (!ScsiGeneric.TrySend(_handle, command, parameters, answer, sense, timeoutMs, out var reply))
             return Fail(Marshal.GetLastPInvokeError());
 
         // A host status without a SCSI status is a path failure. Older kernels report a conflict in both fields.
         return reply is { Status: 0, HostStatus: not 0 }
             ? new ScsiReply(ScsiOutcome.Failed, Text: $"path failure, host status {reply.HostStatus:x2}h")
-            : ScsiReply.Of(reply.Status, sense[..Math.Min(sense.Length, reply.SenseBytes)], reply.ReplyBytes);
+            : ScsiReply.Of(
+                reply.Status, sense[..Math.Min(sense.Length, reply.SenseBytes)], answer.Length - reply.MissingBytes);
     }
 
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ SOURCES = Path(__file__).resolve().parent.parent
 REPOSITORY = SOURCES.parents[2]
 
 _PACKAGES = ['qemu-system-x86', 'qemu-utils', 'debootstrap', 'iproute2', 'kmod', 'cpio', 'xz-utils', 'e2fsprogs',
-             'gcc', 'libc6-dev']
+             'gcc', 'libc6-dev', 'qemu-block-extra', 'tgt']
 
 
 class Failure(Exception):

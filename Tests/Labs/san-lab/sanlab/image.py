@@ -13,7 +13,7 @@ KERNELS = {'6.1': 'linux-image-amd64', '6.12': 'linux-image-6.12-amd64'}
 _SUITE = 'bookworm'
 _PACKAGES = ['systemd', 'systemd-sysv', 'udev', 'dbus', 'kmod', 'iproute2', 'procps', 'open-iscsi', 'multipath-tools',
              'sg3-utils', 'targetcli-fb', 'python3', 'strace', 'fuse3', 'libssl3', 'libstdc++6', 'attr', 'acl',
-             'busybox-static']
+             'busybox-static', 'mtx', 'mt-st', 'age', 'jq']
 _BOOT_MODULES = ['virtio_pci', 'virtio_blk', 'virtio_net', 'crc32c_generic', 'ext4', '9pnet_virtio', '9p']
 _UNUSED_DRIVERS = ['gpu', 'sound', 'media', 'wireless', 'ethernet', 'iio', 'staging', 'infiniband', 'usb']
 _UNUSED_UNITS = ['getty.target', 'timers.target', 'e2scrub_reap.service', 'systemd-pstore.service']
@@ -23,6 +23,7 @@ class Image:
     """The files in the cache folder. Several labs can use them at once, because no guest writes to them."""
 
     def __init__(self, cache):
+        cache /= hashlib.sha256(' '.join(_PACKAGES).encode()).hexdigest()[:12]
         self._cache = cache
         self._root = cache / 'root'
         self._units = sorted((SOURCES / 'guest/units').iterdir())

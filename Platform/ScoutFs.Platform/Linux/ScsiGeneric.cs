@@ -1,31 +1,33 @@
 using System;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using ScoutFs.Platform.Linux;
 
-namespace ScoutFs.Devices;
+namespace ScoutFs.Platform.Linux;
 
-/// <content>SCSI commands.</content>
-internal static unsafe partial class LinuxNative
+/// <summary>SCSI pass-through on Linux.</summary>
+public static unsafe class ScsiGeneric
 {
     private const uint SendScsi = 0x2285; // SG_IO
 
     /// <summary>Sends a command and waits for the reply. Returns false and sets errno if it was not sent.</summary>
-    /// <param name="handle">A disk.</param>
+    /// <param name="handle">A disk or an sg device.</param>
     /// <param name="command">Command descriptor block.</param>
     /// <param name="parameters">Data-out buffer, or empty.</param>
     /// <param name="answer">Data-in buffer, or empty.</param>
     /// <param name="sense">Receives sense data.</param>
     /// <param name="timeoutMs">Command timeout.</param>
     /// <param name="reply">The result.</param>
-    public static bool TrySendScsi(
+    /// <param name="isQueued">Passes the request with write(2) and read(2), which only an sg device allows. There, a
+    /// signal restarts the ioctl, which sends the command a second time.</param>
+    public static bool TrySend(
         SafeFileHandle handle,
         ReadOnlySpan<byte> command,
         ReadOnlySpan<byte> parameters,
         Span<byte> answer,
         Span<byte> sense,
         uint timeoutMs,
-        out ScsiResult reply)
+        out Reply reply,
+        bool isQueued = false)
     {
         const int None = -1;
         const int ToDevice = -2;
@@ -44,19 +46,35 @@ internal static unsafe partial class LinuxNative
                 Sense = senseAt,
                 TimeoutMs = timeoutMs,
             };
-            bool isSent = Libc.Control(handle, SendScsi, &request) == 0;
-            reply = new ScsiResult(
-                request.Status, request.HostStatus, request.SenseBytes, answer.Length - request.MissingBytes);
+            bool isSent = isQueued ? TryQueue(handle, &request) : Libc.Control(handle, SendScsi, &request) == 0;
+            reply = new Reply(
+                request.Status, request.HostStatus, request.DriverStatus, request.SenseBytes, request.MissingBytes);
             return isSent;
         }
+    }
+
+    private static bool TryQueue(SafeFileHandle handle, ScsiRequest* request)
+    {
+        const int Eintr = 4;
+        if (Libc.Write(handle, (byte*)request, sizeof(ScsiRequest)) < 0)
+            return false;
+        while (Libc.Read(handle, (byte*)request, sizeof(ScsiRequest)) < 0)
+        {
+            if (Marshal.GetLastPInvokeError() != Eintr)
+                return false;
+        }
+
+        return true;
     }
 
     /// <summary>The result of a SCSI command.</summary>
     /// <param name="Status">SCSI status byte.</param>
     /// <param name="HostStatus">Host adapter status; 0 if there was no transport error.</param>
+    /// <param name="DriverStatus">Driver status; 8 only says that there is sense data.</param>
     /// <param name="SenseBytes">Bytes of sense data.</param>
-    /// <param name="ReplyBytes">Bytes received from the disk.</param>
-    public readonly record struct ScsiResult(byte Status, ushort HostStatus, byte SenseBytes, int ReplyBytes);
+    /// <param name="MissingBytes">Bytes of the buffer that were not transferred.</param>
+    public readonly record struct Reply(
+        byte Status, ushort HostStatus, ushort DriverStatus, byte SenseBytes, int MissingBytes);
 
     /// <summary>struct sg_io_hdr.</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -1,0 +1,339 @@
+using System;
+using System.Buffers.Binary;
+using System.Collections.Generic;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Tape.Scsi;
+
+namespace ScoutFs.Tape.Devices;
+
+/// <summary>The SCSI stream commands (SSC). Not thread-safe. Every failure is a <see cref="TapeException"/>.</summary>
+/// <remarks>A reset rewinds the tape, so a command that is repeated after one could overwrite it. Only waiting,
+/// loading, unloading and reservations absorb a unit attention; all else throws <see cref="TapeFault.Reset"/>.
+/// </remarks>
+public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
+{
+    /// <summary>The length of every block that is written.</summary>
+    public const int BlockBytes = 256 << 10;
+
+    private const byte ExclusiveAccess = 3;
+
+    // A timeout makes the OS reset the drive, so each one exceeds the drive's own error recovery.
+    private static readonly TimeSpan TransferTimeout = TimeSpan.FromHours(1);
+
+    // Without a valid directory in the cartridge, a seek reads the whole tape.
+    private static readonly TimeSpan SeekTimeout = TimeSpan.FromHours(20);
+
+    // The first load of an LTO-9 cartridge calibrates it for up to two hours.
+    private static readonly TimeSpan LoadTimeout = TimeSpan.FromHours(3);
+    private static readonly TimeSpan CleaningTimeout = TimeSpan.FromMinutes(15);
+
+    private readonly CommandChannel _channel = new(device);
+    private readonly byte[] _cdb = new byte[6];
+    private bool _isRewound;
+
+    private enum ReserveAction : byte
+    {
+        Register = 0,
+        Reserve = 1,
+        Release = 2,
+        Preempt = 4,
+        PreemptAndAbort = 5,
+        RegisterAndIgnoreExisting = 6,
+    }
+
+    /// <summary>Its path or URL.</summary>
+    public string Name => device.Name;
+
+    /// <summary>Waits while the drive loads, calibrates or cleans.</summary>
+    /// <remarks>A unit attention that another method has received since the last call also counts as a change.
+    /// </remarks>
+    public async Task<DriveState> WaitReadyAsync(CancellationToken cancellationToken)
+    {
+        long start = time.GetTimestamp();
+        Response response;
+        while (true)
+        {
+            response = await _channel.RepeatAsync(
+                () => _channel.SendAsync("TEST UNIT READY", new byte[6], CommandChannel.QueryTimeout),
+                time, LoadTimeout, cancellationToken);
+            if (!response.IsCleaning || time.GetElapsedTime(start) >= CleaningTimeout)
+                break;
+            await _channel.PauseAsync(time, cancellationToken);
+        }
+
+        if (response.IsEmpty || response.IsCleaning)
+        {
+            _channel.HasChanged = true;
+            return DriveState.Empty;
+        }
+
+        _channel.Require(response);
+        var state = _channel.HasChanged ? DriveState.Changed : DriveState.Ready;
+        _channel.HasChanged = false;
+        return state;
+    }
+
+    /// <summary>Checks that adapter and drive accept our blocks, and selects variable blocks and buffering.</summary>
+    public async Task<MediumState> PrepareAsync()
+    {
+        const byte DeviceConfiguration = 0x10, MediumConfiguration = 0x1d, Buffered = 0x10;
+        await CheckLimitsAsync();
+
+        // Only the header and the block descriptor are needed, and they precede any page.
+        byte[] mode = await SenseModeAsync(DeviceConfiguration);
+        if (mode.Length == 0)
+            mode = await SenseModeAsync(0);
+        if (mode.Length < 12 || mode[3] < 8)
+            throw _channel.Malformed("MODE SENSE");
+        if ((mode[2] & 0x70) != Buffered || (mode[9] | mode[10] | mode[11]) != 0)
+        {
+            // The speed and the density stay as they are.
+            byte[] selection = [0, 0, (byte)(Buffered | (mode[2] & 0xf)), 8, mode[4], 0, 0, 0, 0, 0, 0, 0];
+            _channel.Require(await _channel.SendAsync(
+                "MODE SELECT", [0x15, 0x10, 0, 0, 12, 0], CommandChannel.QueryTimeout, selection));
+        }
+
+        byte[] medium = CommandChannel.FindModePage(await SenseModeAsync(MediumConfiguration), MediumConfiguration);
+        return new MediumState((mode[2] & 0x80) != 0, medium.Length > 0 && (medium[0] & 1) != 0);
+    }
+
+    /// <summary>Takes an exclusive persistent reservation from any holder. False if the drive has none.</summary>
+    public async Task<bool> ReserveAsync(ulong key)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(key);
+        var response = await SendReserveAsync(ReserveAction.RegisterAndIgnoreExisting, 0, key);
+        if (response.IsUnsupported && response.Code is 0x2000 or 0x2400)
+            return false;
+        _channel.Require(response);
+        response = await SendReserveAsync(ReserveAction.Reserve, key, 0);
+        if (response.IsConflict)
+        {
+            if (await ReadHolderAsync() is { } holder)
+            {
+                // Aborting also removes the holder's lock on the cartridge.
+                response = await SendReserveAsync(ReserveAction.PreemptAndAbort, key, holder);
+                if (response.IsUnsupported)
+                    response = await SendReserveAsync(ReserveAction.Preempt, key, holder);
+                _channel.Require(response);
+            }
+
+            response = await SendReserveAsync(ReserveAction.Reserve, key, 0);
+        }
+
+        _channel.Require(response);
+        return true;
+    }
+
+    /// <summary>Removes the reservation and registration of this key, if they still exist.</summary>
+    public async Task ReleaseAsync(ulong key)
+    {
+        var response = await SendReserveAsync(ReserveAction.Release, key, 0);
+        if (response.IsGood)
+            response = await SendReserveAsync(ReserveAction.Register, key, 0);
+        if (!response.IsConflict && !response.IsUnsupported)
+            _channel.Require(response);
+    }
+
+    /// <summary>Prevents or allows the removal of the cartridge, if the drive supports that.</summary>
+    public async Task LockAsync(bool isLocked)
+    {
+        var response = await SendLockAsync(isLocked);
+        if (!response.IsUnsupported && (isLocked || !response.IsEmpty))
+            _channel.Require(response);
+    }
+
+    /// <summary>Loads the cartridge that is in the drive, and rewinds it.</summary>
+    public async Task LoadAsync()
+    {
+        _channel.HasChanged = true;
+        _channel.Require(await RepeatAsync(() => _channel.SendAsync("LOAD", [0x1b, 0, 0, 0, 1, 0], LoadTimeout)));
+    }
+
+    /// <summary>Unlocks, rewinds and ejects the cartridge, if there is one.</summary>
+    public async Task UnloadAsync()
+    {
+        _channel.HasChanged = true;
+        var response = await RepeatAsync(() => SendLockAsync(isLocked: false));
+
+        // A drive that cannot load its cartridge is not ready, and must eject it nevertheless.
+        if (response.Key is not (SenseKey.IllegalRequest or SenseKey.NotReady or SenseKey.MediumError))
+            _channel.Require(response);
+        response = await RepeatAsync(() => _channel.SendAsync("UNLOAD", [0x1b, 0, 0, 0, 0, 0], LoadTimeout));
+        if (!response.IsEmpty)
+            _channel.Require(response);
+    }
+
+    /// <summary>Reads the TapeAlert flags, which clears them. Empty if the drive has no such log.</summary>
+    public async Task<IReadOnlyList<TapeAlert>> ReadAlertsAsync()
+    {
+        const byte AlertPage = 0x2e, Cumulative = 0x40;
+        byte[] page = await _channel.QueryAsync(
+            "LOG SENSE", [0x4d, 0, Cumulative | AlertPage, 0, 0, 0, 0, 4, 0, 0], 1024);
+        if (page.Length < 4 || (page[0] & 0x3f) != AlertPage)
+            return [];
+        List<TapeAlert> alerts = [];
+        int end = Math.Min(page.Length, 4 + BinaryPrimitives.ReadUInt16BigEndian(page.AsSpan(2)));
+        for (int at = 4; at + 5 <= end; at += 4 + page[at + 3])
+        {
+            if (page.AsSpan(at) is [0, >= 1 and <= 64 and var flag, _, > 0, var value, ..] && (value & 1) != 0)
+                alerts.Add(TapeAlert.Of(flag));
+        }
+
+        return alerts;
+    }
+
+    /// <summary>Moves to the beginning of the tape.</summary>
+    public async Task RewindAsync()
+    {
+        _channel.Require(await _channel.SendAsync("REWIND", Motion(0x01, 0, 0), TransferTimeout));
+        _isRewound = true;
+    }
+
+    /// <summary>Crosses file marks, backward if negative. False if the data ends or the tape begins first.</summary>
+    public Task<bool> SpaceFilesAsync(int count) => SpaceAsync(1, count);
+
+    /// <summary>Crosses blocks. False if a file mark or the end of the data comes first.</summary>
+    public Task<bool> SpaceBlocksAsync(int count) => SpaceAsync(0, count);
+
+    /// <summary>The number of blocks and file marks before the position; null if the drive cannot tell.</summary>
+    public async Task<long?> ReadPositionAsync()
+    {
+        const byte UnknownOrOverflowed = 0x06;
+        byte[] position = await _channel.QueryAsync("READ POSITION", [0x34, 0, 0, 0, 0, 0, 0, 0, 0, 0], 20);
+        return position.Length < 8 || (position[0] & UnknownOrOverflowed) != 0
+            ? null
+            : BinaryPrimitives.ReadUInt32BigEndian(position.AsSpan(4));
+    }
+
+    /// <summary>Reads the next block. An unreadable tape throws, and is never taken for the end of the data.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<ReadOutcome> ReadAsync(Memory<byte> block)
+    {
+        bool isAtStart = _isRewound;
+        var response = await _channel.SendAsync("READ", Motion(0x08, 0, block.Length), TransferTimeout, dataIn: block);
+
+        // A tape that was never written has no end-of-data mark. Anywhere else, a missing mark is damage.
+        if (response.IsEndOfData || (isAtStart && response is { Key: SenseKey.BlankCheck, Code: 0x1403 }))
+            return ReadOutcome.EndOfData;
+        if (response.IsFileMark)
+            return ReadOutcome.FileMark;
+        if (response.IsOtherLength)
+            return ReadOutcome.OtherLength;
+        _ = RequireTransfer(response, block.Length);
+        RequireLength(response, block.Length);
+        return ReadOutcome.Block;
+    }
+
+    /// <summary>Writes a block to the drive's buffer. True if the tape is past the early warning.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> block)
+    {
+        var response = await _channel.SendAsync("WRITE", Motion(0x0a, 0, block.Length), TransferTimeout, block);
+
+        // With sense data, the drive's own count applies; adapters then report any length.
+        if (response.Result.Status == 0)
+            RequireLength(response, block.Length);
+        return RequireTransfer(response, block.Length);
+    }
+
+    /// <summary>Writes a file mark to the drive's buffer. True if the tape is past the early warning.</summary>
+    public async Task<bool> WriteFileMarkAsync() =>
+        RequireTransfer(await _channel.SendAsync("WRITE FILEMARKS", Motion(0x10, 1, 1), TransferTimeout), 1);
+
+    /// <summary>Waits until the drive's buffer is on the tape. True if the tape is past the early warning.</summary>
+    public async Task<bool> FlushAsync() =>
+        RequireTransfer(await _channel.SendAsync("WRITE FILEMARKS", Motion(0x10, 0, 0), TransferTimeout), 1);
+
+    private byte[] Motion(byte operation, byte flags, int count)
+    {
+        _isRewound = false;
+        BinaryPrimitives.WriteInt32BigEndian(_cdb.AsSpan(1), count);
+        (_cdb[0], _cdb[1]) = (operation, flags);
+        return _cdb;
+    }
+
+    // An early warning is a success, unless the drive reports everything that was requested as left over.
+    private bool RequireTransfer(Response response, int requested)
+    {
+        if (response.IsEndOfMedium && (response.Information ?? 0) < requested)
+            return true;
+        _channel.Require(response);
+        return false;
+    }
+
+    private void RequireLength(Response response, int blockBytes)
+    {
+        if (response.Result.TransferredBytes != blockBytes)
+        {
+            throw new TapeException(
+                TapeFault.Device,
+                $"{Name}: {response.Command} of {blockBytes} bytes succeeded, but the adapter reports " +
+                $"{response.Result.TransferredBytes}. Update its driver, or use an adapter that supports tape.");
+        }
+    }
+
+    private async Task<bool> SpaceAsync(byte unit, int count)
+    {
+        const int MaxStep = (1 << 23) - 1;
+        while (count != 0)
+        {
+            int step = Math.Clamp(count, -MaxStep, MaxStep);
+            var response = await _channel.SendAsync("SPACE", Motion(0x11, unit, step), SeekTimeout);
+            if (response.IsEndOfData || (unit == 0 && response.IsFileMark) || (step < 0 && response.IsEndOfMedium))
+                return false;
+            _ = RequireTransfer(response, 1);
+            count -= step;
+        }
+
+        return true;
+    }
+
+    private async Task CheckLimitsAsync()
+    {
+        if (device.MaxTransferBytes < BlockBytes)
+        {
+            throw new TapeException(
+                TapeFault.Device,
+                $"{Name}: the adapter transfers at most {device.MaxTransferBytes} bytes, but a block has " +
+                $"{BlockBytes}. Raise the limit of its driver, or use another adapter.");
+        }
+
+        byte[] limits = await _channel.QueryAsync("READ BLOCK LIMITS", [0x05, 0, 0, 0, 0, 0], 6);
+        int maxBytes = limits.Length < 4 ? 0 : BinaryPrimitives.ReadInt32BigEndian(limits) & 0xffffff;
+        if (maxBytes is > 0 and < BlockBytes)
+        {
+            throw new TapeException(
+                TapeFault.Device,
+                $"{Name}: the drive accepts at most {maxBytes} bytes, but a block has {BlockBytes}. Use another one.");
+        }
+    }
+
+    private Task<byte[]> SenseModeAsync(byte page) =>
+        _channel.QueryAsync("MODE SENSE", [0x1a, 0, page, 0, 252, 0], 252);
+
+    private ValueTask<Response> SendLockAsync(bool isLocked) => _channel.SendAsync(
+        "PREVENT ALLOW MEDIUM REMOVAL", [0x1e, 0, 0, 0, (byte)(isLocked ? 1 : 0), 0], CommandChannel.QueryTimeout);
+
+    private Task<Response> SendReserveAsync(ReserveAction action, ulong key, ulong actionKey)
+    {
+        byte[] cdb = [0x5f, (byte)action, ExclusiveAccess, 0, 0, 0, 0, 0, 24, 0], keys = new byte[24];
+        BinaryPrimitives.WriteUInt64BigEndian(keys, key);
+        BinaryPrimitives.WriteUInt64BigEndian(keys.AsSpan(8), actionKey);
+
+        // It may queue behind the previous holder's last command.
+        return RepeatAsync(() => _channel.SendAsync("PERSISTENT RESERVE OUT", cdb, TransferTimeout, keys));
+    }
+
+    private async Task<ulong?> ReadHolderAsync()
+    {
+        byte[] cdb = [0x5e, 1, 0, 0, 0, 0, 0, 0, 24, 0], data = new byte[24];
+        _channel.Require(
+            await RepeatAsync(() => _channel.SendAsync("PERSISTENT RESERVE IN", cdb, TransferTimeout, dataIn: data)));
+        return data[7] == 0 ? null : BinaryPrimitives.ReadUInt64BigEndian(data.AsSpan(8));
+    }
+
+    private Task<Response> RepeatAsync(Func<ValueTask<Response>> send) =>
+        _channel.RepeatAsync(send, time, LoadTimeout, CancellationToken.None);
+}
