@@ -78,7 +78,9 @@ internal static class BridgeArchiver
         {
             if (line is [MarkedErrors.Mark, _, ..])
                 errors.Add(line[1..]);
-            else if (line is [not MarkedErrors.Mark, ..])
+            else if (line is [MarkedErrors.ProgressMark, _, ..])
+                output.Progress(line[1..]);
+            else if (line is [not (MarkedErrors.Mark or MarkedErrors.ProgressMark), ..])
                 output.Note(line);
         }
 

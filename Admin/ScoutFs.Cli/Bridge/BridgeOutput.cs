@@ -32,6 +32,14 @@ internal sealed class BridgeOutput(Stream stream)
     /// <summary>Writes an informational message for the user.</summary>
     public void Note(string text) => Write(writer => writer.WriteString("note", text));
 
+    /// <summary>Writes the progress of work whose total is unknown.</summary>
+    public void Progress(string phase) => Write(writer =>
+    {
+        writer.WriteStartObject("progress");
+        writer.WriteString("phase", phase);
+        writer.WriteEndObject();
+    });
+
     /// <summary>Writes the error that ends a request.</summary>
     /// <param name="id">Stable identifier of the kind of failure.</param>
     /// <param name="message">The error message, in full sentences.</param>

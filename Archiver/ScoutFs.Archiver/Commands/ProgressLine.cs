@@ -1,11 +1,12 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Processes;
 using Spectre.Console;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary>Shows a progress line on standard error, if that is a terminal.</summary>
+/// <summary>Shows a progress line on standard error, if that is a terminal or a cmdlet reads it.</summary>
 internal static class ProgressLine
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -27,6 +28,14 @@ internal static class ProgressLine
     public static async Task RunAsync(
         Func<string> describe, Func<Action<string>, Task> work, Func<long>? countBytes = null, bool isHidden = false)
     {
+        if (MarkedErrors.IsRequested)
+        {
+            await RefreshAsync(
+                Console.Error.WriteLine,
+                static text => Console.Error.WriteLine(MarkedErrors.ProgressMark + text.ReplaceLineEndings(" ")));
+            return;
+        }
+
         if (isHidden || Console.IsErrorRedirected)
         {
             await WatchAsync(Console.Error.WriteLine);
@@ -34,13 +43,16 @@ internal static class ProgressLine
         }
 
         var terminal = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Error) });
-        await terminal.Status().StartAsync(Markup.Escape(describe()), async context =>
+        await terminal.Status().StartAsync(Markup.Escape(describe()), context => RefreshAsync(
+            message => terminal.WriteLine(message), text => context.Status = Markup.Escape(text)));
+
+        async Task RefreshAsync(Action<string> report, Action<string> show)
         {
-            var doing = WatchAsync(message => terminal.WriteLine(message));
+            var doing = WatchAsync(report);
             while (await Task.WhenAny(doing, Task.Delay(Interval, CancellationToken.None)) != doing)
-                context.Status = Markup.Escape(describe());
+                show(describe());
             await doing;
-        });
+        }
 
         async Task WatchAsync(Action<string> report)
         {

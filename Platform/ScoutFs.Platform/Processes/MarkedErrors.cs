@@ -13,15 +13,18 @@ public static class MarkedErrors
     /// </summary>
     public const char Mark = '\u0015';
 
+    /// <summary>Starts a line that reports progress, and replaces the previous such line.</summary>
+    public const char ProgressMark = '\u0016';
+
     private const string Variable = "SCOUTFS_MARK_ERRORS";
+
+    /// <summary>Whether the parent process expects the marks.</summary>
+    public static bool IsRequested => Environment.GetEnvironmentVariable(Variable) is not null;
 
     /// <summary>Makes a child process mark its errors.</summary>
     public static void Request(ProcessStartInfo child) => child.Environment[Variable] = "1";
 
     /// <summary>Writes the reason for a nonzero exit code to standard error.</summary>
-    public static Task WriteAsync(string message)
-    {
-        bool isRequested = Environment.GetEnvironmentVariable(Variable) is not null;
-        return Console.Error.WriteLineAsync(isRequested ? Mark + message.ReplaceLineEndings($"\n{Mark}") : message);
-    }
+    public static Task WriteAsync(string message) =>
+        Console.Error.WriteLineAsync(IsRequested ? Mark + message.ReplaceLineEndings($"\n{Mark}") : message);
 }

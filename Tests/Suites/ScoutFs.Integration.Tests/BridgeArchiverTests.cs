@@ -47,6 +47,14 @@ internal sealed class BridgeArchiverTests
     }
 
     [Test]
+    public async Task Run_Progress_IsNoWarning(CancellationToken cancellationToken)
+    {
+        var (_, lines) = await RunAsync($"echo '{MarkedErrors.ProgressMark}half' >&2; {Answer}", cancellationToken);
+
+        Assert.That(lines, Is.EqualTo("""{"progress":{"phase":"half"}}"""));
+    }
+
+    [Test]
     public async Task Run_CrashAfterAnAnswer_Fails(CancellationToken cancellationToken)
     {
         var (hasSucceeded, lines) = await RunAsync($"{Answer}; {Warning}; exit 134", cancellationToken);
