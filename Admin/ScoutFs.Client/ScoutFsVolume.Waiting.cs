@@ -50,6 +50,18 @@ public sealed partial class ScoutFsVolume
             _archive.ExplainWaitingAsync, new ExplainWaitingRequest { Ino = ino, Reason = reason }, cancellationToken);
     }
 
+    /// <summary>Lets Windows applications wait longer for recalls, unless the mount has the option recall_seconds.
+    /// </summary>
+    /// <remarks>The last call applies for 3 minutes, so repeat it. On Linux, waits have no timeout.</remarks>
+    /// <param name="timeout">Counted from the start of each read or write; zero: the default applies again.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
+        var request = new ExtendWaitsRequest { TimeoutSeconds = uint.CreateSaturating(timeout.TotalSeconds) };
+        return _archive.CallAsync(_archive.ExtendWaitsAsync, request, cancellationToken);
+    }
+
     /// <summary>Fails the operations that are blocked on a file, for example when the archive is unreadable.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="errno">The Linux errno that they fail with; the default is 5 (EIO).</param>

@@ -271,6 +271,9 @@ public sealed class WinFspMount : IAsyncDisposable
     public void SetRecalls(bool recallsFiles, ImmutableArray<string> neverRecalling) =>
         _operations.Recalls.SetRecalls(recallsFiles, neverRecalling);
 
+    /// <inheritdoc cref="Contents.Recalls.ExtendWaits"/>
+    public void ExtendWaits(TimeSpan limit) => _operations.Recalls.ExtendWaits(limit);
+
     /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
     public IReadOnlyList<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) =>
         [.. _operations.Recalls.ListRequests(inos)];

@@ -95,6 +95,9 @@ public sealed record WinFspOptions
     /// file.</summary>
     public TimeSpan RecallLimit { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>The administrator has chosen <see cref="RecallLimit"/>, so no archive agent may extend it.</summary>
+    public bool IsRecallLimitExplicit { get; init; }
+
     /// <summary>Processes that wait for recalls without a timeout, without ".exe". Their files cannot be opened during
     /// the wait.</summary>
     public ImmutableArray<string> AlwaysRecallPrograms { get; init; } = [];

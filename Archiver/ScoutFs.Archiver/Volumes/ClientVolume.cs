@@ -616,6 +616,12 @@ internal sealed class ClientVolume : IArchiveVolume
             failure => failure is ScoutFsException);
 
     /// <inheritdoc/>
+    public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
+        // A node that is too old for the call must still get its recalls.
+        Attempt.CatchAsync(
+            () => _volume.ExtendWaitsAsync(timeout, cancellationToken), failure => failure is ScoutFsException);
+
+    /// <inheritdoc/>
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken) =>
         RunAsync(_volume.FailWaitingAsync(ino, errno, cancellationToken));
 

@@ -211,6 +211,10 @@ internal interface IArchiveVolume : IDisposable
     /// <param name="cancellationToken">Cancels the call.</param>
     Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken);
 
+    /// <summary>Extends the timeout of Windows applications that wait for recalls, for the next 3 minutes. Failures are
+    /// ignored.</summary>
+    Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken);
+
     /// <summary>Fails the operations that wait for a file with a Linux errno.</summary>
     Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken);
 }

@@ -227,7 +227,7 @@ internal sealed class FileContents(
             if (_recalling.FindRequester(file) is not { } requester)
                 return NtStatus.FileIsOffline;
             (error, item) = await ResizeFromArchiveAsync(
-                file, requester with { Limit = ThreadTimeout }, size, cancellationToken);
+                file, requester with { Limit = ThreadTimeout, IsExtensible = false }, size, cancellationToken);
         }
         else if (error == FsError.None && size > item.Size && (_options.IsCached || file.MayMap))
         {

@@ -66,8 +66,12 @@ internal sealed class Recalls(WinFspOptions options, OpenFiles open, RecallWaite
         }
 
         bool isPatient = Array.Exists(running, user => IsAmong(_options.AlwaysRecallPrograms, user));
-        return new RecallRequester(running, isPatient ? Timeout.InfiniteTimeSpan : _options.RecallLimit);
+        var limit = isPatient ? Timeout.InfiniteTimeSpan : _options.RecallLimit;
+        return new RecallRequester(running, limit, IsExtensible: !_options.IsRecallLimitExplicit);
     }
+
+    /// <inheritdoc cref="RecallWaiters.Extend"/>
+    public void ExtendWaits(TimeSpan limit) => _recalls.Extend(limit);
 
     /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
     public IEnumerable<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) => _recalls.List()

@@ -15,7 +15,9 @@ namespace ScoutFs.Driver.WinFsp.Waiting;
 /// <param name="ProcessIds">The wait ends when all of these have exited; empty: they are unknown.</param>
 /// <param name="Limit">The timeout.</param>
 /// <param name="IsWriteback">It carries acknowledged data, so only the unmount ends it.</param>
-internal sealed record RecallRequester(int[] ProcessIds, TimeSpan Limit, bool IsWriteback = false);
+/// <param name="IsExtensible">An archive agent may extend the timeout.</param>
+internal sealed record RecallRequester(
+    int[] ProcessIds, TimeSpan Limit, bool IsWriteback = false, bool IsExtensible = false);
 
 /// <summary>Requests that wait for offline data to be recalled.</summary>
 /// <remarks>The recall continues after a timeout, so that a retry succeeds. Thread-safe.</remarks>
@@ -28,6 +30,7 @@ internal sealed class RecallWaiters : IDisposable
     // A program that has got a part of an offline file asks for the next within this time.
     private static readonly TimeSpan Gap = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ProcessCheckPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ExtensionLifetime = TimeSpan.FromMinutes(3);
 
     private readonly FileSystem _fs;
     private readonly TimeProvider _time;
@@ -42,6 +45,7 @@ internal sealed class RecallWaiters : IDisposable
     private readonly Dictionary<int, int> _countByProcess = [];
     private readonly HashSet<ulong> _asked = [];
     private readonly Dictionary<ulong, FileState> _files = [];
+    private (TimeSpan Limit, long Since) _extension;
 
     // Read without the lock, because it is usually false.
     private volatile bool _hasFiles;
@@ -59,6 +63,16 @@ internal sealed class RecallWaiters : IDisposable
     /// <summary>Whether a process is still running. This is the only way to detect an abandoned request, because WinFsp
     /// delays the file's cleanup until the request completes.</summary>
     public Func<int, bool> IsRunning { get; set; } = static _ => true;
+
+    /// <summary>Extends the default timeout of current and future waits, for the next 3 minutes.</summary>
+    /// <remarks>The extension expires because an application cannot cancel its wait, and so must not wait long for an
+    /// agent that has exited.</remarks>
+    /// <param name="limit">The timeout, counted from the start of each wait.</param>
+    public void Extend(TimeSpan limit)
+    {
+        lock (_mutex)
+            _extension = (limit, _time.GetTimestamp());
+    }
 
     /// <summary>The number of waits that <see cref="GiveUp"/> can end.</summary>
     public int CountEndable()
@@ -141,9 +155,11 @@ internal sealed class RecallWaiters : IDisposable
         CancellationToken cancellationToken = default)
     {
         ulong ino = file.Ino;
-        using var source = new CancellationTokenSource(requester.Limit, _time);
+        using var source = new CancellationTokenSource();
         using var either = CancellationTokenSource.CreateLinkedTokenSource(source.Token, _end, cancellationToken);
         var request = new Request(file, requester, offset, needsAll, source);
+        long start = _time.GetTimestamp();
+        using var timer = _time.CreateTimer(_ => CheckTimeout(request, start), null, requester.Limit, requester.Limit);
         if (!TryAdd(request))
             return (FsError.Offline, default!);
         using var wait = _monitor.BeginWait(holdsLock: false);
@@ -227,6 +243,17 @@ internal sealed class RecallWaiters : IDisposable
 
         lock (_mutex)
             _ = _asked.Remove(ino);
+    }
+
+    private void CheckTimeout(Request request, long start)
+    {
+        lock (_mutex)
+        {
+            bool isExtended = request.Requester.IsExtensible && _time.GetElapsedTime(start) < _extension.Limit
+                && _time.GetElapsedTime(_extension.Since) < ExtensionLifetime;
+            if (!isExtended && _requests.Contains(request))
+                _ = request.Source.CancelAsync();
+        }
     }
 
     private bool TryAdd(Request request)

@@ -198,6 +198,14 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         });
 
     /// <inheritdoc/>
+    public override Task<ExtendWaitsReply> ExtendWaits(ExtendWaitsRequest request, ServerCallContext context) =>
+        RunAsync(context, volume =>
+        {
+            volume.FrontEnd.ExtendWaits(TimeSpan.FromSeconds(request.TimeoutSeconds));
+            return Task.FromResult(new ExtendWaitsReply());
+        });
+
+    /// <inheritdoc/>
     public override Task<RecallReply> Recall(RecallRequest request, ServerCallContext context) => RunAsync(
         context,
         volume => volume.UseAsync(request.Ino, async item =>

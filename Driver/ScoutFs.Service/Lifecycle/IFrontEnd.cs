@@ -56,6 +56,12 @@ internal interface IFrontEnd : IAsyncDisposable
     /// data.</summary>
     IReadOnlyList<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos);
 
+    /// <summary>Extends the default timeout of waits for offline data, for the next 3 minutes.</summary>
+    void ExtendWaits(TimeSpan limit)
+    {
+        // Only Windows has such a timeout.
+    }
+
     /// <summary>Returns the totals since the mount.</summary>
     FrontEndCounts ReadCounts();
 

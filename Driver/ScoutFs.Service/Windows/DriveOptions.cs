@@ -13,15 +13,15 @@ internal static class DriveOptions
 {
     private const char Between = ':';
 
-    // After longer waits WinFsp times the request out itself.
-    private const ulong MaxRecallSeconds = 280;
+    // WinFsp's own timeout of 300 s applies only to requests that the daemon has not fetched.
+    private const ulong MaxRecallSeconds = 86_400;
 
     /// <summary>The options, in help order. Status reports omit those that have their default value.</summary>
     public static ImmutableArray<NodeOption> All { get; } =
     [
         .. Known().Select(static option => option with
         {
-            Default = option.TextOf(new NodeOptions()),
+            Default = option.Default ?? option.TextOf(new NodeOptions()),
             TextOf = options => option.TextOf(options) is { } text && text != option.TextOf(new NodeOptions())
                 ? text
                 : null,
@@ -74,10 +74,17 @@ internal static class DriveOptions
             "recall_seconds", 1, MaxRecallSeconds,
             (options, value) => options with
             {
-                Windows = options.Windows with { RecallLimit = TimeSpan.FromSeconds(value) },
+                Windows = options.Windows with
+                {
+                    RecallLimit = TimeSpan.FromSeconds(value),
+                    IsRecallLimitExplicit = true,
+                },
             },
-            options => (ulong)options.Windows.RecallLimit.TotalSeconds,
-            "Windows: how long an application waits for a recall; others cannot open the file during that time"),
+            options => options.Windows.IsRecallLimitExplicit ? (ulong)options.Windows.RecallLimit.TotalSeconds : null,
+            "Windows: how long an application waits for a recall; others cannot change the file meanwhile") with
+        {
+            Default = "20, or 3600 with a tape store",
+        },
         List(
             "never_recall", (drive, value) => drive with { NeverRecallingPrograms = value },
             drive => drive.NeverRecallingPrograms, "programs that never trigger a recall") with

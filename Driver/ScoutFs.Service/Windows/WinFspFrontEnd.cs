@@ -104,6 +104,9 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     public IReadOnlyList<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) => _mount.ListRequests(inos);
 
     /// <inheritdoc/>
+    public void ExtendWaits(TimeSpan limit) => _mount.ExtendWaits(limit);
+
+    /// <inheritdoc/>
     public FrontEndCounts ReadCounts()
     {
         var (requests, read, written) = _mount.ReadCounts();

@@ -37,6 +37,14 @@ public sealed class NodeOptionTableTests
         }
     }
 
+    [TestCase("allow_other", false)]
+    [TestCase("recall_seconds=20", true)]
+    public void Parse_RecallTimeoutOfTwentySeconds_IsExplicitOnlyIfGiven(string list, bool isExplicit)
+    {
+        var drive = NodeOptionTable.Parse([list]).Windows;
+        Assert.That((drive.RecallLimit.TotalSeconds, drive.IsRecallLimitExplicit), Is.EqualTo((20, isExplicit)));
+    }
+
     [TestCase("nonsense", "no mount option \"nonsense\"")]
     [TestCase("noatime=1", "no mount option \"noatime=1\"")]
     [TestCase("lock_idle_count", "must be 32..100000")]

@@ -295,6 +295,8 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
 
     public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken end) => Task.CompletedTask;
 
+    public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken end) => Task.CompletedTask;
+
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken end) =>
         RunAsync(() => _volume.EndWaits(ino), end);
 

@@ -764,6 +764,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
+    public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken) => Task.CompletedTask;
+
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken)
     {
         LastErrno = errno;
