@@ -144,6 +144,13 @@ groups:
           summary: The archiver at {{ $labels.instance }} reports a problem.
           description: '"scoutfs-archiver status" shows the problem.'
 
+      - alert: ScoutFsCartridgeWanted
+        expr: scoutfs_archiver_tape_cartridge_wanted > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Store {{ $labels.store }} waits for cartridge {{ $labels.barcode }}.
+          description: Insert the cartridge. In a library, then run "scoutfs-archiver tape import".
+
       - alert: ScoutFsMetadataCorrupt
         expr: scoutfs_scrub_findings > 0
         labels: { severity: critical }

@@ -346,6 +346,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: scoutfs_archiver_tape_cartridge_wanted{job="scoutfs",instance="bad",store="vault",barcode="A00001L9"}
+        values: "_x24 1x5"
+      - series: scoutfs_archiver_tape_cartridge_wanted{job="scoutfs",instance="good",store="vault",barcode="A00002L9"}
+        values: "1x20 0x10"
+    alert_rule_test:
+      - alertname: ScoutFsCartridgeWanted
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: scoutfs, instance: bad, store: vault, barcode: A00001L9 }
+            exp_annotations:
+              summary: Store vault waits for cartridge A00001L9.
+              description: Insert the cartridge. In a library, then run "scoutfs-archiver tape import".
+
+  - interval: 1m
+    input_series:
       - series: scoutfs_scrub_findings{job="scoutfs",instance="bad"}
         values: "0x20 1x10"
       - series: scoutfs_scrub_findings{job="scoutfs",instance="good"}
