@@ -12,11 +12,12 @@ public abstract class ArchiverCmdlet : ScoutFsCmdlet
     [Parameter(HelpMessage = "The archiver's configuration file. Default: the standard archiver.json.")]
     public string? Configuration { get; set; }
 
-    /// <summary>Runs a command.</summary>
+    /// <summary>Runs a command, such as "status" or "tape list".</summary>
     /// <returns>The objects that it prints with --json.</returns>
     internal IEnumerable<Json> RunArchiver(string command, params string[] arguments)
     {
-        string[] words = [command, "--json", .. Option("--config", FullPathOf(Configuration)), .. arguments];
+        string[] words =
+            [.. command.Split(' '), "--json", .. Option("--config", FullPathOf(Configuration)), .. arguments];
         return Ask(("archiver", words)).Select(message => message["answer"]);
     }
 

@@ -1,70 +1,16 @@
-using System.Collections.Generic;
-using System.Management.Automation;
-
 namespace ScoutFs.PowerShell.Archiver;
 
-/// <summary>A cmdlet for existing files and trees. It collects piped paths, so that one process serves many.</summary>
+/// <summary>A cmdlet that works on files and trees, and writes a result for each file.</summary>
 /// <param name="command">The command of the archiver.</param>
 /// <param name="action">What -WhatIf says.</param>
-public abstract class ArchiverFileCmdlet(string command, string action) : ArchiverCmdlet
+public abstract class ArchiverFileCmdlet(string command, string action) : ArchiverPathCmdlet
 {
-    /// <summary>Files are named by paths as they are.</summary>
-    protected const string ByLiteralPath = "LiteralPath";
-
-    // A command line has at most 32,767 characters on Windows, including quotes.
-    private const int MaxCharacters = 16_000;
-
-    private readonly List<string> _pending = [];
-    private int _characters;
-
-    /// <summary>The files.</summary>
-    [Parameter(ParameterSetName = "Path", Mandatory = true, Position = 0, ValueFromPipeline = true, HelpMessage =
-        "Files of the archived volume, with wildcards. A directory stands for all files below it.")]
-    [SupportsWildcards]
-    public string[] Path { get; set; } = [];
-
-    /// <summary>The files, without wildcards.</summary>
-    [Parameter(ParameterSetName = ByLiteralPath, Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Files or directories exactly as written, such as those from Get-ChildItem.")]
-    [Alias("PSPath", "FullName")]
-    public string[] LiteralPath { get; set; } = [];
-
     /// <summary>Further options of the command.</summary>
     internal virtual string[] Options => [];
 
     /// <inheritdoc/>
-    protected override void Run()
-    {
-        if (ParameterSetName == ByLiteralPath)
-        {
-            foreach (string path in LiteralPath)
-                Add(FullPathOf(path)!);
-            return;
-        }
-
-        foreach (string path in Path)
-            Try(path, () => Expand(path).ForEach(Add));
-    }
+    internal sealed override bool Accepts(string path) => ShouldProcess(path, action);
 
     /// <inheritdoc/>
-    protected sealed override void EndProcessing() => Flush();
-
-    private void Add(string path)
-    {
-        if (!ShouldProcess(path, action))
-            return;
-        if (_characters + path.Length > MaxCharacters)
-            Flush();
-        _pending.Add(path);
-        _characters += path.Length;
-    }
-
-    private void Flush()
-    {
-        string[] paths = [.. _pending];
-        _pending.Clear();
-        _characters = 0;
-        if (paths.Length > 0)
-            Try(null, () => RunForFiles(command, [.. Options, .. paths]));
-    }
+    internal sealed override void RunFor(string[] paths) => RunForFiles(command, [.. Options, .. paths]);
 }

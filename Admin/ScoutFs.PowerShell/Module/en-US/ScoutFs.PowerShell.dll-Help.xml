@@ -747,6 +747,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Clear-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Erases cartridges for reuse.</maml:para>
+      </maml:description>
+      <command:verb>Clear</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Erases cartridges for reuse. It refuses those with live data.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Clear-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Reclaim the space of expired copies</maml:title>
+        <dev:code>Optimize-ScoutFsTape A00001L9 | Clear-ScoutFsTape</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Compare-ScoutFsFile</command:name>
       <maml:description>
         <maml:para>Compares the online data of files with the archive's SHA-256.</maml:para>
@@ -1523,6 +1610,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Export-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Moves cartridges to the library's ports.</maml:para>
+      </maml:description>
+      <command:verb>Export</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Moves cartridges to the library's ports. Recalls that need them wait until they are imported.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Export-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: All full cartridges</maml:title>
+        <dev:code>Get-ScoutFsTape | Where-Object State -eq full | Export-ScoutFsTape</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Find-ScoutFsNameConflict</command:name>
       <maml:description>
         <maml:para>Finds names that behave differently on Windows and Linux: names that differ only in case, contain characters that Windows forbids, or are reserved device names.</maml:para>
@@ -1571,6 +1745,97 @@
       <command:example>
         <maml:title>Example 1: Count the conflicts on a volume</maml:title>
         <dev:code>Find-ScoutFsNameConflict S:\ -Recurse | Group-Object Reason</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Find-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Lists the cartridges that a recall of files needs.</maml:para>
+      </maml:description>
+      <command:verb>Find</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the cartridges that a recall of files needs.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Find-ScoutFsTape</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Find-ScoutFsTape</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files of the archived volume, with wildcards. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.NeededCartridge</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Cartridges to import before a recall</maml:title>
+        <dev:code>Find-ScoutFsTape S:\</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -3185,6 +3450,200 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Lists cartridges with their states and locations.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists cartridges with their states and locations.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsTape</maml:name>
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="true">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Usage</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="true">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, with wildcards. Default: all.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Usage</maml:name>
+        <maml:description>
+          <maml:para>Also computes LiveBytes, which takes longer.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeCartridge</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Cartridges, and how much of their data is still needed</maml:title>
+        <dev:code>Get-ScoutFsTape A* -Usage</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Get-ScoutFsTapeDevice</command:name>
+      <maml:description>
+        <maml:para>Lists tape drives and changers.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsTapeDevice</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists tape drives and changers. It needs no configuration.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsTapeDevice</maml:name>
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Device paths or iSCSI URLs. Default: all devices of this host.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeDevice</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: The model and serial number of one device</maml:title>
+        <dev:code>Get-ScoutFsTapeDevice $changer</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Get-ScoutFsTapeFile</command:name>
+      <maml:description>
+        <maml:para>Lists the files that have data on cartridges.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsTapeFile</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the files that have data on cartridges.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsTapeFile</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeFile</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Files whose readers would wait after an export</maml:title>
+        <dev:code>Get-ScoutFsTapeFile A00001L9 | Where-Object IsOffline</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsTotal</command:name>
       <maml:description>
         <maml:para>Shows the totals of the extended attributes tagged "totl".</maml:para>
@@ -3555,6 +4014,82 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Import-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Moves cartridges from the library's ports to free slots.</maml:para>
+      </maml:description>
+      <command:verb>Import</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Moves cartridges from the library's ports to free slots. Recalls that wait for them continue.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Import-ScoutFsTape</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: After inserting cartridges</maml:title>
+        <dev:code>Import-ScoutFsTape</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Initialize-ScoutFsCluster</command:name>
       <maml:description>
         <maml:para>Creates a cluster and makes this host its first node.</maml:para>
@@ -3808,6 +4343,113 @@
       <command:example>
         <maml:title>Example 1: Preview the operation</maml:title>
         <dev:code>Initialize-ScoutFsDataDisk $meta $data -WhatIf</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Initialize-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Labels cartridges for a store.</maml:para>
+      </maml:description>
+      <command:verb>Initialize</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Labels cartridges for a store. It refuses those that are not blank, unless told to overwrite them.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Initialize-ScoutFsTape</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Force</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>EraseStore</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>EraseStore</maml:name>
+        <maml:description>
+          <maml:para>Overwrites cartridges of the store with this ID.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Force</maml:name>
+        <maml:description>
+          <maml:para>Overwrites foreign or unreadable data.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: All new cartridges</maml:title>
+        <dev:code>Get-ScoutFsTape | Where-Object State -eq unknown | Initialize-ScoutFsTape</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -4502,6 +5144,93 @@
       <command:example>
         <maml:title>Example 1: From a copy</maml:title>
         <dev:code>Get-ScoutFsFile S:\film.mov | Invoke-ScoutFsStage -ArchivePath T:\film.copy</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Invoke-ScoutFsTapeCleaning</command:name>
+      <maml:description>
+        <maml:para>Cleans drives with a cleaning cartridge.</maml:para>
+      </maml:description>
+      <command:verb>Invoke</command:verb>
+      <command:noun>ScoutFsTapeCleaning</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Cleans drives with a cleaning cartridge.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Invoke-ScoutFsTapeCleaning</maml:name>
+        <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Drive</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Drive</maml:name>
+        <maml:description>
+          <maml:para>Drives, as the configuration names them. Default: all.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Clean the drives</maml:title>
+        <dev:code>Invoke-ScoutFsTapeCleaning</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -5414,6 +6143,93 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Optimize-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Repacks the live data of cartridges onto others.</maml:para>
+      </maml:description>
+      <command:verb>Optimize</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Repacks the live data of cartridges onto others. Clear-ScoutFsTape then makes them writable again.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Optimize-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Drain suspect cartridges</maml:title>
+        <dev:code>Get-ScoutFsTape | Where-Object State -eq suspect | Optimize-ScoutFsTape</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Remove-ScoutFsArchiveKey</command:name>
       <maml:description>
         <maml:para>Removes a key from encrypted stores, and lists the others.</maml:para>
@@ -5786,6 +6602,93 @@
       <command:example>
         <maml:title>Example 1: All rules of a priority</maml:title>
         <dev:code>Get-ScoutFsQuotaRule | Where-Object Priority -eq 7 | Remove-ScoutFsQuotaRule</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Remove-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Makes a store forget lost cartridges.</maml:para>
+      </maml:description>
+      <command:verb>Remove</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Makes a store forget lost cartridges.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: A cartridge that was destroyed</maml:title>
+        <dev:code>Remove-ScoutFsTape A00001L9</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -6420,6 +7323,91 @@
       <command:example>
         <maml:title>Example 2: Yesterday's version, beside the current one</maml:title>
         <dev:code>Restore-ScoutFsFile S:\film.mov -At (Get-Date).AddDays(-1) -Destination S:\yesterday.mov</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Restore-ScoutFsTapeCache</command:name>
+      <maml:description>
+        <maml:para>Recovers a lost cache from the cartridges.</maml:para>
+      </maml:description>
+      <command:verb>Restore</command:verb>
+      <command:noun>ScoutFsTapeCache</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Recovers a lost cache from the cartridges. The new cache must be empty.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Restore-ScoutFsTapeCache</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Partial</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Partial</maml:name>
+        <maml:description>
+          <maml:para>Completes the recovery although cartridges are missing.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: After replacing the cache disk</maml:title>
+        <dev:code>Restore-ScoutFsTapeCache</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -7846,6 +8834,91 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Sync-ScoutFsTapeCache</command:name>
+      <maml:description>
+        <maml:para>Writes waiting data to tape now.</maml:para>
+      </maml:description>
+      <command:verb>Sync</command:verb>
+      <command:noun>ScoutFsTapeCache</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Writes waiting data to tape now.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Sync-ScoutFsTapeCache</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Evict</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Evict</maml:name>
+        <maml:description>
+          <maml:para>Then removes the data that is on tape from the cache.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Before a release or an export</maml:title>
+        <dev:code>Sync-ScoutFsTapeCache</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Test-ScoutFsCluster</command:name>
       <maml:description>
         <maml:para>Checks whether this host can join the cluster of a volume.</maml:para>
@@ -7951,6 +9024,75 @@
       <command:example>
         <maml:title>Example 1: Find problems before the first mount</maml:title>
         <dev:code>Test-ScoutFsCluster $meta $data | Where-Object Verdict -ne Good</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Test-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Reads cartridges and verifies their checksums.</maml:para>
+      </maml:description>
+      <command:verb>Test</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Reads cartridges and verifies their checksums. Each damaged cartridge is an error.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Test-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Cartridges in use</maml:title>
+        <dev:code>Get-ScoutFsTape | Where-Object State -in open, full | Test-ScoutFsTape</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -8095,6 +9237,119 @@
       <command:example>
         <maml:title>Example 1: Check that automatic renewal will work</maml:title>
         <dev:code>Update-ScoutFsCertificate -WhatIf</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Update-ScoutFsTape</command:name>
+      <maml:description>
+        <maml:para>Scans cartridges and records their contents.</maml:para>
+      </maml:description>
+      <command:verb>Update</command:verb>
+      <command:noun>ScoutFsTape</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Scans cartridges and records their contents.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Update-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Barcode</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Update-ScoutFsTape</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>All</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Store</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>All</maml:name>
+        <maml:description>
+          <maml:para>Scans all cartridges in the library that need it.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Barcode</maml:name>
+        <maml:description>
+          <maml:para>Barcodes, or cartridges from another tape cmdlet.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Store</maml:name>
+        <maml:description>
+          <maml:para>The name of a tape store, if there are several.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Tapes.TapeResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: A cartridge that was outside the library during a recovery</maml:title>
+        <dev:code>Update-ScoutFsTape A00001L9</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

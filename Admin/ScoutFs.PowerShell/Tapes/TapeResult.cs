@@ -1,0 +1,26 @@
+using ScoutFs.PowerShell.Shared;
+
+namespace ScoutFs.PowerShell.Tapes;
+
+/// <summary>What the archiver did with a cartridge, a drive or a cache.</summary>
+public sealed class TapeResult
+{
+    internal TapeResult(Json result)
+    {
+        Store = result["store"].Text;
+        Subject = result["subject"].Text;
+        Message = result["message"].Text;
+    }
+
+    /// <summary>The tape store.</summary>
+    public string Store { get; }
+
+    /// <summary>What was worked on, such as a barcode.</summary>
+    public string Subject { get; }
+
+    /// <summary>What was done.</summary>
+    public string Message { get; }
+
+    /// <inheritdoc/>
+    public override string ToString() => Subject;
+}
