@@ -23,19 +23,45 @@ internal static class CommandReference
     public static string PurposeOf(Command command) =>
         Plain(command.Description?.Split('\n')[0].Split(". ")[0].TrimEnd('.'));
 
-    /// <summary>Formats the sections of a command and its subcommands.</summary>
-    /// <param name="parent">The words before the name of the command.</param>
-    /// <param name="command">The command.</param>
+    /// <summary>Formats the sections of one page's commands and of their subcommands.</summary>
+    /// <remarks>An argument that many commands share is described once, and their usage lines name it.</remarks>
+    /// <param name="program">The name of the program.</param>
+    /// <param name="commands">The commands.</param>
     /// <param name="more">Returns the blocks that follow the options of a command.</param>
-    public static IEnumerable<string> Sections(string parent, Command command, Func<Command, IEnumerable<string>> more)
+    public static IEnumerable<string> Sections(
+        string program, IReadOnlyList<Command> commands, Func<Command, IEnumerable<string>> more)
+    {
+        const int MinUses = 4;
+        var common = commands.SelectMany(WithSubcommands).SelectMany(RowsOf)
+            .CountBy(row => row)
+            .Where(uses => uses.Value >= MinUses)
+            .OrderByDescending(uses => uses.Value)
+            .Select(uses => uses.Key)
+            .DistinctBy(row => row.Name)
+            .ToList();
+        return
+        [
+            common.Count == 0 ? "" : "These arguments have the same meaning wherever a command does not describe them:",
+            TableOf(common),
+            .. commands.SelectMany(command => SectionsOf(program, command, common, more)),
+        ];
+    }
+
+    /// <summary>Formats the operands and options of a command.</summary>
+    public static string Parameters(Command command) => TableOf(RowsOf(command));
+
+    private static IEnumerable<string> SectionsOf(
+        string parent, Command command, List<Row> common, Func<Command, IEnumerable<string>> more)
     {
         string name = $"{parent} {command.Name}";
         Command[] inner = [.. command.Subcommands.Where(other => !other.Hidden)];
+        var options = OptionsOf(command).ToLookup(option => common.Contains(RowOf(option)));
         string[] usage =
         [
             name,
             inner.Length > 0 ? "COMMAND" : "",
-            OptionsOf(command).Any() ? "[OPTIONS]" : "",
+            .. options[true].Select(option => option.Required ? UsageOf(option) : $"[{UsageOf(option)}]"),
+            options[false].Any() ? "[OPTIONS]" : "",
             .. command.Arguments.Select(UsageOf),
         ];
         return
@@ -44,30 +70,30 @@ internal static class CommandReference
             Block("text", [string.Join(' ', usage.Where(word => word.Length > 0))]),
             Paragraphs(DescriptionOf(command)),
             command.Aliases.Count == 0 ? "" : $"Alias: {string.Join(", ", command.Aliases.Select(Code))}.",
-            Parameters(command),
+            TableOf(RowsOf(command).Except(common)),
             Index("Command", name, inner),
             .. more(command),
-            .. inner.SelectMany(other => Sections(name, other, more)),
+            .. inner.SelectMany(other => SectionsOf(name, other, common, more)),
         ];
     }
 
-    /// <summary>Formats the operands and options of a command.</summary>
-    public static string Parameters(Command command) => Table(
-        ["Argument", "Description"],
-        [
-            .. command.Arguments.Select(argument => new[]
-            {
-                Code(argument.Name),
-                Plain(DescriptionOf(argument))
-                    + DefaultOf(argument.HasDefaultValue ? argument.GetDefaultValue() : null),
-            }),
-            .. OptionsOf(command).Select(option => new[]
-            {
-                NamesOf(option),
-                Plain(DescriptionOf(option)) + (option.Required ? " Required." : "")
-                    + DefaultOf(option.HasDefaultValue ? option.GetDefaultValue() : null),
-            }),
-        ]);
+    private static IEnumerable<Command> WithSubcommands(Command command) =>
+        command.Subcommands.Where(other => !other.Hidden).SelectMany(WithSubcommands).Prepend(command);
+
+    private static string TableOf(IEnumerable<Row> rows) =>
+        Table(["Argument", "Description"], rows.Select(row => new[] { row.Name, row.Description }));
+
+    private static IEnumerable<Row> RowsOf(Command command) =>
+        command.Arguments.Select(RowOf).Concat(OptionsOf(command).Select(RowOf));
+
+    private static Row RowOf(Argument argument) => new(
+        Code(argument.Name),
+        Plain(DescriptionOf(argument)) + DefaultOf(argument.HasDefaultValue ? argument.GetDefaultValue() : null));
+
+    private static Row RowOf(Option option) => new(
+        string.Join(", ", option.Aliases.Order(StringComparer.Ordinal).Prepend(UsageOf(option)).Select(Code)),
+        Plain(DescriptionOf(option)) + (option.Required ? " Required." : "")
+            + DefaultOf(option.HasDefaultValue ? option.GetDefaultValue() : null));
 
     private static string Index(string heading, string parent, IEnumerable<Command> commands) => Table(
         [heading, "Purpose"],
@@ -91,18 +117,16 @@ internal static class CommandReference
         ? ""
         : $" Default: {Code(Convert.ToString(value, CultureInfo.InvariantCulture))}.";
 
-    private static string NamesOf(Option option)
-    {
-        string value = option.ValueType == typeof(bool) || option.Arity.MaximumNumberOfValues == 0
-            ? ""
-            : " " + (option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant());
-        var names = option.Aliases.Order(StringComparer.Ordinal).Prepend(option.Name + value);
-        return string.Join(", ", names.Select(Code));
-    }
+    private static string UsageOf(Option option) =>
+        option.ValueType == typeof(bool) || option.Arity.MaximumNumberOfValues == 0
+            ? option.Name
+            : $"{option.Name} {option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant()}";
 
     private static string UsageOf(Argument argument)
     {
         string name = argument.Name + (argument.Arity.MaximumNumberOfValues > 1 ? "..." : "");
         return argument.Arity.MinimumNumberOfValues == 0 || argument.HasDefaultValue ? $"[{name}]" : name;
     }
+
+    private sealed record Row(string Name, string Description);
 }

@@ -105,7 +105,7 @@ internal sealed partial class ReferencePageTests
         var commands = Program.CreateRoot(new ArchiverHost()).Subcommands.Where(command => !command.Hidden).ToList();
         Check("archiver-commands.md", "commands", [
             .. CommandReference.Indexes(Name, commands, GroupedHelpAction.Everyday),
-            .. commands.SelectMany(command => CommandReference.Sections(Name, command, _ => [])).Select(
+            .. CommandReference.Sections(Name, commands, _ => []).Select(
                 block => block.Replace(
                     Plain(ArchiverConfiguration.DefaultFile), "/etc/scoutfs/archiver.json", StringComparison.Ordinal)),
         ]);

@@ -23,10 +23,10 @@ internal sealed partial class ReferencePageTests
         var commands = Program.CreateRoot().Subcommands.ToDictionary(command => command.Name, StringComparer.Ordinal);
         foreach (var (heading, names) in CliCommandGroups.All)
         {
-            var sections = names.SelectMany(name => CommandReference.Sections("scoutfs", commands[name], NotesOf))
+            Command[] group = [.. names.Select(name => commands[name])];
+            var sections = CommandReference.Sections("scoutfs", group, NotesOf)
                 .Select(block => block.StartsWith("### ", StringComparison.Ordinal) ? block[1..] : block);
-            string[] indexes = CommandReference.Indexes(
-                "scoutfs", [.. names.Select(name => commands[name])], CliCommandGroups.Everyday);
+            string[] indexes = CommandReference.Indexes("scoutfs", group, CliCommandGroups.Everyday);
             Check(PageOf(heading), "scoutfs", [.. indexes, .. sections]);
         }
     }
