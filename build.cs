@@ -185,7 +185,7 @@ void Pack()
         Empty(folder);
         PublishAll(system, folder);
         CopyFiles("docs/monitoring", folder);
-        CopyFenceProgram(system, folder);
+        CopyScripts(system, folder);
         CopyModule($"{folder}/Modules/ScoutFs", $"{folder}/Modules/ScoutFs/en-US");
     }
 }
@@ -198,7 +198,7 @@ void Msi()
     File.Copy("LICENSE", $"{Folder}/files/LICENSE.txt");
     File.Copy("Installer/NOTICE.txt", $"{Folder}/files/NOTICE.txt");
     CopyFiles("docs/monitoring", $"{Folder}/files");
-    CopyFenceProgram("win-x64", $"{Folder}/files");
+    CopyScripts("win-x64", $"{Folder}/files");
     CopyModule($"{Folder}/module", $"{Folder}/module-help");
     Dotnet("run", "--project", "Installer", "-c", "Release", "--", Folder, $"{Folder}/ScoutFs.msi");
 }
@@ -208,7 +208,7 @@ void Deb()
     const string Folder = "artifacts/deb";
     Empty(Folder);
     PublishAll("linux-x64", $"{Folder}/files");
-    CopyFenceProgram("linux-x64", $"{Folder}/files");
+    CopyScripts("linux-x64", $"{Folder}/files");
     CopyModule($"{Folder}/files/Modules/ScoutFs", $"{Folder}/files/Modules/ScoutFs/en-US");
     Dotnet("run", "--project", "Installer", "-c", "Release", "--", Folder, $"{Folder}/scoutfs.deb");
 }
@@ -240,10 +240,12 @@ void CopyModule(string folder, string helpFolder)
     CopyFiles($"{Module}/en-US", helpFolder);
 }
 
-void CopyFenceProgram(string system, string folder)
+void CopyScripts(string system, string folder)
 {
     string name = system == "win-x64" ? "fence-hyperv.ps1" : "fence-agent";
     File.Copy($"Installer/Fencing/{name}", $"{folder}/{name}");
+    if (system != "win-x64")
+        CopyFiles("Installer/Tape", folder);
 }
 
 void CopyFiles(string from, string to)

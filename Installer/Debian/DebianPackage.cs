@@ -49,7 +49,7 @@ internal sealed partial class DebianPackage
 
     // Executables that are not commands: the one that the script scoutfs starts, the runtime's writer of crash dumps,
     // and the fence program.
-    private static readonly string[] InternalPrograms = ["scoutfs.bin", "createdump", "fence-agent"];
+    private static readonly string[] InternalPrograms = ["scoutfs.bin", "createdump", "fence-agent", "virtual-library"];
 
     private static readonly string[] Scripts = ["postinst", "prerm", "postrm"];
 

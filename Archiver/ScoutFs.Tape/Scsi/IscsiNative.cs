@@ -40,9 +40,6 @@ internal static unsafe partial class IscsiNative
     [LibraryImport(Library, EntryPoint = "iscsi_service")]
     public static partial int Service(nint context, int events);
 
-    [LibraryImport(Library, EntryPoint = "iscsi_get_error")]
-    public static partial nint GetError(nint context);
-
     [LibraryImport(Library, EntryPoint = "iscsi_destroy_context")]
     public static partial int Destroy(nint context);
 

@@ -25,6 +25,9 @@ internal sealed unsafe class IscsiSession(string portal, string target, int lun,
     private readonly int[] _status = GC.AllocateArray<int>(1, pinned: true);
     private nint _context;
 
+    // What a failure means in the current phase. libiscsi's own message is often that of an earlier command.
+    private string _failure = "";
+
     /// <inheritdoc/>
     public int MaxTransferBytes => 1 << 20;
 
@@ -129,13 +132,16 @@ internal sealed unsafe class IscsiSession(string portal, string target, int lun,
     private void Login()
     {
         const int NormalSession = 2;
+        _failure = "The iSCSI portal is unreachable";
         _context = IscsiNative.CreateContext("iqn.2026-01.invalid.scoutfs:" + host);
         Require(_context != 0);
         IscsiNative.SetNoReconnect(_context, 1);
         Require(IscsiNative.SetTarget(_context, target) == 0);
         Require(IscsiNative.SetSessionType(_context, NormalSession) == 0);
         Require(IscsiNative.Connect(_context, portal, &Complete, Begin()) == 0 && Wait(LoginTimeout) == 0);
+        _failure = "The iSCSI target is unknown, or refuses the login";
         Require(IscsiNative.Login(_context, &Complete, Begin()) == 0 && Wait(LoginTimeout) == 0);
+        _failure = "The iSCSI connection was lost";
     }
 
     private int* Begin()
@@ -150,7 +156,7 @@ internal sealed unsafe class IscsiSession(string portal, string target, int lun,
         while (_status[0] == Pending)
         {
             if (Stopwatch.GetElapsedTime(start) > timeout)
-                throw Fail($"no response within {timeout.TotalSeconds:0} s");
+                throw Fail($"No response within {timeout.TotalSeconds:0} s");
             Require(TryService(1000));
         }
 
@@ -170,16 +176,14 @@ internal sealed unsafe class IscsiSession(string portal, string target, int lun,
     private void Require(bool hasSucceeded)
     {
         if (!hasSucceeded)
-            throw Fail(_context == 0 ? null : Marshal.PtrToStringUTF8(IscsiNative.GetError(_context)));
+            throw Fail(_failure);
     }
 
     // Disconnecting cancels the command, so libiscsi no longer uses its buffers.
-    private TapeException Fail(string? reason)
+    private TapeException Fail(string reason)
     {
         Disconnect();
-        string detail = string.IsNullOrWhiteSpace(reason) ? "" : $" ({reason.Trim()})";
-        return new TapeException(
-            TapeFault.Device, $"The iSCSI connection has failed{detail}. Check the target and the network.");
+        return new TapeException(TapeFault.Device, $"{reason}. Check the URL, the target and the network.");
     }
 
     private void Disconnect()

@@ -28,6 +28,7 @@ typedef NTSTATUS *PNTSTATUS;
 #include <cfgmgr32.h>
 #include <lm.h>
 #include <msiquery.h>
+#include <ntddscsi.h>
 #include <ntsecapi.h>
 #include <timeapi.h>
 #include <vmgenerationcounter.h>

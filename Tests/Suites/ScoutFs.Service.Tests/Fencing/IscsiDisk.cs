@@ -1,11 +1,11 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
-using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Devices.Reservations;
+using ScoutFs.Tape.Scsi;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
@@ -13,26 +13,19 @@ namespace ScoutFs.Service.Tests.Fencing;
 
 /// <summary>A disk of an iSCSI target, as one machine sees it: over a session of its own.</summary>
 /// <remarks>One command at a time, since libiscsi knows no threads.</remarks>
-internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
+internal sealed class IscsiDisk : IBlockDevice, IScsiPath
 {
     private const int MaxBytes = 256 << 10;
 
     private readonly Lock _mutex = new();
-    private readonly int _lun;
     private readonly int _sectorBytes;
-    private nint _context;
+    private IscsiSession? _session;
     private volatile bool _isStopped;
 
     public IscsiDisk(string portal, string target, int lun, string initiator)
     {
-        const int Normal = 2; // ISCSI_SESSION_NORMAL
-        _lun = lun;
         Name = $"{initiator}, disk {lun}";
-        _context = IscsiNative.CreateContext("iqn.2026-01.test:" + initiator);
-        _ = IscsiNative.SetTarget(_context, target);
-        _ = IscsiNative.SetSessionType(_context, Normal);
-        _ = IscsiNative.SetTimeout(_context, 20);
-        Assert.That(IscsiNative.Connect(_context, portal, lun), Is.Zero, Fault);
+        _session = IscsiSession.Open($"iscsi://{portal}/{target}/{lun}", initiator, isExclusive: false);
 
         // READ CAPACITY (16).
         byte[] answer = new byte[32];
@@ -58,26 +51,16 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
     {
         lock (_mutex)
         {
-            ObjectDisposedException.ThrowIf(_context == 0, this);
+            ObjectDisposedException.ThrowIf(_session is null, this);
             CountCommands++;
-            int direction = parameters.IsEmpty ? answer.IsEmpty ? 0 : IscsiNative.FromDisk : IscsiNative.ToDisk;
-            fixed (byte* commandAt = command, parametersAt = parameters)
+            try
             {
-                var data = new IscsiNative.Data { Length = parameters.Length, Bytes = parametersAt };
-                var task = IscsiNative.CreateTask(
-                    command.Length, commandAt, direction, parameters.Length + answer.Length);
-                if (IscsiNative.Execute(_context, _lun, task, parameters.IsEmpty ? null : &data) is null)
-                    return new ScsiReply(ScsiOutcome.Failed, Text: Fault());
-                int replyBytes = Math.Min(task->ReplyBytes, answer.Length);
-                if (replyBytes > 0)
-                    new ReadOnlySpan<byte>(task->Answer, replyBytes).CopyTo(answer);
-                int code = task->SenseCode;
-                var reply = ScsiReply.Of(
-                    (byte)task->Status,
-                    [0x70, 0, (byte)task->SenseKey, 0, 0, 0, 0, 10, 0, 0, 0, 0, (byte)(code >> 8), (byte)code],
-                    replyBytes);
-                IscsiNative.Free(task);
-                return reply;
+                var result = _session.Execute(command, parameters, answer, TimeSpan.FromSeconds(20));
+                return ScsiReply.Of(result.Status, result.Sense.Span, Math.Min(result.TransferredBytes, answer.Length));
+            }
+            catch (TapeException error)
+            {
+                return new ScsiReply(ScsiOutcome.Failed, Text: error.Message);
             }
         }
     }
@@ -141,9 +124,8 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
     {
         lock (_mutex)
         {
-            if (_context != 0)
-                _ = IscsiNative.Destroy(_context);
-            _context = 0;
+            _session?.Dispose();
+            _session = null;
         }
     }
 
@@ -175,6 +157,4 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
         ScsiOutcome.Conflict => FsError.Isolated,
         _ => FsError.Io,
     };
-
-    private string Fault() => Marshal.PtrToStringUTF8((nint)IscsiNative.GetError(_context)) ?? "";
 }
