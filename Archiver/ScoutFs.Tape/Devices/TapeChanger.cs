@@ -126,7 +126,12 @@ public sealed class TapeChanger(IScsiDevice device, TimeProvider time)
             0, 0,
         ];
         var response = await SendAsync(ReadStatus, cdb, InventoryTimeout, buffer, cancellationToken);
-        return response.IsUnsupported ? null : _channel.Received(response, buffer);
+        if (response.IsUnsupported)
+            return null;
+
+        // If the adapter reports no residual, the buffer's zeros must not complete a truncated serial number.
+        byte[] data = _channel.Received(response, buffer);
+        return query.HasSerials && data.Length == buffer.Length ? data.AsSpan().TrimEnd((byte)0).ToArray() : data;
     }
 
     private Task<Response> SendAsync(

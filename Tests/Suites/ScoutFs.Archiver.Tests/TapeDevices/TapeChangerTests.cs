@@ -64,6 +64,13 @@ internal sealed class TapeChangerTests
     }
 
     [Test]
+    public async Task ReadElements_TruncatedSerial_IsUnknown([Values(null, 60 << 10)] int? reportedBytes)
+    {
+        var page = new Step(Reply: Page(4, Full(1, "A") + "02000004" + Hex("SN12"))[..^4], Length: reportedBytes);
+        Assert.That((await ReadAsync(Layout(0, 1), page, page, Unsupported)).Single().Serial, Is.Empty);
+    }
+
+    [Test]
     public void Parse_AnyByteChanged_DoesNotThrow()
     {
         byte[] page = Bytes(Page(4, Full(1, "A") + "02010002 4141", Full(2, "B") + "02010002 4242"));
