@@ -56,8 +56,8 @@ internal static class Program
             return ExitCodes.Usage;
         }
 
-        // These two commands wait by design, and say so themselves.
-        bool explainsWaits = parse.CommandResult.Command.Name is "run" or "upgrade";
+        // These commands wait by design, and say so themselves.
+        bool explainsWaits = parse.CommandResult.Command.Name is "run" or "upgrade" || args is ["tape", ..];
         using var stalls = explainsWaits ? null : ProgressLine.WatchForStalls(host.Time);
         try
         {
@@ -117,6 +117,7 @@ internal static class Program
         KeyCommands.CreateAdd(host),
         KeyCommands.CreateRemove(host),
         KeyCommands.CreateExport(host),
+        TapeCommands.Create(host),
         ExplorerCommand.Create(),
     });
 }

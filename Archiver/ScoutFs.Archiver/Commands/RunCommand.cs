@@ -95,19 +95,25 @@ internal static class RunCommand
                 : await service.OpenAsync(cancellationToken);
             if (session is null)
                 return;
-            using var own = new Mover(session.Volume, session.Store, session.Settings, report, host.Time);
+            using var own = new Mover(session.Volume, session.Store, session.Settings, report, host.Time)
+            {
+                FlushTapes = session.Tapes is null ? null : end => session.Tapes.FlushAsync(report, end),
+            };
             mover = own;
             report.Inform($"Archiving {session.Settings.Volume} to {session.Store.Name} as {session.Settings.Name}.");
             var names = await session.Volume.GetNamesAsync(cancellationToken);
             foreach (string warning in PathWarnings.List(session.Settings, names))
                 report.Warn(warning);
             await RunUntilStoppedAsync(
-                isOnce ? own.RunOnceAsync : own.RunAsync, host.Time, cancellationToken);
+                end => isOnce ? own.RunOnceAsync(end)
+                    : session.Tapes?.RunBesideAsync(own.RunAsync, report, end) ?? own.RunAsync(end),
+                host.Time,
+                cancellationToken);
         });
         if (mover is null)
             return ExitCodes.Success;
         Console.WriteLine(Describe(report, mover));
-        bool isIncomplete = mover.FailedCount > 0 || mover.Copies.IsIncomplete || mover.HasGaps;
+        bool isIncomplete = mover.FailedCount > 0 || mover.Copies.IsIncomplete || mover.HasGaps || mover.IsUnflushed;
         return isOnce && isIncomplete ? ExitCodes.Failed : ExitCodes.Success;
     }
 

@@ -66,6 +66,13 @@ internal static class StatusCommand
             yield return $"Store    {store.Name} ({store.Location}): {state}";
         }
 
+        foreach (var (name, media) in status.Stores.Where(store => store.Media is not null).Select(store => (store.Name, store.Media!)))
+        {
+            string work = string.Join(", ", media.Activities.DefaultIfEmpty("idle"));
+            yield return $"Tape     {name}: {ByteText.Of(media.QueuedBytes)} to write; "
+                + (media.Mover is null ? "no mover" : $"{media.Mover} is {work}");
+        }
+
         if (status.Scrub is { Started: > 0 } scrub)
         {
             string state = scrub.NextIno > 0
@@ -119,6 +126,12 @@ internal static class StatusCommand
             ["fault"] = store.Fault,
             ["pending_parts"] = store.PendingParts,
             ["lag_seconds"] = (long)store.Lag.TotalSeconds,
+            ["tape"] = store.Media is not { } media ? null : new JsonObject
+            {
+                ["mover"] = media.Mover,
+                ["queued_bytes"] = media.QueuedBytes,
+                ["wanted"] = new JsonArray([.. media.Wanted]),
+            },
         })]),
         ["scrub"] = JsonSerializer.SerializeToNode(status.Scrub, PassJson.Default.ScrubState),
         ["healthy"] = problems.Count == 0,

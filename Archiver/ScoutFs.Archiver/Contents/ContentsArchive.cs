@@ -21,9 +21,6 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
 {
     private const ulong BlockBytes = 4096;
 
-    // A restore takes hours. It is requested again in case it has failed or expired.
-    private static readonly TimeSpan RestoreInterval = TimeSpan.FromMinutes(30);
-
     private readonly ContainerStore _containers = new(store);
     private readonly ContainerCache _cache = new(new ContainerStore(store), ContainerWindows.Of(volume));
 
@@ -35,6 +32,9 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
 
     /// <summary>The clock.</summary>
     public TimeProvider Time { get => field ?? store.Set.Time; init; }
+
+    // A restore is requested again in case it has failed or expired. It takes hours, except from tape.
+    private TimeSpan RestoreInterval => store.Set.HasTape ? TimeSpan.FromSeconds(5) : TimeSpan.FromMinutes(30);
 
     // A check may use a container that this object has read before.
     private bool CachesChecks { get; init; }
@@ -338,6 +338,15 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
         copy.IsMember && await _containers.FindCurrentAsync(copy.Key, cancellationToken) is { } found
             ? (copy with { Key = found.Key }).Keys
             : copy.Keys;
+
+    /// <summary>Why a copy must not count although it exists, as while only a cache has it; null: it may.</summary>
+    public async Task<string?> FindPlacementFaultAsync(CopyRecord copy, CancellationToken cancellationToken)
+    {
+        var places = new List<Placement>();
+        foreach (string key in store.Set.HasTape ? await FindKeysAsync(copy, cancellationToken) : [])
+            places.AddRange(await store.LocateAsync(key, cancellationToken));
+        return places.Find(place => place.Fault is not null)?.Fault;
+    }
 
     /// <summary>The pieces of a copy, ascending.</summary>
     /// <exception cref="StoreException">Its map cannot be read.</exception>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -16,6 +17,9 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
     /// <inheritdoc/>
     public bool IsRecalling => true;
 
+    /// <summary>Waits before files on tape are tried again, given the reasons; null: they fail.</summary>
+    public Func<IReadOnlyList<StoreException>, CancellationToken, Task>? Wait { get; init; }
+
     /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
@@ -23,13 +27,23 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
         var isOffline = inodes.Where(found => found.Inode.IsFile).ToLookup(found => found.Inode.OfflineBlocks > 0);
         foreach (var found in isOffline[false])
             finish(found.Inode.Ino, FileResult.Unchanged);
-        await new BulkRecall(recall).RecallManyAsync(isOffline[true], parallelCount, Finish, cancellationToken);
+        var waiting = new ConcurrentDictionary<ulong, StoreException>();
+        for (var left = isOffline[true].ToList(); left.Count > 0; waiting.Clear())
+        {
+            await new BulkRecall(recall).RecallManyAsync(left, parallelCount, Finish, cancellationToken);
+            left = left.FindAll(found => waiting.ContainsKey(found.Inode.Ino));
+            if (left.Count > 0)
+                await Wait!([.. waiting.Values.DistinctBy(cold => cold.Message)], cancellationToken);
+        }
 
         void Finish(RecallOutcome outcome)
         {
             if (outcome.Failure is DamagedCopyException or StoreException { IsLoss: true })
                 recall.Damage.Note(DamageLedger.LostFiles);
-            finish(outcome.Ino, ResultOf(outcome));
+            if (Wait is not null && outcome.Failure is StoreException { RetryAfter: not null } cold)
+                waiting[outcome.Ino] = cold;
+            else
+                finish(outcome.Ino, ResultOf(outcome));
         }
     }
 

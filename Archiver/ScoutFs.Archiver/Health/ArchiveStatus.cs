@@ -102,6 +102,8 @@ internal sealed record ArchiveStatus
             yield return Refusal;
         foreach (string problem in Stores.Select(store => store.FindProblem(settings.OverdueAfter)).OfType<string>())
             yield return problem;
+        foreach (string problem in Stores.SelectMany(store => store.Media?.Problems ?? []))
+            yield return problem;
         foreach (string problem in Clones.Concat(Damage.Values))
             yield return problem;
         if (Gaps is [var gap, ..] && !Damage.Values.Any(text => text.Contains(gap.Message, StringComparison.Ordinal)))

@@ -28,6 +28,9 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
     /// <inheritdoc cref="IObjectStore.FindRecoveryFaultAsync"/>
     public string? RecoveryFault { get; init; }
 
+    /// <summary>Its tapes; null: it has none.</summary>
+    public MediaHealth? Media { get; init; }
+
     /// <summary>What an administrator must attend to; null: nothing.</summary>
     public string? FindProblem(TimeSpan overdueAfter) =>
         Fault is not null ? $"The store \"{Name}\" is unavailable: {Fault}"
@@ -57,6 +60,7 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
                 {
                     IsFull = await store.Reserve.IsSpentAsync(cancellationToken),
                     RecoveryFault = await store.FindRecoveryFaultAsync(cancellationToken),
+                    Media = store.IsTape ? await store.ReadMediaHealthAsync(cancellationToken) : null,
                 };
                 var pending = store.IsFirst ? [] : await CatalogueReplicas.ListPendingAsync(
                     store, fsid.Value, cancellationToken);

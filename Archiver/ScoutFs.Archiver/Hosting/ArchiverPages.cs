@@ -41,9 +41,11 @@ internal sealed class ArchiverPages(Func<IEnumerable<Metric>> readMetrics, Func<
         foreach (var metric in metrics)
         {
             if (metric.IsCounter)
-                _ = meter.CreateObservableCounter(metric.Name, () => metric.Value, description: metric.Description);
+                _ = meter.CreateObservableCounter(metric.Name, Read, description: metric.Description);
             else
-                _ = meter.CreateObservableGauge(metric.Name, () => metric.Value, description: metric.Description);
+                _ = meter.CreateObservableGauge(metric.Name, Read, description: metric.Description);
+
+            Measurement<long> Read() => new(metric.Value, metric.Labels);
         }
 
         return await MetricsText.WriteAsync(MetricsText.Read(meter), addOthers: null, cancellationToken);

@@ -39,7 +39,10 @@ internal static class OfflineCoverage
         return null;
 
         async Task<bool> IsHeldAsync(CopyRecord copy) => await archives.ToAsyncEnumerable()
-            .AnyAsync(async (archive, end) => await archive.IsThereAsync(copy, end), cancellationToken);
+            .AnyAsync(
+                async (archive, end) =>
+                    await archive.IsThereAsync(copy, end) && await archive.FindPlacementFaultAsync(copy, end) is null,
+                cancellationToken);
     }
 
     /// <summary>Returns whether there is an offline file for which this archive knows no copy.</summary>

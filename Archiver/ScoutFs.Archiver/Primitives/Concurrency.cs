@@ -1,4 +1,6 @@
 using System;
+using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -16,6 +18,17 @@ internal static class Concurrency
     {
         await semaphore.WaitAsync(cancellationToken);
         return new Permit(semaphore);
+    }
+
+    /// <summary>Runs tasks until one ends, cancels the others, and throws the first one's failure.</summary>
+    public static async Task RaceAsync(IEnumerable<Func<CancellationToken, Task>> tasks, CancellationToken end)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(end);
+        var running = tasks.Select(task => Task.Run(() => task(stop.Token), CancellationToken.None)).ToList();
+        var first = await Task.WhenAny(running);
+        await stop.CancelAsync();
+        await Task.WhenAll(running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first;
     }
 
     private sealed class Permit(SemaphoreSlim semaphore) : IDisposable

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Threading;
 
 namespace ScoutFs.Archiver.Primitives;
@@ -18,6 +19,9 @@ internal sealed class Metric(string name, string description, bool isCounter)
 
     /// <summary>It only grows.</summary>
     public bool IsCounter => isCounter;
+
+    /// <summary>What tells it from other series of its name.</summary>
+    public KeyValuePair<string, object?>[] Labels { get; init; } = [];
 
     /// <summary>Its current value.</summary>
     public long Value => Volatile.Read(ref _value);

@@ -26,7 +26,11 @@ internal sealed class MoverReport(TimeProvider time, Action<string> warn, Action
     /// <summary>All metrics, by name.</summary>
     public IEnumerable<Metric> Metrics => _metrics.Values
         .Concat([Seen, Copied, BytesCopied, Released, BytesReleased, Recalled, BytesRecalled, _warnings])
+        .Concat(ReadLabeled())
         .OrderBy(metric => metric.Name, StringComparer.Ordinal);
+
+    /// <summary>Returns the series that come and go.</summary>
+    public Func<IEnumerable<Metric>> ReadLabeled { get; set; } = () => [];
 
     /// <summary>Changes that were read from the volume's index.</summary>
     public Metric Seen { get; } = Metric.Counter("changes", "Changes read from the volume's index.");

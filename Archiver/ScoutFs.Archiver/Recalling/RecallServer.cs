@@ -56,6 +56,8 @@ internal sealed class RecallServer : IDisposable
 
     // Guarded by _mutex.
     private readonly RecallQueue _queue;
+    private CancellationTokenSource? _relist;
+    private TimeSpan? _retryAfter;
 
     /// <summary>Creates a server for one volume.</summary>
     public RecallServer(
@@ -124,6 +126,8 @@ internal sealed class RecallServer : IDisposable
     {
         using var time = new CancellationTokenSource(RelistInterval, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);
+        lock (_mutex)
+            _relist = time;
         try
         {
             await foreach (var program in _volume.WatchWaitingAsync(end.Token))
@@ -140,6 +144,11 @@ internal sealed class RecallServer : IDisposable
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return true;
+        }
+        finally
+        {
+            lock (_mutex)
+                _relist = null;
         }
     }
 
@@ -185,7 +194,17 @@ internal sealed class RecallServer : IDisposable
         finally
         {
             lock (_mutex)
+            {
                 _queue.End(request);
+
+                // Waiters for tape hold no slot. They are listed again soon after all have had their turn.
+                if (_retryAfter is { } delay && _queue.WaitingCount == 0)
+                {
+                    _relist?.CancelAfter(delay);
+                    (_relist, _retryAfter) = (null, null);
+                }
+            }
+
             _ = _changed.Release();
         }
     }
@@ -417,6 +436,13 @@ internal sealed class RecallServer : IDisposable
                 () => _volume.FailWaitingAsync(ino, Eio, cancellationToken), cause => cause is VolumeCallException);
             if (failure is not null)
                 _report.Warn(failure.Message);
+            return true;
+        }
+        catch (StoreException exception) when (exception.RetryAfter is { } delay)
+        {
+            await ExplainAsync(ino, exception.Message, cancellationToken);
+            lock (_mutex)
+                _retryAfter = delay;
             return true;
         }
         catch (StoreException exception) when (exception.IsCold)

@@ -30,6 +30,9 @@ internal sealed class CopyCheck
     // The same, with the checksums of its members; none if it has the wrong length.
     private readonly ConcurrentDictionary<ArchiveStore, (string Key, HashSet<string> Members)> _wholeContainers = new();
 
+    // The same on tape, with its verdict.
+    private readonly ConcurrentDictionary<ArchiveStore, (string Key, HashSet<string> Members, CopyFinding Finding)> _taped = new();
+
     // Parallel repairs of one container would each write all of it.
     private readonly ConcurrentDictionary<(ArchiveStore, string), Task> _repairs = new();
 
@@ -121,34 +124,29 @@ internal sealed class CopyCheck
     /// it is read, or its restore is requested.</summary>
     public async Task<CopyFinding> VouchAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
     {
-        var found = await InspectAsync(store, copy, isQuick: false, cancellationToken);
-        if (found.State != CopyState.Cold)
-        {
-            store.Restores.Remove(copy.Key);
-            return found;
-        }
+        if (!store.IsTape)
+            return await VouchForDataAsync(store, copy, cancellationToken);
 
+        // One verdict stands for all members of a container.
+        if (_taped.TryGetValue(store, out var known) && known.Key == copy.Key && known.Members.Contains(copy.Sha256))
+            return known.Finding;
+        _ = _wholeContainers.TryRemove(store, out _);
+        var found = await VouchForDataAsync(store, copy, cancellationToken);
+        if (found.State != CopyState.Good)
+            return found;
         try
         {
-            if (await WasVerifiedAsync(store, copy, cancellationToken))
-                return new CopyFinding(store, CopyState.Good);
-            found = await new CopyCheck(_contents, _limit, _unavailable)
-                .InspectAsync(store, copy, isQuick: false, cancellationToken);
-            if (found.State != CopyState.Cold)
-                store.Restores.Remove(copy.Key);
-            else if (store.Restores.TryAdd(copy.Key))
-                await _contents.ForStore(store).RequestRestoreAsync(copy, cancellationToken);
+            if (await _contents.ForStore(store).FindPlacementFaultAsync(copy, cancellationToken) is { } fault)
+                found = new(store, CopyState.Cold, $"Its copy in the store \"{store.Label.Name}\" does not count. {fault}");
         }
         catch (Exception exception) when (exception is StoreException or IOException)
         {
-            store.Restores.Remove(copy.Key);
             return new CopyFinding(store, CopyState.Unavailable, exception.Message);
         }
 
-        return found.State != CopyState.Cold ? found : found with
-        {
-            Message = $"Its copy in {store.Name} is cold, and was not verified before. It is restored to be checked.",
-        };
+        if (_wholeContainers.TryGetValue(store, out var whole))
+            _taped[store] = (copy.Key, whole.Members, found);
+        return found;
     }
 
     /// <summary>Turns the finding of a cold copy into a fault if that copy was found bad before.</summary>
@@ -197,6 +195,38 @@ internal sealed class CopyCheck
         await new ContainerStore(store).FindCurrentAsync(copy.Key, cancellationToken) is not { } current
         || await ContainerTransfer.FindIndexAsync(store, current.Key, cancellationToken) is not null
         || await store.FindLengthAsync(current.Key, cancellationToken) is null;
+
+    private async Task<CopyFinding> VouchForDataAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        var found = await InspectAsync(store, copy, isQuick: false, cancellationToken);
+        if (found.State != CopyState.Cold)
+        {
+            store.Restores.Remove(copy.Key);
+            return found;
+        }
+
+        try
+        {
+            if (await WasVerifiedAsync(store, copy, cancellationToken))
+                return new CopyFinding(store, CopyState.Good);
+            found = await new CopyCheck(_contents, _limit, _unavailable)
+                .InspectAsync(store, copy, isQuick: false, cancellationToken);
+            if (found.State != CopyState.Cold)
+                store.Restores.Remove(copy.Key);
+            else if (store.Restores.TryAdd(copy.Key))
+                await _contents.ForStore(store).RequestRestoreAsync(copy, cancellationToken);
+        }
+        catch (Exception exception) when (exception is StoreException or IOException)
+        {
+            store.Restores.Remove(copy.Key);
+            return new CopyFinding(store, CopyState.Unavailable, exception.Message);
+        }
+
+        return found.State != CopyState.Cold ? found : found with
+        {
+            Message = $"Its copy in {store.Name} is cold, and was not verified before. It is restored to be checked.",
+        };
+    }
 
     // Earlier releases wrote no notes, so the setting counts too.
     private async Task<bool> WasVerifiedAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)

@@ -24,7 +24,7 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
     /// <summary>The longest period that can be configured.</summary>
     public const int MaxDays = 36_500;
 
-    private const string Folder = "retention/";
+    private const string Folder = StoreKeys.Retention;
     private const string NotePrefix = "retention.";
 
     /// <summary>That of an existing archive that does not say what its archivers kept.</summary>

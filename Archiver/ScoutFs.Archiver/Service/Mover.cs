@@ -92,6 +92,12 @@ internal sealed class Mover : IDisposable
     /// <summary><see cref="RunOnceAsync"/> could not repair the catalogue.</summary>
     public bool HasGaps { get; private set; }
 
+    /// <summary>Lets <see cref="RunOnceAsync"/> write the copies to tape before it releases.</summary>
+    public Func<CancellationToken, Task<bool>>? FlushTapes { get; init; }
+
+    /// <summary>That has failed.</summary>
+    public bool IsUnflushed { get; private set; }
+
     /// <summary>Files that could not be archived.</summary>
     public int FailedCount => _positions.ListCauses().Count;
 
@@ -155,6 +161,7 @@ internal sealed class Mover : IDisposable
             await Copies.SyncAsync(cancellationToken);
         }
 
+        IsUnflushed = FlushTapes is not null && !await FlushTapes(cancellationToken);
         if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
         {
             _ = await SettleAsync(archiver, cancellationToken);

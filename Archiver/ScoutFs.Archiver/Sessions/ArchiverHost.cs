@@ -5,8 +5,11 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.TapeMoving;
+using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Hosts;
+using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.Sessions;
 
@@ -19,6 +22,9 @@ internal class ArchiverHost
     /// <summary>This process.</summary>
     public virtual ProcessIdentity Process => ProcessIdentity.Current;
 
+    /// <summary>The tape drives and changers.</summary>
+    public virtual IScsiBus Scsi => field ??= new SystemScsiBus();
+
     /// <summary>The files that have keys.</summary>
     public virtual SecretFiles Secrets { get; } = new();
 
@@ -28,9 +34,19 @@ internal class ArchiverHost
     /// <inheritdoc cref="StoreSettings.Open"/>
     public virtual IObjectStore OpenMedium(StoreSettings settings) => settings.Open(Time);
 
-    /// <summary>Connects to a store, with its encryption.</summary>
-    public IObjectStore OpenStore(StoreSettings settings) =>
-        settings.KeyFile is { } file ? new EncryptedStore(OpenMedium(settings), file, Secrets) : OpenMedium(settings);
+    /// <summary>Connects to a store, with its tapes and its encryption.</summary>
+    public IObjectStore OpenStore(StoreSettings settings)
+    {
+        var store = settings.Tape is { } tape ? new TapeStore(OpenMedium(settings), tape.Delay, Time) : OpenMedium(settings);
+        return settings.KeyFile is { } file ? new EncryptedStore(store, file, Secrets) : store;
+    }
+
+    /// <summary>Connects to the cache of a tape store. The caller disposes its medium.</summary>
+    public TapeCache OpenTapeCache(StoreSettings settings) => new(OpenMedium(settings), Time);
+
+    /// <summary>Creates the mover of a tape store.</summary>
+    public TapeMover MakeTapeMover(StoreSettings settings, MoverReport report) =>
+        new(settings, () => OpenMedium(settings), Scsi, Process, report, Time);
 
     /// <summary>Connects to the daemon of a mount point, for the archive with some ID.</summary>
     public virtual async Task<IArchiveVolume> OpenVolumeAsync(

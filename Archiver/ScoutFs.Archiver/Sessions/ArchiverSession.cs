@@ -30,6 +30,9 @@ internal sealed class ArchiverSession(
     /// <summary>All stores of the archive. At least one was available when the session began.</summary>
     public StoreSet Stores { get; } = stores;
 
+    /// <summary>The movers of its tape stores.</summary>
+    public TapeMovers? Tapes { get; private init; }
+
     /// <summary>The clock.</summary>
     public TimeProvider Time => Stores.Time;
 
@@ -51,7 +54,10 @@ internal sealed class ArchiverSession(
         try
         {
             return new ArchiverSession(
-                settings, await host.OpenVolumeAsync(settings.Volume, stores.ArchiveId, cancellationToken), stores);
+                settings, await host.OpenVolumeAsync(settings.Volume, stores.ArchiveId, cancellationToken), stores)
+            {
+                Tapes = stores.HasTape ? new TapeMovers(host, settings) : null,
+            };
         }
         catch
         {
@@ -140,6 +146,8 @@ internal sealed class ArchiverSession(
             Warn($"Damage in the archive was not repaired: {exception.Message} Run \"scoutfs-archiver verify\".");
         }
 
+        if (Tapes is not null)
+            await Tapes.DisposeAsync();
         Volume.Dispose();
         Stores.Dispose();
     }

@@ -43,7 +43,10 @@ internal static class FileOperations
     /// <summary>The operation of <c>recall</c>.</summary>
     public static FileRecall MakeRecall(ArchiverSession session, MoverReport report) => new(
         new ContentsRecall(session.Volume, ContentsOf(session)) { Staged = report.Recall },
-        session.Settings.Recall.ParallelCount);
+        session.Settings.Recall.ParallelCount)
+    {
+        Wait = session.Tapes is { } tapes ? (reasons, end) => tapes.WaitAsync(reasons, report, end) : null,
+    };
 
     /// <summary>The file data in a session's archive.</summary>
     public static ContentsArchive ContentsOf(ArchiverSession session) =>

@@ -35,7 +35,10 @@ internal static class StoreConfiguration
             stores.Add(store);
         }
 
-        return stores;
+        var drives = stores.SelectMany(store => store.Tape?.Drives ?? []).CountBy(drive => drive);
+        return drives.FirstOrDefault(drive => drive.Value > 1).Key is { } shared
+            ? throw reader.Refusal(keys is [] ? "store" : "stores", $"the drive {shared} is named twice. Each tape store needs its own drives")
+            : stores;
     }
 
     /// <summary>The keys of the entries of a list of groups.</summary>
@@ -114,15 +117,18 @@ internal static class StoreConfiguration
         string profile = reader.Text($"{key}:s3:profile", "default");
         var azure = AzureConfiguration.TryRead(reader, $"{key}:azure");
         string? keyFile = reader.SecretFile($"{key}:encryption:keyFile");
+        var tape = TapeSettings.TryRead(reader, $"{key}:tape");
+        if (tape is not null && azure?.Tier is not (null or BlobTier.Hot))
+            throw reader.Refusal($"{key}:azure:tier", "the cache of a tape store must be hot");
         int locations = new[] { directory, bucket, $"{azure?.Url}" }.Count(location => location.Length > 0);
-        if (locations == 0 && keyFile is null)
+        if (locations == 0 && keyFile is null && tape is null)
             return null;
         if (locations != 1)
             throw NoLocation(reader, key);
         if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
             throw reader.Refusal($"{key}:name", "each store needs a name of letters, digits, -, _ and .");
         var store = new StoreSettings("", null, "", "") { Name = name, BytesPerSecond = bandwidth, IsCold = isCold };
-        store = store with { Reserve = (512 << 10, 32 << 20), KeyFile = keyFile, Azure = azure };
+        store = store with { Reserve = (512 << 10, 32 << 20), KeyFile = keyFile, Azure = azure, Tape = tape };
         if (azure is not null)
             return store;
         if (directory.Length > 0)

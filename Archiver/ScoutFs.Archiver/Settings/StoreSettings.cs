@@ -32,6 +32,9 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
     /// <summary>The file with a key that opens it; null: it is not encrypted.</summary>
     public string? KeyFile { get; init; }
 
+    /// <summary>The library for which it is the cache, or null.</summary>
+    public TapeSettings? Tape { get; init; }
+
     /// <summary>Whether it is a directory.</summary>
     public bool IsDirectory => Bucket is null && Azure is null;
 

@@ -50,7 +50,9 @@ internal static class ArchiveReader
             }
         }
 
-        var cold = failures.Find(failure => failure.Cause is StoreException { IsCold: true }).Store;
+        var (cold, wait) = failures.Select(failure => (failure.Store, Cause: failure.Cause as StoreException))
+            .Where(failure => failure.Cause is { IsCold: true })
+            .OrderBy(failure => failure.Cause!.NeedsOperator).FirstOrDefault();
         if (cold is not null && restore is not null)
             await restore(cold);
         if (failures is [var only])
@@ -59,6 +61,11 @@ internal static class ArchiveReader
             " ", failures.Select(failure => $"Store \"{failure.Store.Label.Name}\": {failure.Cause.Message}"));
         throw failures.TrueForAll(failure => IsLoss(failure.Cause))
             ? new DamagedCopyException(message)
-            : new StoreException(message) { IsCold = cold is not null };
+            : new StoreException(message)
+            {
+                IsCold = cold is not null,
+                RetryAfter = wait?.RetryAfter,
+                NeedsOperator = wait is { NeedsOperator: true },
+            };
     }
 }

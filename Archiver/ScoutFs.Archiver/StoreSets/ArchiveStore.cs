@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
@@ -32,7 +33,8 @@ internal sealed class ArchiveStore : ArchiveView
         : base(set)
     {
         (Label, _store, _time, Restores) = (label, store, set.Time, new PendingRestores(set.Time));
-        (IsCold, MayBeCold) = (settings.IsCold, settings.IsCold || !settings.IsDirectory);
+        IsTape = settings.Tape is not null;
+        (IsCold, MayBeCold) = (settings.IsCold, settings.IsCold || IsTape || !settings.IsDirectory);
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, _time);
         _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), _time)
         {
@@ -55,6 +57,9 @@ internal sealed class ArchiveStore : ArchiveView
 
     /// <inheritdoc cref="StoreSettings.IsCold"/>
     public bool IsCold { get; }
+
+    /// <summary>It has removable media.</summary>
+    public bool IsTape { get; }
 
     /// <summary>The restores that releases wait for.</summary>
     public PendingRestores Restores { get; }
@@ -150,6 +155,10 @@ internal sealed class ArchiveStore : ArchiveView
     /// <inheritdoc/>
     public override async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
         IsCold || (MayBeCold && await base.IsColdAsync(key, cancellationToken));
+
+    /// <inheritdoc/>
+    public override async Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken) =>
+        IsTape ? await base.LocateAsync(key, cancellationToken) : [];
 
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(_background);

@@ -38,7 +38,7 @@ internal sealed class ReserveStore(
 
     /// <summary>Whether the store is full, and has given up its reserve.</summary>
     public async Task<bool> IsSpentAsync(CancellationToken cancellationToken) =>
-        size.MaxBytes > 0 && await inner.FindLengthAsync(Key, cancellationToken) == 0;
+        size.MaxBytes > 0 && await inner.IsReserveSpentAsync(cancellationToken);
 
     /// <summary>Creates or enlarges the reserve. It fails if there is none, and no space for one.</summary>
     public Task RequireAsync(CancellationToken cancellationToken)
@@ -65,20 +65,10 @@ internal sealed class ReserveStore(
             : isNewData ? base.Create(key, expectedBytes)
             : new BufferedWriter(PublishAsync);
 
-        async Task<bool> PublishAsync(ScratchFile bytes, bool mayReplace, CancellationToken end)
-        {
-            try
-            {
-                return await inner.WriteAsync(key, bytes.Length, bytes.ReadChunks(), mayReplace, end);
-            }
-            catch (StoreException exception) when (exception.IsFull)
-            {
-                _ = await inner.DiscardAsync(Key, end);
-                await inner.WriteTextAsync(Key, "", end);
-                _ = Interlocked.Exchange(ref _allowance, -1);
-                return await inner.WriteAsync(key, bytes.Length, bytes.ReadChunks(), mayReplace, end);
-            }
-        }
+        Task<bool> PublishAsync(ScratchFile bytes, bool mayReplace, CancellationToken end) => inner.SpendingReserveAsync(
+            () => inner.WriteAsync(key, bytes.Length, bytes.ReadChunks(), mayReplace, end),
+            end,
+            () => Interlocked.Exchange(ref _allowance, -1));
     }
 
     /// <inheritdoc/>

@@ -58,6 +58,9 @@ internal sealed class StoreSet : IDisposable
     /// <summary>In the order in which to read: those that were available when last used come first.</summary>
     public IReadOnlyList<ArchiveStore> InReadOrder => [.. All.OrderBy(store => store.HasFailed)];
 
+    /// <summary>A recall may have to wait for a cartridge.</summary>
+    public bool HasTape => All.Any(store => store.IsTape);
+
     /// <summary>The damage that was found in them.</summary>
     public DamageLedger Damage { get; }
 

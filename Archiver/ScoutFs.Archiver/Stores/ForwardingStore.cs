@@ -65,6 +65,14 @@ internal abstract class ForwardingStore : IObjectStore
         await (await GetInnerAsync(cancellationToken)).RequestRestoreAsync(key, cancellationToken);
 
     /// <inheritdoc/>
+    public virtual async Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).LocateAsync(key, cancellationToken);
+
+    /// <inheritdoc/>
+    public virtual async Task<MediaHealth?> ReadMediaHealthAsync(CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).ReadMediaHealthAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public virtual async Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) =>
         await (await GetInnerAsync(cancellationToken)).DropUnfinishedAsync(before, cancellationToken);
 

@@ -63,6 +63,13 @@ internal interface IObjectStore : IDisposable
     /// <summary>Requests that an object in a cold storage class becomes readable. It may be repeated.</summary>
     Task RequestRestoreAsync(string key, CancellationToken cancellationToken);
 
+    /// <summary>Where an object is on removable media. Empty if there is no such object, or no such media.</summary>
+    Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<Placement>>([]);
+
+    /// <summary>The state of its removable media; null if it has none.</summary>
+    Task<MediaHealth?> ReadMediaHealthAsync(CancellationToken cancellationToken) => Task.FromResult<MediaHealth?>(null);
+
     /// <summary>Removes the remains of incomplete writes that started before a given time.</summary>
     Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken);
 

@@ -60,6 +60,8 @@ internal sealed class Keyring(IObjectStore store, string keyFile, SecretFiles fi
         var mark = await FindMarkAsync(cancellationToken);
         if (mark is null && !(IsBeingSetUp && await HasDataAsync(cancellationToken)))
             return null;
+        if (mark is { Format: StoreMark.TapeFormat })
+            throw StoreMark.NeedsTape(store);
         if (mark is { Format: not StoreMark.EncryptedFormat })
         {
             throw new StoreException(

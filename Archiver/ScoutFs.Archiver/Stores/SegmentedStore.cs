@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Concurrent;
+using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
@@ -112,15 +113,18 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
     /// <inheritdoc/>
     public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
     {
-        if (!IsFileData(key) || await FindManifestAsync(key, cancellationToken) is not { } manifest
-            || await inner.FindLengthAsync(key, cancellationToken) is not null)
-        {
-            await inner.RequestRestoreAsync(key, cancellationToken);
-            return;
-        }
+        foreach (string own in await FindSegmentsAsync(key, cancellationToken) ?? [key])
+            await inner.RequestRestoreAsync(own, cancellationToken);
+    }
 
-        await foreach (var segment in inner.ListAsync(SegmentManifest.FolderOf(key, manifest.Id), cancellationToken))
-            await inner.RequestRestoreAsync(segment.Key, cancellationToken);
+    /// <inheritdoc/>
+    public override async Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken)
+    {
+        var places = new List<Placement>();
+        var segments = await FindSegmentsAsync(key, cancellationToken);
+        foreach (string own in segments?.Append(SegmentManifest.KeyOf(key)) ?? [key])
+            places.AddRange(await inner.LocateAsync(own, cancellationToken));
+        return places;
     }
 
     /// <inheritdoc/>
@@ -152,6 +156,14 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
 
     private static bool IsFileData(string key) => StoreKeys.IsOfContents(key)
         && !key.EndsWith(".map", StringComparison.Ordinal) && !key.EndsWith(".tar", StringComparison.Ordinal);
+
+    // Null: the object is not split.
+    private async Task<List<string>?> FindSegmentsAsync(string key, CancellationToken end) =>
+        IsFileData(key) && await FindManifestAsync(key, end) is { } manifest
+        && await inner.FindLengthAsync(key, end) is null
+            ? await inner.ListAsync(SegmentManifest.FolderOf(key, manifest.Id), end).Select(one => one.Key)
+                .ToListAsync(end)
+            : null;
 
     private async Task<Stream?> TryOpenCachedAsync(
         string key, long offset, long length, CancellationToken cancellationToken)

@@ -96,6 +96,27 @@ internal static class StoreCalls
         await store.WriteAsync(key, text.Length, [Encoding.UTF8.GetBytes(text)], mayReplace: false, cancellationToken)
         || await store.ReadTextAsync(key, cancellationToken) == text;
 
+    /// <summary>Repeats a write that finds the store full, after it has emptied the store's reserve.</summary>
+    public static async Task<bool> SpendingReserveAsync(
+        this IObjectStore store, Func<Task<bool>> write, CancellationToken end, Action? spent = null)
+    {
+        try
+        {
+            return await write();
+        }
+        catch (StoreException exception) when (exception.IsFull)
+        {
+            _ = await store.DiscardAsync(StoreKeys.Reserve, end);
+            await store.WriteTextAsync(StoreKeys.Reserve, "", end);
+            spent?.Invoke();
+            return await write();
+        }
+    }
+
+    /// <summary>Whether that has happened, and the reserve is not back.</summary>
+    public static async Task<bool> IsReserveSpentAsync(this IObjectStore store, CancellationToken end) =>
+        await store.FindLengthAsync(StoreKeys.Reserve, end) == 0;
+
     /// <summary>Passes an object to a consumer, chunk by chunk, and returns its SHA-256.</summary>
     public static async Task<byte[]> ReadHashedAsync(
         this IObjectStore store, string key, Action<ReadOnlyMemory<byte>>? consume, CancellationToken cancellationToken)

@@ -15,6 +15,12 @@ internal sealed class StoreException(string message, bool isMissing = false, Exc
     /// <summary>The object is in a storage class that cannot be read without a restore.</summary>
     public bool IsCold { get; init; }
 
+    /// <summary>Its restore takes only minutes, so a reader should wait, and try again after this time.</summary>
+    public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>Its restore waits for a person.</summary>
+    public bool NeedsOperator { get; init; }
+
     /// <summary>The object exceeds the size limit of the service or filesystem.</summary>
     public bool IsTooLarge { get; init; }
 

@@ -16,6 +16,9 @@ internal static class StoreKeys
     /// <summary>The prefix of the objects with which "init" tells two stores apart.</summary>
     public const string Probe = "probe-";
 
+    /// <summary>Folder of the retention periods.</summary>
+    public const string Retention = "retention/";
+
     /// <summary>Folder of all volumes.</summary>
     public const string Volumes = "volumes/";
 

@@ -21,6 +21,9 @@ internal sealed record StoreMark
     /// <summary>The format in that plain mark. No program without the key can take the objects for damaged.</summary>
     public const int EncryptedFormat = 1000;
 
+    /// <summary>The format in the mark of a tape store's cache, which would look like a store without data.</summary>
+    public const int TapeFormat = 1001;
+
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
     public const int CurrentFormat = 5;
 
@@ -54,9 +57,16 @@ internal sealed record StoreMark
     /// <exception cref="StoreException">There is no archive (<c>IsMissing</c>), or it has a newer format, whose objects
     /// this version could mistake for garbage.</exception>
     public static async Task<StoreMark> ReadAsync(IObjectStore store, CancellationToken cancellationToken) =>
-        await ReadAnyAsync(store, cancellationToken) is var mark && mark.Format != EncryptedFormat
-            ? mark
-            : throw NeedsKey(store, mark.KeyId);
+        await ReadAnyAsync(store, cancellationToken) switch
+        {
+            { Format: EncryptedFormat } plain => throw NeedsKey(store, plain.KeyId),
+            { Format: TapeFormat } => throw NeedsTape(store),
+            var mark => mark,
+        };
+
+    /// <summary>The failure of a tape store whose configuration has no drives.</summary>
+    public static StoreException NeedsTape(IObjectStore store) =>
+        new($"{store.Name} is the cache of a tape store. Its configuration needs the group \"tape\" on all nodes.");
 
     /// <summary>The failure of an encrypted store whose configuration has no key.</summary>
     public static StoreException NeedsKey(IObjectStore store, string? id) => new(
@@ -71,7 +81,7 @@ internal sealed record StoreMark
             await using var stream = await store.OpenAsync(Key, 0, null, cancellationToken);
             var mark = await JsonSerializer.DeserializeAsync(
                 stream, StoreMarkJson.Default.StoreMark, cancellationToken);
-            return mark is { Format: (>= 1 and <= CurrentFormat) or EncryptedFormat }
+            return mark is { Format: (>= 1 and <= CurrentFormat) or EncryptedFormat or TapeFormat }
                 ? mark
                 : throw new StoreException(
                     $"The archive {store.Name} has format {mark?.Format}, but this version supports formats 1 to "

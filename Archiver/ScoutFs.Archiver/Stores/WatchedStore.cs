@@ -89,6 +89,14 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         RunAsync(end => inner.DropUnfinishedAsync(before, end), isWrite: true, cancellationToken);
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken) =>
+        new Session(watchdog).GetAsync(end => inner.LocateAsync(key, end), isWrite: false, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<MediaHealth?> ReadMediaHealthAsync(CancellationToken cancellationToken) =>
+        new Session(watchdog).GetAsync(inner.ReadMediaHealthAsync, isWrite: false, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<bool> MaintainAsync(CancellationToken cancellationToken) =>
         new Session(watchdog).GetAsync(inner.MaintainAsync, isWrite: true, cancellationToken);
 

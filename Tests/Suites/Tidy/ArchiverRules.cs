@@ -20,7 +20,7 @@ public static class ArchiverRules
         ["ClientVolume"] = ["Volumes/", "Sessions/ArchiverHost.cs"],
         ["ArchiveView.EraseAsync"] = ["Deleting/DeletionExecutor.cs"],
         ["ArchiveStore.EraseAsync"] = ["Deleting/DeletionExecutor.cs"],
-        ["IObjectStore.DeleteAsync"] = ["Stores/", "StoreSets/"],
+        ["IObjectStore.DeleteAsync"] = ["Stores/", "TapeStores/", "StoreSets/"],
         ["ForwardingStore.DeleteAsync"] = ["Stores/", "StoreSets/"],
         ["ArchiverHost.OpenStore"] = ["Sessions/ArchiverHost.cs", "Commands/InitCommand.cs", "Commands/KeyCommands.cs"],
         ["ArchiverHost.OpenMedium"] = ["Sessions/ArchiverHost.cs"],
@@ -34,6 +34,9 @@ public static class ArchiverRules
             ["Replication/", "Archiving/ContainerPacker.cs", "Cleaning/ContainerReclaimer.cs"],
         ["DiskOwnership"] = ["Ownership/"],
         ["VolumeClaims.RevokeAsync"] = ["Ownership/Retirement.cs"],
+        ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs", "TapeMoving/StoreSnapshot.cs"],
+        ["ArchiverHost.OpenTapeCache"] = ["Commands/TapeListCommands.cs"],
+        ["TapeCache.WritePlaceAsync"] = ["TapeMoving/"],
         ["CleanSettings.Keep"] = ["Retention/ArchiveRetention.cs"],
         ["ArchiveRetention.ChangeTo"] = ["Commands/RetentionCommand.cs"],
         ["StoreSet.InReadOrder"] = ["StoreSets/", "Contents/RecallSources.cs", "Replication/"],
@@ -49,7 +52,7 @@ public static class ArchiverRules
     private static readonly Dictionary<string, string> Keys = new()
     {
         ["problems/"] = "StoreSets/DamageLedger.cs",
-        ["retention/"] = "Retention/ArchiveRetention.cs",
+        ["retention/"] = "Stores/StoreKeys.cs",
         ["history/"] = "Retention/HistoryCoverage.cs",
         ["claims/"] = "Ownership/VolumeClaims.cs",
     };

@@ -1,0 +1,165 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.Linq;
+using System.Text.Json.Nodes;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeMoving;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary><c>tape</c>, and its subcommands that the mover executes. They need no mounted volume.</summary>
+internal static class TapeCommands
+{
+    private static readonly TimeSpan FirstNotice = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan NoticeInterval = TimeSpan.FromMinutes(1);
+
+    /// <summary>The command.</summary>
+    public static Command Create(ArchiverHost host) => new("tape", "Manages the drives and cartridges of tape stores.")
+    {
+        TapeListCommands.CreateDiscover(host),
+        TapeListCommands.CreateList(host),
+        CreateJob(
+            host,
+            "label",
+            "Adds blank cartridges to the store.",
+            ArgumentArity.OneOrMore,
+            ("--force", "Destroy foreign or unreadable data.")),
+        CreateJob(
+            host,
+            "flush",
+            "Writes all waiting data and the catalogue to tape now.",
+            null,
+            ("--evict", "Then remove the file data from the cache.")),
+        CreateJob(host, "import", "Moves cartridges from the library's ports to slots.", null),
+        CreateJob(host, "export", "Moves cartridges to ports, or ejects them.", ArgumentArity.OneOrMore),
+        TapeListCommands.CreateFiles(host),
+        TapeListCommands.CreateNeeded(host),
+        CreateJob(host, "verify", "Reads cartridges, and compares all checksums.", ArgumentArity.OneOrMore),
+        CreateJob(host, "repack", "Moves the data that is still needed to other cartridges.", ArgumentArity.OneOrMore),
+        CreateJob(host, "reuse", "Erases repacked cartridges.", ArgumentArity.OneOrMore),
+        CreateJob(host, "forget", "Gives up lost cartridges, so that their copies count as missing.", ArgumentArity.OneOrMore),
+        CreateJob(host, "clean", "Cleans drives with a cartridge whose barcode begins with CLN.", ArgumentArity.ZeroOrMore),
+        CreateJob(host, "scan", "Reads the indexes of cartridges into the cache.", ArgumentArity.ZeroOrMore),
+        CreateJob(
+            host,
+            "recover",
+            "Rebuilds a lost cache from the tapes. Repeat it to continue.",
+            null,
+            ("--partial", "Finish although cartridges are missing or unreadable.")),
+    };
+
+    /// <summary>Adds the options that all subcommands for a store have.</summary>
+    public static (Option<string?> Store, Option<bool> Json) AddCommon(ArchiverCommand command)
+    {
+        var options = (command.AddValue<string?>("--store", "STORE", "The tape store, if there are several."), AddJson(command));
+        _ = command.AddConfig();
+        return options;
+    }
+
+    /// <summary>Adds --json.</summary>
+    public static Option<bool> AddJson(ArchiverCommand command) => command.AddFlag("--json", "Print one JSON object per line.");
+
+    /// <summary>Adds the operand BARCODE.</summary>
+    public static Argument<string[]> AddBarcodes(ArchiverCommand command, ArgumentArity arity)
+    {
+        var barcodes = command.AddOperand<string[]>(
+            "BARCODE", arity, arity.MinimumNumberOfValues > 0 ? "A cartridge." : "A cartridge. [default: all]");
+        barcodes.Validators.Add(result =>
+        {
+            foreach (var token in result.Tokens.Where(token => !TapeLabel.IsName(token.Value) || token.Value[0] == '-'))
+                result.AddError($"'{token.Value}' is neither an option nor a barcode of up to 32 letters, digits, - and _.");
+        });
+        return barcodes;
+    }
+
+    /// <summary>The tape stores that a command line selects.</summary>
+    public static List<StoreSettings> Choose(ArchiverSettings settings, string? name) => settings.Stores
+        .Where(store => store.Tape is not null && store.Name.Equals(name ?? store.Name, StringComparison.OrdinalIgnoreCase))
+        .ToList() is { Count: > 0 } stores
+        ? stores
+        : throw new NodeException(
+            $"The configuration has no store {(name is null ? "" : $"\"{name}\" ")}with the group \"tape\".", ExitCodes.Usage);
+
+    /// <summary>Runs a job with a progress line. Without a terminal, a line at intervals says what takes so long.</summary>
+    public static Task ExecuteAsync(
+        ArchiverHost host, StoreSettings store, TapeJob job, Action<TapeJobReply.Result> finish, CancellationToken end)
+    {
+        var (text, start, due) = ("starting", host.Time.GetTimestamp(), FirstNotice);
+        return ProgressLine.RunAsync(() => text, write => host.MakeTapeMover(store, new MoverReport(host.Time, write)).ExecuteAsync(
+            job,
+            progress =>
+            {
+                text = NameText.Escape(progress);
+                if (!Console.IsErrorRedirected || host.Time.GetElapsedTime(start) < due)
+                    return;
+                due += NoticeInterval;
+                write($"Still {text}.");
+            },
+            finish,
+            end));
+    }
+
+    private static Command CreateJob(
+        ArchiverHost host, string verb, string description, ArgumentArity? arity, (string Name, string Help)? flag = null)
+    {
+        var command = new ArchiverCommand(host, verb, description);
+        var operands = arity is null ? null
+            : verb == "clean" ? command.AddOperand<string[]>("DRIVE", arity.Value, "As in tape.drives. [default: all]")
+            : AddBarcodes(command, arity.Value);
+        if (verb == "clean")
+            ArchiverCommand.ValidatePaths(operands!);
+        var option = flag is var (name, help) ? command.AddFlag(name, help) : null;
+        var erase = verb != "label" ? null
+            : command.AddValue<string?>("--erase-store", "ID", "Destroy data of the tape store with this ID.");
+        var (only, json) = AddCommon(command);
+        return command.WithAction(async (parse, end) =>
+        {
+            var stores = Choose(command.ReadSettings(parse), parse.GetValue(only));
+            if (stores.Count > 1 && verb is not ("flush" or "import"))
+                throw new NodeException("There are several tape stores. Choose one with --store.", ExitCodes.Usage);
+            string[] subjects = operands is null ? [] : parse.GetValue(operands) ?? [];
+            var job = new TapeJob(
+                verb,
+                [.. subjects.Select(one => verb == "clean" ? one : one.ToUpperInvariant()).Distinct()],
+                option is not null && parse.GetValue(option),
+                erase is null ? null : parse.GetValue(erase));
+            bool isOk = true;
+            foreach (var store in stores)
+            {
+                var failure = await Attempt.CatchAsync(
+                    () => ExecuteAsync(host, store, job, result => Print(store.Name, result), end), TapePool.IsFailure);
+                if (failure is not null)
+                    Print(store.Name, new("", false, failure.Message));
+            }
+
+            return isOk ? ExitCodes.Success : ExitCodes.Failed;
+
+            void Print(string store, TapeJobReply.Result result)
+            {
+                isOk &= result.IsOk;
+                var line = new JsonObject
+                {
+                    ["store"] = store,
+                    ["subject"] = result.Subject,
+                    ["ok"] = result.IsOk,
+                    ["message"] = result.Message,
+                };
+                string text = $"{(result.Subject is "" ? $"Store \"{store}\"" : result.Subject)}: {result.Message}";
+                if (parse.GetValue(json))
+                    Console.WriteLine(line.ToJsonString());
+                else
+                    (result.IsOk ? Console.Out : Console.Error).WriteLine(NameText.Escape(text));
+            }
+        });
+    }
+}

@@ -1,0 +1,103 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Tape.Cartridges;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.TapeMoving;
+
+/// <summary>The only code that erases a cartridge.</summary>
+internal sealed class CartridgeLabeling(TapePool pool)
+{
+    /// <summary>Adds a cartridge to the store.</summary>
+    /// <param name="barcode">The cartridge.</param>
+    /// <param name="isForced">It may have foreign or unreadable data.</param>
+    /// <param name="eraseStore">It may have a label with this store ID, unless this store still uses it.</param>
+    /// <param name="end">Cancels the call.</param>
+    public async Task<string> LabelAsync(string barcode, bool isForced, string? eraseStore, CancellationToken end)
+    {
+        var used = (await pool.Cache.ListCartridgesAsync(end)).FindAll(one => one.State != CartridgeState.Lost);
+        if (used.Find(one => one.Barcode == barcode) is { } known)
+        {
+            if (known is not { State: CartridgeState.Open, LastFile: 0 })
+                throw TapePool.Refusal($"The store has a cartridge {barcode} already. To erase it, run \"scoutfs-archiver tape repack\", and then \"tape reuse\".");
+            await pool.UseAsync(barcode, "identifying", async (tape, _) =>
+            {
+                await tape.IdentifyAsync();
+                tape.Require(known.Label);
+            }, end);
+            return "It is labeled already.";
+        }
+
+        return await WriteAsync(barcode, WhyNot, end);
+
+        string? WhyNot(MountedTape tape) => tape switch
+        {
+            { Label: { } old } when used.Exists(one => one.Barcode == old.Barcode && (one.Label.Store is "" || one.Label.Store == old.Store)) =>
+                $"The cartridge is {old.Barcode}, which this store uses. Nothing was written.",
+            { Label: { } old } when old.Store != eraseStore =>
+                $"It has data of the store \"{old.StoreName}\". \"scoutfs-archiver tape scan\" reads it, or after the loss "
+                + $"of a cache, \"tape recover\". To destroy the data, add --erase-store {old.Store}.",
+            { Content: TapeContent.Foreign } when !isForced => "It has data of another program. To destroy that, add --force.",
+            { Content: TapeContent.Unreadable } when !isForced =>
+                "The drive cannot read it, so it may have data. Clean the drive. To destroy any data, add --force.",
+            _ => null,
+        };
+    }
+
+    /// <summary>Erases a repacked cartridge, after its own indexes have shown that nothing on it is needed.</summary>
+    public async Task<string> ReuseAsync(string barcode, CartridgeRepack repack, CancellationToken end)
+    {
+        var old = await pool.RequireAsync(barcode, end);
+        if (old is { State: CartridgeState.Open, LastFile: 0 })
+            return "It is empty already.";
+        if (old.State != CartridgeState.Empty)
+            throw TapePool.Refusal($"It may have data that is needed. Run \"scoutfs-archiver tape repack {barcode}\" first.");
+
+        // An interrupted reuse may have left it blank, or with the new label.
+        bool isOld = false;
+        await pool.Library.UseAsync(barcode, "identifying", async tape =>
+        {
+            await tape.IdentifyAsync();
+            isOld = tape.Label == old.Label;
+        }, end);
+        if (isOld)
+            await repack.RequireUnneededAsync(old, end);
+        string result = await WriteAsync(
+            barcode,
+            tape => (isOld ? tape.Label == old.Label : tape.Content == TapeContent.Blank) ? null
+                : $"The cartridge lacks the label that {barcode} had when it was repacked. Nothing was written.",
+            end);
+
+        await foreach (var entry in pool.Cache.ListEntriesAsync(old.Label, end))
+        {
+            if ((await pool.Cache.FindPlaceAsync(entry.Version, end))?.LabelId == old.Label.Id)
+                await pool.Cache.DeleteAsync(TapeKeys.PlaceOf(entry.Version), end);
+        }
+
+        foreach (string name in await pool.Cache.Medium.ListNamesAsync(TapeKeys.IndexesOf(old.Label), end))
+            await pool.Cache.DeleteAsync(TapeKeys.IndexesOf(old.Label) + name, end);
+        return result;
+    }
+
+    private async Task<string> WriteAsync(string barcode, Func<MountedTape, string?> whyNot, CancellationToken end)
+    {
+        var label = new TapeLabel(
+            await pool.Cache.RequireStoreIdAsync(end), pool.Name, barcode, $"{UniqueIds.New():n}", await pool.NextSequenceAsync(end));
+        await pool.Library.UseAsync(barcode, "labeling", async tape =>
+        {
+            // The label of an interrupted command stays, because a WORM cartridge takes no other.
+            await tape.IdentifyAsync();
+            if (tape.Label is { } own && (own.Store, own.Barcode) == (label.Store, barcode) && await tape.EndsBeforeAsync(1))
+                label = own;
+            else
+                await tape.RelabelAsync(label, () => end.IsCancellationRequested ? "It was canceled." : whyNot(tape));
+            var cartridge = new Cartridge(label, CartridgeState.Open, []) { Sequence = label.Sequence, IsWorm = tape.Medium.IsWorm };
+            _ = await pool.UpdateAsync(barcode, _ => cartridge, end);
+        }, end);
+        return "It is labeled, and ready for data.";
+    }
+}

@@ -1,0 +1,166 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Platform.Text;
+using ScoutFs.Tape.Cartridges;
+using ScoutFs.Tape.Format;
+using ScoutFs.Tape.Scsi;
+
+namespace ScoutFs.Archiver.TapeMoving;
+
+/// <summary>Makes the cache agree with what is on one cartridge. It writes nothing to the tape. For one use.</summary>
+/// <param name="pool">The store.</param>
+/// <param name="cartridge">Its record, which has the label that is on the tape.</param>
+/// <param name="isThorough">Read all data. Otherwise only that of bundles for which no later one vouches.</param>
+/// <param name="isRecovering">The cache was lost, so the last write of each key is the current one.</param>
+internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isThorough, bool isRecovering)
+{
+    private readonly List<int> _unknownFiles = [];
+
+    // The files that the tape's last header vouches for.
+    private Cartridge _vouched = cartridge with { Verified = [] };
+    private Cartridge _found = cartridge with { Verified = [], Bytes = 0, Checkpoint = null };
+    private int _lostCount;
+    private bool _hasFaults;
+
+    private TapeCache Cache => pool.Cache;
+
+    /// <summary>Scans, and returns a summary.</summary>
+    /// <exception cref="TapeException">Data is lost. All the rest is recorded.</exception>
+    public async Task<string> RunAsync(CancellationToken end)
+    {
+        string barcode = cartridge.Barcode;
+        if (!isThorough)
+            _ = await pool.WalkAsync(barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end);
+        int last = await pool.WalkAsync(
+            barcode, isThorough ? "verifying" : "scanning", (tape, file, bundle) => VisitAsync(tape, file, bundle, end), null, end);
+        _hasFaults |= last != _found.LastFile;
+        for (int file = last + 1; file <= cartridge.LastFile; file++)
+        {
+            foreach (var member in await Cache.FindMembersAsync(cartridge.Label, file, end) ?? [])
+                await CondemnAsync(member, end);
+        }
+
+        var state = cartridge.State switch
+        {
+            CartridgeState.Full or CartridgeState.Draining or CartridgeState.Empty => cartridge.State,
+            CartridgeState.Closed or CartridgeState.Suspect when !isThorough => cartridge.State,
+            _ => _hasFaults ? CartridgeState.Closed : CartridgeState.Open,
+        };
+        _ = await pool.UpdateAsync(
+            barcode,
+            one => _found with
+            {
+                State = state,
+                Sequence = Math.Max(one.Sequence, _found.Sequence),
+                IsDamaged = _lostCount > 0 || (!isThorough && one.IsDamaged),
+                Note = _hasFaults ? "It has missing, foreign or unreadable files." : isThorough || state != cartridge.State ? null : one.Note,
+            },
+            end);
+
+        var unknown = _unknownFiles.FindAll(file => _vouched.HasVerified(file) || cartridge.HasVerified(file) || file > _found.LastFile);
+        if (unknown.Count > 0)
+            throw new TapeException(TapeFault.Medium, $"The tape files {string.Join(", ", unknown)} of {barcode} have no readable index, so their data is unknown. Clean the drive, and try again.");
+        return _lostCount == 0
+            ? $"It has {last} bundles with {ByteText.Of(_found.Bytes)}." + (isThorough ? " No data is lost." : "")
+            : throw new TapeException(TapeFault.Medium, $"{_lostCount} objects on {barcode} are unreadable. \"scoutfs-archiver verify\" names their files, and replaces the copies if it can.");
+    }
+
+    private bool NoteHeader(Bundle? bundle)
+    {
+        _vouched = _vouched with { Verified = bundle?.Header.Verified ?? _vouched.Verified };
+        return true;
+    }
+
+    private async Task<bool> VisitAsync(MountedTape tape, int file, Bundle? bundle, CancellationToken end)
+    {
+        if (bundle is not { Header: var header })
+        {
+            await VisitWithoutIndexAsync(tape, file, end);
+            return true;
+        }
+
+        await Cache.WriteIndexAsync(bundle, end);
+        bool isTrusted = _vouched.HasVerified(file) && !header.Checkpoint;
+        var good = new List<BundleMember>();
+        foreach (var member in bundle.Members)
+        {
+            var entry = member.Entry;
+            bool isWanted = TapeKeys.IsVersioned(entry.Key) && !TapeKeys.IsEvictable(entry.Key)
+                && !await Cache.IsCachedAsync(entry, end) && !await IsBuriedAsync(entry, end);
+            if (isWanted ? await pool.RestoreAsync(tape, member, end) : isTrusted || await pool.VerifyAsync(tape, member, end))
+                good.Add(member);
+            else
+                await CondemnAsync(member, end);
+        }
+
+        await Parallel.ForEachAsync(
+            good.Where(member => member.Entry.Version != TapeKeys.Unversioned),
+            Concurrency.Of(WriteTurn.ParallelCount, end),
+            async (member, token) => await AdoptAsync(TapePlace.Of(header, member), wasRead: !isTrusted, token));
+        bool isWhole = good.Count > 0 && good.Count == bundle.Members.Count;
+        _hasFaults |= !isWhole && cartridge.HasVerified(file);
+        _found = (isWhole ? _found.WithVerified(file) : _found) with
+        {
+            LastFile = Math.Max(file, _found.LastFile),
+            Sequence = Math.Max(header.Sequence, _found.Sequence),
+            Bytes = _found.Bytes + good.Sum(member => member.Entry.Bytes),
+            Checkpoint = !isWhole || !header.Checkpoint ? _found.Checkpoint
+                : cartridge.Checkpoint?.File == file ? cartridge.Checkpoint
+                : new(header.Sequence, file, ""),
+        };
+        return true;
+    }
+
+    private async Task VisitWithoutIndexAsync(MountedTape tape, int file, CancellationToken end)
+    {
+        _hasFaults = true;
+        var members = await Cache.FindMembersAsync(cartridge.Label, file, end);
+
+        // A file that the drive can read, and that is no bundle, has none of the store's data.
+        if (members is null && (_vouched.HasVerified(file) || !await tape.TwiceAsync(async () => !await tape.EndsBeforeAsync(file))))
+            _unknownFiles.Add(file);
+        foreach (var member in members ?? [])
+        {
+            if (!await pool.VerifyAsync(tape, member, end))
+                await CondemnAsync(member, end);
+            else if (await Cache.FindPlaceAsync(member.Entry.Version, end) is { IsBad: true } place)
+                await Cache.WritePlaceAsync(place with { IsBad = false }, end);
+        }
+    }
+
+    private async Task CondemnAsync(BundleMember member, CancellationToken end)
+    {
+        if (await pool.CondemnAsync(cartridge.Label, member, end))
+            (_lostCount, _hasFaults) = (_lostCount + 1, true);
+    }
+
+    private async Task<bool> IsBuriedAsync(BundleEntry entry, CancellationToken end) =>
+        await Cache.FindCurrentAsync(entry, end) is null && await Cache.HasAsync(TapeKeys.TombstoneOf(entry.Version), end);
+
+    private async Task AdoptAsync(TapePlace place, bool wasRead, CancellationToken end)
+    {
+        var entry = place.Member.Entry;
+        bool isVersioned = TapeKeys.IsVersioned(entry.Key);
+        if (isVersioned ? await IsBuriedAsync(entry, end) : !isRecovering)
+            return;
+        if (await Cache.LocateAsync(entry.Version, end) is { Place: var known }
+            ? known.Sequence < place.Sequence
+            : wasRead || await Cache.FindPlaceAsync(entry.Version, end) != (place with { IsBad = true }))
+            await Cache.WritePlaceAsync(place, end);
+        if (!isVersioned)
+            return;
+
+        var current = await Cache.FindAsync(entry.Key, end);
+        if (current == entry || await IsBuriedAsync(entry, end))
+            return;
+        bool isLater = isRecovering && current is not null && await Cache.FindPlaceAsync(current.Version, end) is { } other
+            && (other.Sequence, other.Member.File).CompareTo((place.Sequence, place.Member.File)) < 0;
+        if (!await Cache.PointAsync(entry, isLater || current?.Version == entry.Version, end))
+            await Cache.BuryAsync(entry, end);
+    }
+}

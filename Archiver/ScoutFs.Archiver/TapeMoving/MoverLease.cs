@@ -1,0 +1,107 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
+
+namespace ScoutFs.Archiver.TapeMoving;
+
+/// <summary>The right to drive a store's library, for one term. It needs no synchronized clocks.</summary>
+/// <remarks>The holder has created the object with the greatest number, and keeps changing it. It stops after
+/// <see cref="Validity"/> without a renewal. Others wait until the object has not changed for much longer.</remarks>
+internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeProvider time)
+{
+    private const string Folder = "tape/lease/";
+    private const string Released = "released\n";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Validity = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan Takeover = TimeSpan.FromSeconds(45);
+
+    private long _number;
+    private long _renewedAt;
+    private volatile bool _isHeld;
+
+    // What the last holder has written, and since when that is known.
+    private (long Number, string? Text, long Since) _seen = (-1, null, 0);
+
+    /// <summary>Waits until nobody holds the lease.</summary>
+    /// <param name="waiting">Receives the host that does.</param>
+    /// <param name="end">Cancels the call.</param>
+    public async Task WaitUntilFreeAsync(Action<string> waiting, CancellationToken end)
+    {
+        while (!await IsFreeAsync(end))
+        {
+            waiting(_seen.Text?.Split(' ')[0] ?? "another node");
+            await Task.Delay(PollInterval, time, end);
+        }
+    }
+
+    /// <summary>Takes the lease, unless another process was faster.</summary>
+    public async Task<bool> TryTakeAsync(CancellationToken end)
+    {
+        if (!await IsFreeAsync(end))
+            return false;
+        (_number, _renewedAt) = (_seen.Number + 1, time.GetTimestamp());
+        _isHeld = await cache.WriteAsync($"{Folder}{_number}", NewBeat(), end, mayReplace: false);
+
+        // The number may have been free because a later holder has deleted it.
+        var numbers = await cache.Medium.ListNumbersAsync<long>(Folder, end);
+        _isHeld &= numbers.TrueForAll(number => number <= _number);
+        await cache.Medium.FlushAsync(end);
+        foreach (long old in numbers.Where(number => _isHeld && number < _number - 1))
+            _ = await cache.Medium.DiscardAsync($"{Folder}{old}", end);
+        return _isHeld;
+    }
+
+    /// <summary>Fails unless the lease is held.</summary>
+    public void Require()
+    {
+        if (!_isHeld || time.GetElapsedTime(Volatile.Read(ref _renewedAt)) > Validity)
+            throw new StoreException($"The tape mover could not renew its lease in {cache.Medium.Name}.");
+    }
+
+    /// <summary>Renews it until it is lost, which is thrown.</summary>
+    public async Task KeepAsync(CancellationToken end)
+    {
+        while (true)
+        {
+            await Task.Delay(RenewInterval, time, end);
+            Require();
+            long began = time.GetTimestamp();
+            _ = await Attempt.OnStoreAsync(async () =>
+            {
+                _ = await cache.WriteAsync($"{Folder}{_number}", NewBeat(), end);
+                _isHeld &= await FindLastAsync(end) == _number;
+                Require();
+                Volatile.Write(ref _renewedAt, began);
+            });
+        }
+    }
+
+    /// <summary>Lets another process take over at once. No command may be in progress.</summary>
+    public async Task ReleaseAsync()
+    {
+        bool wasHeld = _isHeld;
+        _isHeld = false;
+        if (wasHeld)
+            _ = await Attempt.OnStoreAsync(() => cache.WriteAsync($"{Folder}{_number}", Released, CancellationToken.None));
+    }
+
+    private string NewBeat() => $"{process.Host} {process.Id} {UniqueIds.New():n}\n";
+
+    private async Task<long> FindLastAsync(CancellationToken end) =>
+        (await cache.Medium.ListNumbersAsync<long>(Folder, end)).DefaultIfEmpty().Max();
+
+    private async Task<bool> IsFreeAsync(CancellationToken end)
+    {
+        long began = time.GetTimestamp(), number = await FindLastAsync(end);
+        string? text = number == 0 ? Released : await cache.Medium.ReadTextAsync($"{Folder}{number}", end);
+        if ((number, text) != (_seen.Number, _seen.Text))
+            _seen = (number, text, time.GetTimestamp());
+        return text == Released || time.GetElapsedTime(_seen.Since, began) > Takeover;
+    }
+}

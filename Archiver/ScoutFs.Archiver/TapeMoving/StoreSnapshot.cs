@@ -1,0 +1,143 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.TapeMoving;
+
+/// <summary>The unversioned objects of a store, such that the catalogue has all that the others refer to.</summary>
+/// <remarks>File data is queued before a part names it. A checkpoint is therefore complete once this snapshot, and a
+/// later listing of the queue, are on tape.</remarks>
+internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
+{
+    // New parts are soon merged away, so the small ones are copied.
+    private const long MaxCopiedBytes = 256 << 20;
+
+    private readonly ScratchFile _copies = new();
+    private readonly Dictionary<BundleEntry, long> _offsets = [];
+
+    /// <summary>The folders outside the volumes.</summary>
+    public static string[] RootFolders { get; } = [KeyHolders.Folder, StoreKeys.Retention, "index/"];
+
+    /// <summary>The marks and keys, which every bundle has.</summary>
+    public List<BundleEntry> Root { get; } = [];
+
+    /// <summary>The other small objects.</summary>
+    public List<BundleEntry> State { get; } = [];
+
+    /// <summary>The keys of all catalogue parts.</summary>
+    public List<string> Parts { get; private set; } = [];
+
+    /// <summary>Those that are not on tape.</summary>
+    public List<BundleEntry> NewParts { get; } = [];
+
+    /// <summary>Those of them that have been written since. A merge may have deleted their places again.</summary>
+    public HashSet<string> WrittenParts { get; } = [];
+
+    /// <summary>Takes the snapshot.</summary>
+    public async Task TakeAsync(CancellationToken end)
+    {
+        List<string> root = [StoreMark.Key, StoreMark.EncryptedKey, StoreKeys.Label];
+        foreach (string folder in RootFolders)
+            root.AddRange(await ListAsync(folder, end));
+        foreach (string key in root)
+            await AddAsync(Root, key, end);
+        if (Root is not [{ Key: StoreMark.Key }, ..])
+            throw new StoreException($"{cache.Medium.Name} has lost {TapeKeys.Mark}. Run \"scoutfs-archiver init\".");
+
+        var keys = await ListAsync(StoreKeys.Volumes, end);
+        foreach (string key in keys.Where(key => !TapeKeys.IsPart(key) && !IsWorkInProgress(key)))
+            await AddAsync(State, key, end);
+
+        // A listing during a merge can miss both a part and its replacement.
+        Parts = keys.FindAll(TapeKeys.IsPart);
+        do
+            (keys, Parts) = (Parts, (await ListAsync(StoreKeys.Volumes, end)).FindAll(TapeKeys.IsPart));
+        while (keys.Except(Parts).Any());
+
+        var receipts = Parts.Select(ArchiveKeys.ReceiptOf).ToHashSet();
+        _ = State.RemoveAll(entry => FolderOf(entry.Key) == "receipts" && !receipts.Contains(entry.Key));
+        foreach (string key in Parts)
+        {
+            if (!await cache.IsSettledAsync(TapeKeys.VersionOfPart(key), end))
+                await AddAsync(NewParts, key, end);
+        }
+    }
+
+    /// <summary>Changes with all that a recovery needs, but not with heartbeats.</summary>
+    public string DigestWith(IEnumerable<Cartridge> cartridges) => HashOf(Encoding.UTF8.GetBytes(string.Concat(
+        Root.Concat(State.Where(entry => FolderOf(entry.Key) is "head" or "heirs" or "quota" or "history" or "rebuilt"))
+            .Select(entry => entry.ToLine()).Concat(Parts)
+            .Concat(cartridges.Where(one => one.State is not (CartridgeState.Empty or CartridgeState.Lost))
+                .Select(one => one.Label.Id)))));
+
+    /// <summary>Makes the member that completes a checkpoint.</summary>
+    public BundleEntry Describe(IReadOnlyList<Cartridge> cartridges)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(new TapeCheckpoint(Parts, cartridges), TapeJson.Default.TapeCheckpoint);
+        var entry = new BundleEntry(HashOf(json), json.Length, TapeKeys.Unversioned, TapeCheckpoint.Key);
+        _offsets[entry] = _copies.Length;
+        _copies.Append(json);
+        return entry;
+    }
+
+    /// <summary>Opens an object of the snapshot or of the cache. The stream ends early where the object is lost.</summary>
+    public async Task<Stream> OpenAsync(BundleEntry entry, CancellationToken end)
+    {
+        if (_offsets.TryGetValue(entry, out long offset))
+            return _copies.Open((offset, entry.Bytes));
+        var stream = await Attempt.OrDefaultAsync(() => cache.Medium.OpenAsync(TapeKeys.BytesOf(entry), 0, null, end), IsLoss)
+            ?? Stream.Null;
+        return ReadOnlyStream.Of(stream, (buffer, token) => new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), IsLoss)));
+    }
+
+    /// <summary>Whether <see cref="OpenAsync"/> gives the right bytes.</summary>
+    public async Task<bool> IsIntactAsync(BundleEntry entry, CancellationToken end) =>
+        _offsets.ContainsKey(entry) || await cache.IsIntactAsync(entry, end);
+
+    /// <inheritdoc/>
+    public void Dispose() => _copies.Dispose();
+
+    private static bool IsLoss(Exception exception) => exception is StoreException { IsLoss: true };
+
+    private static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    private static string? FolderOf(string key) => key.Split('/').ElementAtOrDefault(2);
+
+    // These lists can be large, and a full cleaning makes them again.
+    private static bool IsWorkInProgress(string key) => TapeKeys.IsVersioned(key) || FolderOf(key) is
+        "passes" or "probe" or "damaged" or "deleted" or "cleaning" or "due" or "unnamed" or "expired";
+
+    private async Task<List<string>> ListAsync(string folder, CancellationToken end) =>
+        await cache.Medium.ListAsync(folder, end).Select(found => found.Key).Where(BundleEntry.IsKey)
+            .Order(StringComparer.Ordinal).ToListAsync(end);
+
+    private async Task AddAsync(List<BundleEntry> entries, string key, CancellationToken end)
+    {
+        var (isPart, offset, length) = (TapeKeys.IsPart(key), _copies.Length, 0L);
+        bool isCopied = !isPart || offset < MaxCopiedBytes;
+        byte[]? hash = await Attempt.UnlessMissingAsync(() => cache.Medium.ReadHashedAsync(TapeKeys.StoredKeyOf(key), Consume, end));
+        if (hash is null)
+            return;
+        entries.Add(new(Convert.ToHexStringLower(hash), length, isPart ? TapeKeys.VersionOfPart(key) : TapeKeys.Unversioned, key));
+        if (isCopied)
+            _offsets[entries[^1]] = offset;
+
+        void Consume(ReadOnlyMemory<byte> bytes)
+        {
+            length += bytes.Length;
+            if (isCopied)
+                _copies.Append(bytes.Span);
+        }
+    }
+}

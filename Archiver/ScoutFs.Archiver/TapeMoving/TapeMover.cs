@@ -1,0 +1,140 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Tape.Libraries;
+using ScoutFs.Tape.Scsi;
+
+namespace ScoutFs.Archiver.TapeMoving;
+
+/// <summary>Drives the library of a store whenever no other process does, and this node reaches it.</summary>
+/// <param name="store">A tape store.</param>
+/// <param name="open">Connects to its cache.</param>
+/// <param name="bus">The devices of this host.</param>
+/// <param name="process">This process.</param>
+/// <param name="report">Metrics and log.</param>
+/// <param name="time">The clock.</param>
+internal sealed class TapeMover(
+    StoreSettings store, Func<IObjectStore> open, IScsiBus bus, ProcessIdentity process, MoverReport report, TimeProvider time)
+{
+    // Longer than other nodes take to notice that the lease is free.
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxBeatInterval = TimeSpan.FromSeconds(2);
+
+    private volatile MoverTerm? _term;
+    private volatile string? _holder;
+
+    /// <summary>Its gauges, while it drives the library.</summary>
+    public IEnumerable<Metric> Metrics => _term?.Metrics ?? [];
+
+    /// <summary>Serves recalls and commands until it is canceled. A service also writes on its own.</summary>
+    public Task RunAsync(bool isService, CancellationToken end) => RunAsync(isService, null, needsMark: true, end);
+
+    /// <summary>Has the store's mover run a job, and becomes that mover if there is none.</summary>
+    /// <param name="job">The job.</param>
+    /// <param name="progress">Receives what the mover does.</param>
+    /// <param name="finish">Receives each result.</param>
+    /// <param name="end">Cancels the job.</param>
+    public async Task ExecuteAsync(TapeJob job, Action<string> progress, Action<TapeJobReply.Result> finish, CancellationToken end)
+    {
+        using var medium = open();
+        var (cache, id) = (new TapeCache(medium, time), $"{UniqueIds.New():n}");
+        bool needsMark = job.Verb is not ("scan" or "recover" or "import" or "export" or "clean" or "list");
+        _ = needsMark ? await cache.RequireStoreIdAsync(end) : await cache.FindStoreIdAsync(end);
+        try
+        {
+            await cache.WriteAsync(TapeJob.Folder + id, job, TapeJson.Default.TapeJob, end);
+            await Concurrency.RaceAsync([AwaitReplyAsync, token => RunAsync(isService: false, id, needsMark, token)], end);
+        }
+        finally
+        {
+            _ = await Attempt.OnStoreAsync(() => cache.DeleteAsync(TapeJob.Folder + id, CancellationToken.None));
+            _ = await Attempt.OnStoreAsync(() => cache.DeleteAsync(TapeJobReply.Folder + id, CancellationToken.None));
+        }
+
+        async Task AwaitReplyAsync(CancellationToken token)
+        {
+            // A mover that takes over repeats the job.
+            var shown = new HashSet<(string, bool)>();
+            for (long beat = 1; ; beat++)
+            {
+                await Task.Delay(MaxBeatInterval * Math.Min(1, beat / 16.0), time, token);
+                var reply = await medium.TryReadJsonAsync(TapeJobReply.Folder + id, TapeJson.Default.TapeJobReply, token);
+                foreach (var result in reply?.Results.Where(one => shown.Add((one.Subject, one.IsOk))) ?? [])
+                    finish(result);
+                if (reply is { IsDone: true })
+                    return;
+                progress(reply?.Progress ?? (_holder is { } host
+                    ? $"waiting for the mover on {host}, or for 45 seconds if it has died"
+                    : "waiting for the library"));
+                await cache.WriteAsync(TapeJob.Folder + id, job with { Beat = beat }, TapeJson.Default.TapeJob, token);
+            }
+        }
+    }
+
+    private async Task RunAsync(bool isService, string? ownJob, bool needsMark, CancellationToken end)
+    {
+        // A command gives up at its second failure. Another node may take the lease after the first.
+        for (int failures = 0; ;)
+        {
+            try
+            {
+                using var medium = open();
+                var cache = new TapeCache(medium, time);
+                var lease = new MoverLease(cache, process, time);
+                await lease.WaitUntilFreeAsync(host => _holder = host, end);
+                _holder = null;
+                if (needsMark)
+                    _ = await cache.RequireStoreIdAsync(end);
+                await ServeAsync(medium, lease, isService, ownJob, end);
+            }
+            catch (Exception exception) when (TapePool.IsFailure(exception) && (ownJob is null || ++failures < 2))
+            {
+                if (ownJob is null)
+                    report.Warn($"This node cannot drive the tapes of the store \"{store.Name}\": {exception.Message}");
+                await Task.Delay(RetryInterval, time, end);
+            }
+        }
+    }
+
+    private async Task ServeAsync(IObjectStore medium, MoverLease lease, bool isService, string? ownJob, CancellationToken end)
+    {
+        var mounts = report.Counter("tape_mounts", "Cartridges loaded by the changer.");
+        ulong key = BitConverter.ToUInt64(UniqueIds.New().ToByteArray()) | 1;
+        var library = new TapeLibrary(new LibraryAccess(bus, time, key, lease.Require, report.Warn), store.Tape!.Drives)
+        {
+            Mounted = () => mounts.Add(1),
+        };
+        var pool = new TapePool(store, new TapeCache(medium, time, lease.Require), library, report, time);
+        using var term = new MoverTerm(pool, process.Host, ownJob) { IsService = isService };
+        try
+        {
+            await library.OpenAsync(store.Tape.Changer);
+            if (!await lease.TryTakeAsync(end))
+                return;
+            if (isService)
+                report.Inform($"This node drives the tapes of the store \"{store.Name}\".");
+            _term = term;
+
+            // A command to a drive cannot be canceled, so the lease outlasts the work.
+            await Concurrency.RaceAsync([lease.KeepAsync, WorkAsync], CancellationToken.None);
+        }
+        finally
+        {
+            _term = null;
+            library.Dispose();
+            await lease.ReleaseAsync();
+        }
+
+        async Task WorkAsync(CancellationToken lost)
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(end, lost);
+            await term.RunAsync(either.Token);
+        }
+    }
+}

@@ -1,0 +1,212 @@
+using System;
+using System.Collections.Concurrent;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Platform.Threading;
+using ScoutFs.Tape.Cartridges;
+using ScoutFs.Tape.Format;
+using ScoutFs.Tape.Libraries;
+using ScoutFs.Tape.Scsi;
+
+namespace ScoutFs.Archiver.TapeMoving;
+
+/// <summary>The cartridges of a store, for the mover that holds the lease. Only it changes their records. Thread-safe.</summary>
+internal sealed class TapePool(
+    StoreSettings store, TapeCache cache, TapeLibrary library, MoverReport report, TimeProvider time)
+{
+    private static readonly TimeSpan WalkTurn = TimeSpan.FromMinutes(10);
+
+    private readonly KeyedLock<string> _updating = new();
+
+    /// <summary>The store's name.</summary>
+    public string Name => store.Name;
+
+    /// <summary>Its configuration.</summary>
+    public TapeSettings Settings => store.Tape!;
+
+    /// <summary>Its cache.</summary>
+    public TapeCache Cache => cache;
+
+    /// <summary>Its drives.</summary>
+    public TapeLibrary Library => library;
+
+    /// <summary>The log.</summary>
+    public MoverReport Report => report;
+
+    /// <summary>The clock.</summary>
+    public TimeProvider Time => time;
+
+    /// <summary>The cartridges that commands work on. Nothing is appended to them.</summary>
+    public ConcurrentDictionary<string, bool> Busy { get; } = new();
+
+    /// <summary>The last failure of each task that has not succeeded since.</summary>
+    public ConcurrentDictionary<string, string> Problems { get; } = new();
+
+    /// <summary>Bytes that were read from tape.</summary>
+    public Metric Read { get; } = report.Counter("tape_read_bytes", "Bytes read from tape, including read-back.");
+
+    /// <summary>Bytes that were written to tape.</summary>
+    public Metric Written { get; } = report.Counter("tape_written_bytes", "Bytes written to tape.");
+
+    /// <summary>Whether an exception is a failure of the library or the cache.</summary>
+    public static bool IsFailure(Exception exception) =>
+        exception is StoreException or IOException or UnauthorizedAccessException;
+
+    /// <summary>Rejects a request.</summary>
+    public static TapeException Refusal(string message) => new(TapeFault.Refused, message);
+
+    /// <summary>Runs a task of the mover once, and returns whether it has succeeded. Its failure shows in the status.</summary>
+    public async Task<bool> TryAsync(string subject, Func<Task> work)
+    {
+        if (await Attempt.CatchAsync(work, IsFailure) is { } failure)
+        {
+            report.Warn(Problems[subject] = $"{subject}: {failure.Message}");
+            return false;
+        }
+
+        _ = Problems.TryRemove(subject, out _);
+        return true;
+    }
+
+    /// <summary>The record of a cartridge.</summary>
+    public async Task<Cartridge> RequireAsync(string barcode, CancellationToken end) =>
+        await cache.FindCartridgeAsync(barcode, end)
+        ?? throw Refusal($"The store \"{Name}\" has no cartridge {barcode}. See \"scoutfs-archiver tape list\".");
+
+    /// <summary>A sequence above all earlier ones. The time keeps it so if records are lost.</summary>
+    public async Task<long> NextSequenceAsync(CancellationToken end) => (await cache.ListCartridgesAsync(end))
+        .Select(one => one.Sequence + 1).Append(time.GetUtcNow().ToUnixTimeMilliseconds()).Max();
+
+    /// <summary>Changes a record, and makes it durable after all earlier changes.</summary>
+    public async Task<Cartridge> UpdateAsync(string barcode, Func<Cartridge, Cartridge> change, CancellationToken end)
+    {
+        using var held = await _updating.EnterAsync(barcode, end);
+        var changed = change(await cache.FindCartridgeAsync(barcode, end) ?? Cartridge.Unknown(barcode));
+        await cache.Medium.FlushAsync(end);
+        await cache.WriteAsync(TapeKeys.Cartridges + barcode, changed, TapeJson.Default.Cartridge, end);
+        await cache.Medium.FlushAsync(end);
+        return changed;
+    }
+
+    /// <summary>Mounts a recorded cartridge for one turn. If it contradicts its record, the record says so afterwards.</summary>
+    public async Task UseAsync(string barcode, string activity, Func<MountedTape, Cartridge, Task> work, CancellationToken end)
+    {
+        try
+        {
+            await library.UseAsync(barcode, activity, TakeTurnAsync, end);
+        }
+        catch (TapeException exception) when (exception.Fault is TapeFault.Truncated or TapeFault.Unrecorded
+            || (exception.Fault == TapeFault.WrongCartridge && library.HasChanger))
+        {
+            var state = exception.Fault == TapeFault.Unrecorded ? CartridgeState.Unscanned : CartridgeState.Suspect;
+            _ = await UpdateAsync(
+                barcode,
+                one => one.State == CartridgeState.Lost ? one : one with { State = state, Note = exception.Message },
+                end);
+            throw;
+        }
+
+        async Task TakeTurnAsync(MountedTape tape)
+        {
+            var cartridge = await cache.FindCartridgeAsync(barcode, end) ?? Cartridge.Unknown(barcode);
+            if (cartridge.Label.Id.Length == 0)
+                throw Refusal(Cartridge.Unknown(barcode).FindProblem()!);
+            if (tape.Label != cartridge.Label)
+                await tape.IdentifyAsync();
+            tape.Require(cartridge.Label);
+            await work(tape, cartridge);
+        }
+    }
+
+    /// <summary>Reads the index of each file, in turns that let other tasks use the drive.</summary>
+    /// <param name="barcode">The cartridge.</param>
+    /// <param name="activity">What for.</param>
+    /// <param name="visit">Gets each file, with null if it is no bundle. It returns false to end the turn.</param>
+    /// <param name="betweenTurns">Runs without a drive; may be null.</param>
+    /// <param name="end">Cancels the call.</param>
+    /// <returns>The number of the last file.</returns>
+    public async Task<int> WalkAsync(
+        string barcode,
+        string activity,
+        Func<MountedTape, int, Bundle?, Task<bool>> visit,
+        Func<Task>? betweenTurns,
+        CancellationToken end)
+    {
+        // After a power failure, a tape may have read errors in place of an end.
+        const int MaxUnreadable = 10;
+        var (file, lastBundle, isAtEnd) = (1, 0, false);
+        while (true)
+        {
+            await UseAsync(barcode, activity, TakeTurnAsync, end);
+            if (isAtEnd)
+                return file - 1;
+            await (betweenTurns?.Invoke() ?? Task.CompletedTask);
+        }
+
+        async Task TakeTurnAsync(MountedTape tape, Cartridge cartridge)
+        {
+            for (long start = time.GetTimestamp(); !library.IsContended || time.GetElapsedTime(start) < WalkTurn;)
+            {
+                end.ThrowIfCancellationRequested();
+                var (exists, bundle) = await tape.ReadIndexAsync(file, end);
+                lastBundle = Math.Max(cartridge.LastFile, bundle is null ? lastBundle : file);
+                isAtEnd = !exists || file > lastBundle + MaxUnreadable;
+                if (isAtEnd || !await visit(tape, file++, bundle))
+                    return;
+            }
+        }
+    }
+
+    /// <summary>Whether a member is intact.</summary>
+    public Task<bool> VerifyAsync(MountedTape tape, BundleMember member, CancellationToken end) =>
+        tape.VerifyAsync(member, bytes => Read.Add(bytes), end);
+
+    /// <summary>Copies a member into the cache, and returns whether it was intact. Otherwise nothing is published.</summary>
+    public Task<bool> RestoreAsync(MountedTape tape, BundleMember member, CancellationToken end) =>
+        tape.TwiceAsync(async () =>
+        {
+            await using var writer = cache.Medium.Create(TapeKeys.BytesOf(member.Entry), member.Entry.Bytes);
+            if (!await tape.CopyAsync(member, WriteAsync, end))
+                return false;
+            await writer.CompleteAsync(end);
+            return true;
+
+            ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
+            {
+                Read.Add(bytes.Length);
+                return writer.WriteAsync(bytes, end);
+            }
+        });
+
+    /// <summary>Notes that a member is unreadable. Returns whether the store has lost an object by that.</summary>
+    public async Task<bool> CondemnAsync(TapeLabel label, BundleMember member, CancellationToken end)
+    {
+        if (await cache.FindPlaceAsync(member.Entry.Version, end) is not { } place || place.LabelId != label.Id
+            || place.Member != member)
+            return false;
+        await cache.WritePlaceAsync(place with { IsBad = true }, end);
+        bool isLoss = await cache.FindCurrentAsync(member.Entry, end) is not null && !await RequeueAsync(member.Entry, end);
+        _ = await UpdateAsync(
+            label.Barcode,
+            one => one.Close(CartridgeState.Closed, "It has had a read error.") with { IsDamaged = one.IsDamaged || isLoss },
+            end);
+        if (isLoss)
+            report.Warn($"{member.Entry.Key} cannot be read from file {member.File} of the tape {label.Barcode}.");
+        return isLoss;
+    }
+
+    /// <summary>Has a versioned object written again, if the cache has it.</summary>
+    public async Task<bool> RequeueAsync(BundleEntry entry, CancellationToken end)
+    {
+        if (!await cache.IsCachedAsync(entry, end))
+            return false;
+        await cache.AddMarkerAsync(TapeKeys.Queue, entry, end);
+        return true;
+    }
+}

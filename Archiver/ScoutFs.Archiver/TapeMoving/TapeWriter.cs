@@ -1,0 +1,253 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Tape.Format;
+using ScoutFs.Tape.Scsi;
+
+namespace ScoutFs.Archiver.TapeMoving;
+
+/// <summary>Takes the queue, the catalogue and a checkpoint to tape, with one drive at a time. Thread-safe.</summary>
+internal sealed class TapeWriter(TapePool pool) : IDisposable
+{
+    private const string Subject = "Data cannot be written to tape";
+    private const int MaxAttempts = 3;
+
+    // The limits of what is written between two flushes of the drive.
+    private const int MaxTurnCount = 20_000;
+    private const long MaxTurnBytes = 256L << 30;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromHours(1);
+
+    // After this time, a marker without a pointer is that of an interrupted write.
+    private static readonly TimeSpan MaxPublishTime = TimeSpan.FromDays(2);
+
+    private readonly SemaphoreSlim _writing = new(1);
+
+    // Guarded by _writing: why the current flush is incomplete.
+    private string? _omission;
+
+    // The versions that the last flush could not write.
+    private volatile HashSet<string> _skipped = [];
+
+    /// <summary>What waited at the last <see cref="MeasureAsync"/>.</summary>
+    public long QueuedBytes { get; private set; }
+
+    /// <summary>So much is worth a mount.</summary>
+    public long BatchBytes => Math.Min(MaxTurnBytes, pool.Settings.CacheBytes / 4);
+
+    private TapeCache Cache => pool.Cache;
+
+    /// <summary>Measures the queue.</summary>
+    public async Task MeasureAsync(CancellationToken end) => QueuedBytes = await Cache.ListAsync(TapeKeys.Queue, end)
+        .Where(entry => !_skipped.Contains(entry.Version)).Select(entry => entry.Bytes).SumAsync(end);
+
+    /// <summary>Flushes at the start, at intervals, and when much waits or the cache is full.</summary>
+    public async Task RunAsync(CancellationToken end)
+    {
+        for (var backoff = PollInterval; ;)
+        {
+            long start = pool.Time.GetTimestamp(), written = pool.Written.Value;
+            if (!await pool.TryAsync(Subject, () => FlushAsync(isForced: false, end)))
+            {
+                // A broken drive must not spoil one cartridge after the other.
+                var limit = pool.Written.Value > written ? MaxBackoff : 6 * PollInterval;
+                backoff = 4 * backoff < limit ? 4 * backoff : limit;
+                await Task.Delay(backoff, pool.Time, end);
+                continue;
+            }
+
+            do
+                await Task.Delay(backoff = PollInterval, pool.Time, end);
+            while (pool.Time.GetElapsedTime(start) < pool.Settings.Delay && QueuedBytes < BatchBytes
+                && (QueuedBytes == 0 || !await Attempt.OrDefaultAsync(() => Cache.Medium.IsReserveSpentAsync(end), TapePool.IsFailure)));
+        }
+    }
+
+    /// <summary>Returns when the tapes alone can restore the store as it was at the call.</summary>
+    /// <param name="isForced">Write a checkpoint even if only the archivers' progress has changed.</param>
+    /// <param name="end">Cancels the call.</param>
+    public async Task FlushAsync(bool isForced, CancellationToken end)
+    {
+        using var held = await _writing.HoldAsync(end);
+        _ = await pool.Cache.RequireStoreIdAsync(end);
+        _omission = null;
+        for (int attempt = 1; !await TryFlushAsync(isForced, end); attempt++)
+        {
+            if (attempt == MaxAttempts)
+                throw new StoreException("The catalogue keeps changing while it is written to tape. Try again.");
+        }
+
+        await MeasureAsync(end);
+        _ = pool.Problems.TryRemove(Subject, out _);
+        if (isForced && _omission is not null)
+            throw new StoreException(_omission);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _writing.Dispose();
+
+    private async Task<bool> TryFlushAsync(bool isForced, CancellationToken end)
+    {
+        using var snapshot = new StoreSnapshot(Cache);
+        await snapshot.TakeAsync(end);
+        using var queue = new ScratchSort<string>(
+            StringComparer.Ordinal, (writer, name) => writer.Write(name), reader => reader.ReadString());
+        await foreach (string name in Cache.ListAsync(TapeKeys.Queue, end).Select(TapeKeys.NameOf))
+            queue.Add(name, 2 * name.Length);
+
+        var (batch, bytes, skipped) = (snapshot.NewParts.ToList(), 0L, new HashSet<string>());
+        foreach (var names in queue.Read().Select(name => TapeKeys.TryParse(name)!).Chunk(WriteTurn.ParallelCount))
+        {
+            var entries = await Task.WhenAll(names.Select(marker => Task.Run(() => ExamineAsync(marker, end), end)));
+            skipped.UnionWith(names.Where((_, index) => entries[index] is null).Select(marker => marker.Version));
+            batch.AddRange(entries.OfType<BundleEntry>());
+            bytes += entries.Sum(entry => entry?.Bytes ?? 0);
+            if (bytes < MaxTurnBytes && batch.Count < MaxTurnCount)
+                continue;
+            await WriteAsync(snapshot, batch, null, end);
+            bytes = 0;
+        }
+
+        _skipped = skipped;
+        await WriteAsync(snapshot, batch, null, end);
+        foreach (string part in snapshot.Parts)
+        {
+            if (!snapshot.WrittenParts.Contains(part) && !await Cache.IsSettledAsync(TapeKeys.VersionOfPart(part), end))
+                return false;
+        }
+
+        var cartridges = await Cache.ListCartridgesAsync(end);
+        string digest = snapshot.DigestWith(cartridges);
+        if (isForced || cartridges.MaxBy(one => one.Checkpoint?.Sequence) is not { IsKept: true } last
+            || last.Checkpoint?.Digest != digest)
+            await WriteAsync(snapshot, [.. snapshot.State, snapshot.Describe(cartridges)], digest, end);
+        return true;
+    }
+
+    // Returns the object of a marker, if it needs to be written and can be.
+    private async Task<BundleEntry?> ExamineAsync(BundleEntry marker, CancellationToken end)
+    {
+        if (await Cache.FindCurrentAsync(marker, end) is not { } entry)
+        {
+            if (pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) > MaxPublishTime
+                || await Cache.HasAsync(TapeKeys.TombstoneOf(marker.Version), end))
+                await Cache.DropAsync(marker, end);
+            return null;
+        }
+
+        var found = await Cache.LocateAsync(entry.Version, end);
+        if (found is { Cartridge.IsKept: true, Place: var place })
+        {
+            // The last mover may have died before it made the place durable.
+            await Cache.WritePlaceAsync(place, end);
+            await Cache.Medium.FlushAsync(end);
+        }
+        else if (await Cache.HasAsync(TapeKeys.BytesOf(entry), end))
+        {
+            if (await Cache.Medium.ReadTextAsync(TapeKeys.Stuck + TapeKeys.NameOf(entry), end) is not { } reason)
+                return entry;
+            _omission = reason;
+            return null;
+        }
+        else if (found is null && await Cache.FindCurrentAsync(entry, end) is not null)
+        {
+            pool.Report.Warn(_omission = $"The cache has lost {entry.Key} before it was on tape. Run \"scoutfs-archiver verify\".");
+        }
+
+        await Cache.DequeueAsync(entry, end);
+        return null;
+    }
+
+    // Empties the list.
+    private async Task WriteAsync(StoreSnapshot snapshot, List<BundleEntry> entries, string? digest, CancellationToken end)
+    {
+        for (int failures = 0; entries.Count > 0;)
+        {
+            var (barcode, turn) = (await ChooseAsync(end), new WriteTurn(pool, snapshot, digest));
+            try
+            {
+                await pool.UseAsync(
+                    barcode,
+                    "writing and checking",
+                    (tape, cartridge) => IsWritable(cartridge) ? turn.RunAsync(tape, cartridge, entries, end) : Task.CompletedTask,
+                    end);
+            }
+            catch (TapeException exception)
+            {
+                var state = exception.Fault == TapeFault.Overflow ? CartridgeState.Full : CartridgeState.Closed;
+                if (exception.Fault is TapeFault.Medium or TapeFault.Protected or TapeFault.Incompatible or TapeFault.Overflow)
+                    _ = await pool.UpdateAsync(barcode, one => one.Close(state, exception.Message), end);
+                if (exception.Fault != TapeFault.Protected && ++failures == MaxAttempts)
+                    throw;
+                pool.Report.Warn($"Writing to {barcode} has failed: {exception.Message}");
+            }
+
+            _ = entries.RemoveAll(turn.Done.Contains);
+            snapshot.WrittenParts.UnionWith(turn.Done.Select(entry => entry.Key).Where(TapeKeys.IsPart));
+            await Parallel.ForEachAsync(
+                turn.Done.Where(entry => TapeKeys.IsVersioned(entry.Key)),
+                Concurrency.Of(WriteTurn.ParallelCount, end),
+                async (entry, token) => await Cache.DequeueAsync(entry, token));
+            if (turn.Unreadable.Count > 0 || turn.TooLarge is not null)
+                await SetAsideAsync(turn, entries, end);
+        }
+    }
+
+    private async Task SetAsideAsync(WriteTurn turn, List<BundleEntry> entries, CancellationToken end)
+    {
+        if (turn.TooLarge is { } large)
+        {
+            string reason = $"{large.Key} does not fit on an empty cartridge. Label larger ones";
+            if (!TapeKeys.IsVersioned(large.Key))
+                throw TapePool.Refusal(reason + ".");
+            await NoteAsync(large, $"{reason}, and empty {TapeKeys.Stuck} in {Cache.Medium.Name}.");
+        }
+
+        foreach (var entry in turn.Unreadable.Where(entry => TapeKeys.IsVersioned(entry.Key)))
+        {
+            if (await Cache.LocateAsync(entry.Version, end) is not null)
+                await Cache.DeleteAsync(TapeKeys.BytesOf(entry), end);
+            else if (await Cache.HasAsync(TapeKeys.BytesOf(entry), end))
+                await NoteAsync(entry, $"{TapeKeys.BytesOf(entry)} in {Cache.Medium.Name} was damaged before it was on tape. "
+                    + "Move it away, and run \"scoutfs-archiver verify\", which copies its files again.");
+        }
+
+        // A cleaning deletes many objects at once, and each would cut a bundle.
+        var left = await entries.ToAsyncEnumerable()
+            .Where(async (entry, token) => TapeKeys.IsVersioned(entry.Key)
+                ? await ExamineAsync(entry, token) is not null
+                : !turn.Unreadable.Contains(entry))
+            .ToListAsync(end);
+        entries.Clear();
+        entries.AddRange(left);
+
+        Task NoteAsync(BundleEntry entry, string reason)
+        {
+            pool.Report.Warn(reason);
+            return Cache.WriteAsync(TapeKeys.Stuck + TapeKeys.NameOf(entry), reason, end);
+        }
+    }
+
+    private bool IsWritable(Cartridge cartridge) =>
+        cartridge.State == CartridgeState.Open && !pool.Busy.ContainsKey(cartridge.Barcode);
+
+    // One cartridge is filled before the next is begun.
+    private async Task<string> ChooseAsync(CancellationToken end)
+    {
+        await pool.Library.RefreshAsync(expectsChange: true, end);
+        var present = pool.Library.Cartridges.ToLookup(one => one.Barcode);
+        var open = (await Cache.ListCartridgesAsync(end)).FindAll(one => one.State == CartridgeState.Open);
+        return open.Where(one => IsWritable(one) && present[one.Barcode].ToList() is [{ IsReachable: true }])
+            .MaxBy(one => one.Bytes)?.Barcode
+            ?? throw TapePool.Refusal(
+                $"The store \"{pool.Name}\" has no cartridge to write to. "
+                + (open is [] ? "Prepare" : $"Make {open.MaxBy(one => one.Bytes)!.Barcode} available, or prepare")
+                + " a blank one with \"scoutfs-archiver tape label BARCODE\".");
+    }
+}

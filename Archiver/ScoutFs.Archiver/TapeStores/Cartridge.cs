@@ -1,0 +1,74 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json.Serialization;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>What the cache knows about a cartridge.</summary>
+/// <param name="Label">Its label; with an empty ID if the record is lost.</param>
+/// <param name="State">Its state.</param>
+/// <param name="Verified">As in its next <see cref="BundleHeader"/>.</param>
+internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnlyList<int[]> Verified)
+{
+    private const int MaxRanges = 1000;
+
+    /// <summary>Its barcode.</summary>
+    [JsonIgnore]
+    public string Barcode => Label.Barcode;
+
+    /// <summary>What is on it needs no other place.</summary>
+    [JsonIgnore]
+    public bool IsKept => State is CartridgeState.Open or CartridgeState.Full or CartridgeState.Closed;
+
+    /// <summary>The last file whose index was read back.</summary>
+    public int LastFile { get; init; }
+
+    /// <summary>The sequence of the last write that was begun.</summary>
+    public long Sequence { get; init; }
+
+    /// <summary>The length of all its objects.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>It cannot be erased.</summary>
+    public bool IsWorm { get; init; }
+
+    /// <summary>An object that is in use could not be read from it.</summary>
+    public bool IsDamaged { get; init; }
+
+    /// <summary>The reason for its state, if that is unusual.</summary>
+    public string? Note { get; init; }
+
+    /// <summary>Its last intact checkpoint.</summary>
+    public CheckpointPlace? Checkpoint { get; init; }
+
+    /// <summary>Stands for a cartridge without a record.</summary>
+    public static Cartridge Unknown(string barcode) => new(new("", "", barcode, "", 0), CartridgeState.Unscanned, []);
+
+    /// <summary>Whether a file was read back intact.</summary>
+    public bool HasVerified(int file) => Verified.Any(range => range is [int first, int last] && first <= file && file <= last);
+
+    /// <summary>Adds a file, which follows all others, to <see cref="Verified"/>.</summary>
+    public Cartridge WithVerified(int file) => this with
+    {
+        Verified = Verified is [.., [int first, int last]] && last == file - 1
+            ? [.. Verified.SkipLast(1), [first, file]]
+            : [.. Verified.TakeLast(MaxRanges), [file, file]],
+    };
+
+    /// <summary>Ends the appends to it.</summary>
+    public Cartridge Close(CartridgeState state, string? note) =>
+        State == CartridgeState.Open ? this with { State = state, Note = note } : this;
+
+    /// <summary>What an administrator must do about it; null: nothing.</summary>
+    public string? FindProblem() => State switch
+    {
+        CartridgeState.Unscanned =>
+            $"The cache does not know all that is on {Barcode}. Run \"scoutfs-archiver tape scan {Barcode}\".",
+        CartridgeState.Suspect => $"{Note} Check the cartridge, and run \"scoutfs-archiver tape verify {Barcode}\".",
+        not (CartridgeState.Empty or CartridgeState.Lost) when IsDamaged =>
+            $"{Barcode} has unreadable data. Clean the drives, and run \"scoutfs-archiver tape verify {Barcode}\". If "
+            + "that fails, \"verify\" replaces the copies, and \"tape repack\" moves the rest.",
+        _ => null,
+    };
+}

@@ -1,0 +1,12 @@
+using System.Collections.Generic;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>The member of a checkpoint bundle that names what else a recovery needs.</summary>
+/// <param name="Parts">The keys of all catalogue parts.</param>
+/// <param name="Cartridges">All cartridges.</param>
+internal sealed record TapeCheckpoint(IReadOnlyList<string> Parts, IReadOnlyList<Cartridge> Cartridges)
+{
+    /// <summary>Its name in the bundle.</summary>
+    public const string Key = "scoutfs-tape/checkpoint.json";
+}

@@ -1,0 +1,45 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>Judges a tape store from its cache, on any node.</summary>
+internal static class TapeHealth
+{
+    /// <summary>The message for work that waits without a mover.</summary>
+    public const string NoMover = "No tape mover is running. Start \"scoutfs-archiver run\" on a node with the library.";
+
+    private const int MaxStuckListed = 10;
+
+    private static readonly TimeSpan MaxWriteTime = TimeSpan.FromHours(6);
+
+    /// <summary>Reads the state. Data from before <paramref name="due"/> should be on its way to tape.</summary>
+    public static async Task<MediaHealth> ReadAsync(TapeCache cache, DateTimeOffset due, CancellationToken end)
+    {
+        var status = await cache.ReadStatusAsync(end);
+        bool isRunning = status.Time is not null, isOverdue = false;
+        List<string> problems = [.. status.Wanted.Select(TapeStatus.AskFor), .. status.Problems];
+        problems.AddRange((await cache.ListCartridgesAsync(end)).Select(one => one.FindProblem()).OfType<string>());
+        await foreach (var entry in cache.ListAsync(TapeKeys.Stuck, end).Take(MaxStuckListed))
+        {
+            if (await cache.Medium.ReadTextAsync(TapeKeys.Stuck + TapeKeys.NameOf(entry), end) is { } reason)
+                problems.Add(reason);
+        }
+
+        long bytes = 0;
+        await foreach (var entry in cache.ListAsync(TapeKeys.Queue, end))
+        {
+            bytes += entry.Bytes;
+            isOverdue = isOverdue || (TapeKeys.TimeOf(entry) < (isRunning ? due - MaxWriteTime : due)
+                && await cache.FindCurrentAsync(entry, end) is not null && await cache.LocateAsync(entry.Version, end) is null);
+        }
+
+        if (isOverdue)
+            problems.Add($"Data is overdue for tape. {(isRunning ? $"See the log on {status.Host}." : NoMover)}");
+        return new MediaHealth(isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. problems.Distinct()]);
+    }
+}

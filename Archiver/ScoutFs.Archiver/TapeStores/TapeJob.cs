@@ -1,0 +1,17 @@
+using System.Collections.Generic;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>A command's request to the mover.</summary>
+/// <param name="Verb">The name of the command.</param>
+/// <param name="Subjects">Its barcodes or drives.</param>
+/// <param name="HasFlag">It has its one flag: --force, --evict or --partial.</param>
+/// <param name="EraseStore">The ID of a store whose labels may be overwritten.</param>
+internal sealed record TapeJob(string Verb, IReadOnlyList<string> Subjects, bool HasFlag = false, string? EraseStore = null)
+{
+    /// <summary>Folder of the requests.</summary>
+    public const string Folder = "tape/jobs/";
+
+    /// <summary>Grows while the command waits. The job of a command that was killed must not run later.</summary>
+    public long Beat { get; init; }
+}

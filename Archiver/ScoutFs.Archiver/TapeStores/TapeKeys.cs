@@ -1,0 +1,106 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>The keys in the cache of a tape store.</summary>
+/// <remarks>Objects whose number grows with the files are <i>versioned</i>: a pointer names their current write, which
+/// never changes. Writers own the pointers, and the mover owns the places, so neither can undo the other.</remarks>
+internal static class TapeKeys
+{
+    /// <summary>The version of the small objects, which every checkpoint repeats.</summary>
+    public const string Unversioned = "-";
+
+    /// <summary>Where the cache has the archive's mark. Its own mark identifies the tape store.</summary>
+    public const string Mark = "tape/" + StoreMark.Key;
+
+    /// <summary>Has the store's ID while a lost cache is being recovered.</summary>
+    public const string Recovering = "tape/recovering";
+
+    /// <summary>The <see cref="TapeStatus"/>.</summary>
+    public const string Status = "tape/status";
+
+    /// <summary>Folder of the pointers.</summary>
+    public const string Pointers = "tape/pointers/";
+
+    /// <summary>Folder of the file data.</summary>
+    public const string Data = "tape/data/";
+
+    /// <summary>Folder of the markers of what has yet to be written.</summary>
+    public const string Queue = "tape/queue/";
+
+    /// <summary>Folder of the reasons why some of that cannot be written.</summary>
+    public const string Stuck = "tape/stuck/";
+
+    /// <summary>Folder of the markers of what has to be read.</summary>
+    public const string Requests = "tape/requests/";
+
+    /// <summary>Folder of the <see cref="Cartridge"/> records.</summary>
+    public const string Cartridges = "tape/cartridges/";
+
+    private const int TimeDigits = 12;
+    private const int VersionDigits = 32;
+
+    /// <summary>Whether an object has a pointer.</summary>
+    public static bool IsVersioned(string key) => key.Split('/') is
+        ["volumes", _, StoreKeys.Contents or "indexes" or "manifests" or "forwards" or "unverified", _, ..];
+
+    /// <summary>Whether it is file data, which leaves the cache. All other objects stay.</summary>
+    public static bool IsEvictable(string key) =>
+        key.Split('/') is ["volumes", _, StoreKeys.Contents, _, ..] && !key.EndsWith(".map", StringComparison.Ordinal);
+
+    /// <summary>Whether it is a catalogue part.</summary>
+    public static bool IsPart(string key) => key.Split('/') is ["volumes", _, "catalogue", _];
+
+    /// <summary>A unique version that sorts by time.</summary>
+    public static string NewVersion(DateTimeOffset time) =>
+        $"{time.ToUnixTimeMilliseconds():x12}{UniqueIds.New():n}"[..VersionDigits];
+
+    /// <summary>The version of a catalogue part, whose key determines its contents.</summary>
+    public static string VersionOfPart(string key) =>
+        $"part{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))}"[..VersionDigits];
+
+    /// <summary>When a versioned object was written.</summary>
+    public static DateTimeOffset TimeOf(BundleEntry entry) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Convert.ToInt64(entry.Version[..TimeDigits], 16));
+
+    /// <summary>Its name in a folder. A listing then tells all but its checksum.</summary>
+    public static string NameOf(BundleEntry entry) => $"{entry.Version}~{entry.Bytes}~{entry.Key.Replace('/', '~')}";
+
+    /// <summary>Parses a key that ends in such a name; null for a stray file.</summary>
+    public static BundleEntry? TryParse(string key) =>
+        key[(key.LastIndexOf('/') + 1)..].Split('~', 3) is [['0', ..] version, var length, var name]
+        && version.Length == VersionDigits && version.All(char.IsAsciiHexDigitLower)
+        && long.TryParse(length, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
+        && name.Replace('~', '/') is var own && BundleEntry.IsKey(own)
+            ? new BundleEntry("", bytes, version, own)
+            : null;
+
+    /// <summary>Where the cache has the bytes of an object. Their length is not known when they begin.</summary>
+    public static string BytesOf(BundleEntry entry) => IsEvictable(entry.Key) ? Data + NameOf(entry with { Bytes = 0 })
+        : IsVersioned(entry.Key) ? Spread("tape/resident/", entry.Version)
+        : StoredKeyOf(entry.Key);
+
+    /// <summary>The key in the cache of an object without a pointer.</summary>
+    public static string StoredKeyOf(string key) => key == StoreMark.Key ? Mark : key;
+
+    /// <summary>The <see cref="TapePlace"/> of a version.</summary>
+    public static string PlaceOf(string version) => Spread("tape/places/", version);
+
+    /// <summary>The evidence that a version was deleted or replaced. A missing pointer is none.</summary>
+    public static string TombstoneOf(string version) => Spread("tape/tombstones/", version);
+
+    /// <summary>Folder of the copies of a cartridge's indexes.</summary>
+    public static string IndexesOf(TapeLabel label) => $"tape/indexes/{label.Id}/";
+
+    // One folder for every 4.7 hours of writes.
+    private static string Spread(string folder, string version) =>
+        $"{folder}{version[..Math.Min(6, version.Length)]}/{version}";
+}

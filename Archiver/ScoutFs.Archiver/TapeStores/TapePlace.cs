@@ -1,0 +1,18 @@
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>Where a version was read back from tape.</summary>
+/// <param name="Barcode">The cartridge.</param>
+/// <param name="LabelId">The ID of its label at that time.</param>
+/// <param name="Sequence">The sequence of the bundle.</param>
+/// <param name="Member">The object and its position.</param>
+internal sealed record TapePlace(string Barcode, string LabelId, long Sequence, BundleMember Member)
+{
+    /// <summary>The last attempts to read it have failed.</summary>
+    public bool IsBad { get; init; }
+
+    /// <summary>The place of a member.</summary>
+    public static TapePlace Of(BundleHeader header, BundleMember member) =>
+        new(header.Label.Barcode, header.Label.Id, header.Sequence, member);
+}

@@ -1,0 +1,39 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using ScoutFs.Tape.Libraries;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>What the current or last mover of a store has published.</summary>
+/// <param name="Host">Its host.</param>
+/// <param name="Inventory">The cartridges in the library.</param>
+/// <param name="Wanted">The cartridges that an operator must bring.</param>
+/// <param name="Activities">What the drives do.</param>
+/// <param name="Problems">What else needs attention.</param>
+/// <param name="IsBehind">So much waits for tape that the cache takes no new file data.</param>
+internal sealed record TapeStatus(
+    string Host,
+    IReadOnlyList<CartridgeLocation> Inventory,
+    IReadOnlyList<string> Wanted,
+    IReadOnlyList<string> Activities,
+    IReadOnlyList<string> Problems,
+    bool IsBehind)
+{
+    /// <summary>A mover publishes its status at least this often.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
+
+    /// <summary>When it was published; null: the mover has stopped.</summary>
+    public DateTimeOffset? Time { get; init; }
+
+    /// <summary>Asks an operator for a cartridge.</summary>
+    public static string AskFor(string barcode) => $"The cartridge {barcode} is needed. Insert it into the drive, or "
+        + "into a port of the library and run \"scoutfs-archiver tape import\".";
+
+    /// <summary>Where a cartridge was last seen.</summary>
+    public string LocationOf(string barcode) =>
+        Inventory.FirstOrDefault(one => one.Barcode == barcode)?.Location ?? "outside";
+
+    /// <summary>The same without what holds only while the mover runs.</summary>
+    public TapeStatus AsStopped() => new(Host, Inventory, [], [], [], false);
+}

@@ -1,0 +1,239 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.TapeStores;
+
+/// <summary>A cold store whose file data a mover takes from a cache to tape, and back on request.</summary>
+/// <param name="medium">The cache, which all nodes reach. No call waits for a drive.</param>
+/// <param name="delay">How long data may wait for the mover.</param>
+/// <param name="time">The clock.</param>
+internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvider time) : OwningStore(medium)
+{
+    private const int MaxChecked = 10_000;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
+
+    // The versions whose cached bytes were compared with their checksum.
+    private readonly ConcurrentDictionary<string, bool> _checked = new();
+
+    private TapeCache Cache => field ??= new TapeCache(Inner, time);
+
+    /// <inheritdoc/>
+    public override async Task<Stream> OpenAsync(
+        string key, long offset, long? length, CancellationToken cancellationToken)
+    {
+        if (key == StoreMark.Key && await Cache.FindStoreIdAsync(cancellationToken) is null)
+        {
+            throw await Cache.HasAsync(TapeKeys.Recovering, cancellationToken)
+                ? new StoreException($"The recovery of {Name} is unfinished. Run \"scoutfs-archiver tape recover\".")
+                : new StoreException($"{Name} has no {key}.", isMissing: true);
+        }
+
+        if (!TapeKeys.IsVersioned(key))
+            return await Inner.OpenAsync(TapeKeys.StoredKeyOf(key), offset, length, cancellationToken);
+
+        for (BundleEntry? tried = null; ;)
+        {
+            var entry = await Cache.FindAsync(key, cancellationToken);
+            if (entry is null || entry == tried)
+                throw new StoreException($"{key} is neither in {Name} nor readable on its tapes.", isMissing: true);
+            await DropIfDamagedAsync(entry, cancellationToken);
+            var stream = await Attempt.UnlessMissingAsync(
+                () => Inner.OpenAsync(TapeKeys.BytesOf(entry), offset, length, cancellationToken));
+            if (stream is not null)
+                return stream;
+            if (await Cache.LocateAsync(entry.Version, cancellationToken) is { Cartridge: var cartridge })
+                throw await ExplainColdAsync(entry, cartridge, cancellationToken);
+
+            // It may have been replaced meanwhile.
+            tried = entry;
+        }
+    }
+
+    /// <inheritdoc/>
+    public override async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
+    {
+        if (!TapeKeys.IsVersioned(key))
+            return await Inner.FindLengthAsync(TapeKeys.StoredKeyOf(key), cancellationToken);
+        for (BundleEntry? tried = null; await Cache.FindAsync(key, cancellationToken) is { } entry && entry != tried; tried = entry)
+        {
+            if (await Cache.ExistsAsync(entry, cancellationToken))
+                return entry.Bytes;
+        }
+
+        return null;
+    }
+
+    /// <inheritdoc/>
+    public override async IAsyncEnumerable<StoredObject> ListAsync(
+        string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var found in Inner.ListAsync(folder, cancellationToken))
+            yield return found;
+        if (!TapeKeys.IsVersioned(folder) && folder.Split('/') is not ["volumes", .. { Length: <= 2 }])
+            yield break;
+        await foreach (var pointer in Inner.ListAsync(TapeKeys.Pointers + folder, cancellationToken))
+        {
+            string key = pointer.Key[TapeKeys.Pointers.Length..];
+            if (await FindLengthAsync(key, cancellationToken) is { } bytes)
+                yield return new StoredObject(key, bytes);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        if (!TapeKeys.IsVersioned(key))
+        {
+            await Inner.DeleteAsync(TapeKeys.StoredKeyOf(key), cancellationToken);
+            await OnStoredAsync(key, cancellationToken);
+        }
+        else if (await Cache.FindAsync(key, cancellationToken) is { } entry)
+        {
+            await Cache.BuryAsync(entry, cancellationToken);
+            await Inner.DeleteAsync(TapeKeys.Pointers + key, cancellationToken);
+            await Cache.DropAsync(entry, cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>A reader calls this before it reads bad data again, so cached bytes are then checked anew.</remarks>
+    public override Task RequireAvailableAsync(CancellationToken cancellationToken)
+    {
+        _checked.Clear();
+        return Inner.RequireAvailableAsync(cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
+        TapeKeys.IsEvictable(key) && await Cache.FindAsync(key, cancellationToken) is not null;
+
+    /// <inheritdoc/>
+    public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
+    {
+        if (await Cache.FindAsync(key, cancellationToken) is { } entry && !await Cache.IsCachedAsync(entry, cancellationToken))
+            await Cache.AddMarkerAsync(TapeKeys.Requests, entry, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override async Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken)
+    {
+        if (await Cache.FindAsync(key, cancellationToken) is not { } entry)
+            return [];
+        if (await Cache.LocateAsync(entry.Version, cancellationToken) is { Cartridge: var cartridge })
+        {
+            bool counts = cartridge.IsKept || cartridge.State == CartridgeState.Draining;
+            return [new(cartridge.Barcode, counts ? null : cartridge.FindProblem() ?? "Its cartridge was repacked.")];
+        }
+
+        return await Cache.ExistsAsync(entry, cancellationToken)
+            ? [new(null, "It is not on tape yet. \"scoutfs-archiver tape flush\" writes it now.")]
+            : await Cache.FindPlaceAsync(entry.Version, cancellationToken) is { } lost ? [new(lost.Barcode, $"It is lost on {lost.Barcode}.")] : [];
+    }
+
+    /// <inheritdoc/>
+    public override async Task<MediaHealth?> ReadMediaHealthAsync(CancellationToken cancellationToken) =>
+        await TapeHealth.ReadAsync(Cache, time.GetUtcNow() - delay, cancellationToken);
+
+    /// <inheritdoc/>
+    protected override async ValueTask<IObjectWriter> CreateAsync(
+        string key, long expectedBytes, CancellationToken cancellationToken)
+    {
+        if (key == StoreMark.Key)
+        {
+            // If only the mark was lost, the cartridges' records have its ID.
+            var known = (await Cache.ListCartridgesAsync(cancellationToken)).Find(one => one.Label.Store.Length > 0);
+            await Cache.WriteMarkAsync(known?.Label.Store ?? $"{UniqueIds.New():n}", cancellationToken);
+        }
+
+        // Recalls need space too. A file that has begun may finish.
+        if (TapeKeys.IsEvictable(key) && (!SegmentManifest.IsSegment(key) || key.TrimEnd('0')[^1] == '/')
+            && (await Cache.ReadStatusAsync(cancellationToken)).IsBehind)
+            throw new StoreException($"{Name} takes no data while half of its tape.cacheSize waits for tape.");
+        return TapeKeys.IsVersioned(key)
+            ? new Writer(this, new BundleEntry("", 0, TapeKeys.NewVersion(time.GetUtcNow()), key), expectedBytes)
+            : Inner.Create(TapeKeys.StoredKeyOf(key), expectedBytes);
+    }
+
+    /// <summary>A catalogue part that is repaired goes to tape again.</summary>
+    protected override Task OnStoredAsync(string key, CancellationToken cancellationToken) => TapeKeys.IsPart(key)
+        ? Inner.DeleteAsync(TapeKeys.PlaceOf(TapeKeys.VersionOfPart(key)), cancellationToken)
+        : Task.CompletedTask;
+
+    // Damage in the cache must not pass for the loss of a copy that a tape has.
+    private async Task DropIfDamagedAsync(BundleEntry entry, CancellationToken end)
+    {
+        if (_checked.ContainsKey(entry.Version) || !await Cache.HasAsync(TapeKeys.BytesOf(entry), end)
+            || await Cache.LocateAsync(entry.Version, end) is null)
+            return;
+        if (_checked.Count > MaxChecked)
+            _checked.Clear();
+        if (!await Cache.IsIntactAsync(entry, end))
+            await Inner.DeleteAsync(TapeKeys.BytesOf(entry), end);
+        else if (TapeKeys.IsEvictable(entry.Key))
+            _checked[entry.Version] = true;
+    }
+
+    private async Task<StoreException> ExplainColdAsync(BundleEntry entry, Cartridge cartridge, CancellationToken end)
+    {
+        // No caller expects the other objects to be cold.
+        if (!TapeKeys.IsEvictable(entry.Key))
+            await Cache.AddMarkerAsync(TapeKeys.Requests, entry, end);
+        var status = await Cache.ReadStatusAsync(end);
+        string? obstacle = status.Time is null ? TapeHealth.NoMover
+            : status.Wanted.Contains(cartridge.Barcode) ? TapeStatus.AskFor(cartridge.Barcode)
+            : status.Problems.FirstOrDefault(one => one.StartsWith(cartridge.Barcode + " ", StringComparison.Ordinal));
+        return new StoreException($"The data is on the tape {cartridge.Barcode}. {obstacle}".TrimEnd())
+        {
+            IsCold = true,
+            RetryAfter = PollInterval,
+            NeedsOperator = obstacle is not null,
+        };
+    }
+
+    private sealed class Writer(TapeStore store, BundleEntry started, long expectedBytes) : IObjectWriter
+    {
+        private readonly IObjectWriter _bytes = store.Inner.Create(TapeKeys.BytesOf(started), expectedBytes);
+        private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        private long _length;
+
+        public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+        {
+            _hash.AppendData(bytes.Span);
+            _length += bytes.Length;
+            return _bytes.WriteAsync(bytes, cancellationToken);
+        }
+
+        public Task CompleteAsync(CancellationToken cancellationToken) => PublishAsync(mayReplace: true, cancellationToken);
+
+        public Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) => PublishAsync(mayReplace: false, cancellationToken);
+
+        public ValueTask DisposeAsync()
+        {
+            _hash.Dispose();
+            return _bytes.DisposeAsync();
+        }
+
+        // The marker comes first, so that the mover finds what an interrupted write leaves.
+        private async Task<bool> PublishAsync(bool mayReplace, CancellationToken end)
+        {
+            var entry = started with { Bytes = _length, Sha256 = Convert.ToHexStringLower(_hash.GetHashAndReset()) };
+            _ = await store.Cache.WriteAsync(TapeKeys.Queue + TapeKeys.NameOf(entry), "", end);
+            await _bytes.CompleteAsync(end);
+            await store.FlushAsync(end);
+            if (await store.Cache.PointAsync(entry, mayReplace, end))
+                return true;
+            await store.Cache.DropAsync(entry, end);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Tape.Devices;
+using ScoutFs.Tape.Format;
+using ScoutFs.Tape.Scsi;
+
+namespace ScoutFs.Tape.Cartridges;
+
+/// <summary>Reads bundles. A medium error is retried once, from the label; all other failures are thrown.</summary>
+public static class BundleReader
+{
+    private const int MaxIndexBytes = 64 << 20;
+
+    /// <summary>Reads the header and index of a tape file.</summary>
+    /// <returns>Whether the file exists; and null if it is no readable bundle of this cartridge.</returns>
+    public static async Task<(bool Exists, Bundle? Bundle)> ReadIndexAsync(
+        this MountedTape tape, int file, CancellationToken cancellationToken)
+    {
+        (bool, Bundle?) found = (true, null);
+        _ = await TwiceAsync(tape, async () =>
+        {
+            found = await tape.EndsBeforeAsync(file) ? (false, null) : (true, await ParseAsync(tape, file, cancellationToken));
+            return true;
+        });
+        return found;
+    }
+
+    /// <summary>Whether a member has its length and checksum.</summary>
+    public static Task<bool> VerifyAsync(
+        this MountedTape tape, BundleMember member, Action<int> progress, CancellationToken cancellationToken) =>
+        tape.TwiceAsync(() => tape.CopyAsync(
+            member,
+            bytes =>
+            {
+                progress(bytes.Length);
+                return default;
+            },
+            cancellationToken));
+
+    /// <summary>Passes a member to a consumer, once, and returns whether it had its length and checksum.</summary>
+    public static async Task<bool> CopyAsync(
+        this MountedTape tape,
+        BundleMember member,
+        Func<ReadOnlyMemory<byte>, ValueTask> consume,
+        CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        await foreach (var bytes in ReadAsync(tape, member.File, member.Offset, member.Entry.Bytes))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            hash.AppendData(bytes.Span);
+            await consume(bytes);
+        }
+
+        return Convert.ToHexStringLower(hash.GetHashAndReset()) == member.Entry.Sha256;
+    }
+
+    /// <summary>Repeats a read that returns false or meets a medium error. Returns whether it has succeeded.</summary>
+    public static async Task<bool> TwiceAsync(this MountedTape tape, Func<Task<bool>> read)
+    {
+        for (bool isRepeated = false; ; isRepeated = true)
+        {
+            try
+            {
+                if (await read())
+                    return true;
+            }
+            catch (TapeException exception) when (exception.Fault == TapeFault.Medium)
+            {
+                // The same as a wrong checksum.
+            }
+
+            if (isRepeated)
+                return false;
+            tape.ForgetPosition();
+        }
+    }
+
+    private static async Task<Bundle?> ParseAsync(MountedTape tape, int file, CancellationToken cancellationToken)
+    {
+        if (await tape.ReadBlockAsync(file, 0) is not { IsEmpty: false } first
+            || BundleHeader.TryParse(first.Span) is not { } header || header.Label != tape.Label || header.File != file)
+            return null;
+        long start = PaxHeader.SpaceOf(PaxHeader.TryReadLength(first.Span, Bundle.HeaderName)!.Value);
+        if (start + PaxHeader.Bytes > first.Length
+            || PaxHeader.TryReadLength(first.Span[(int)start..], Bundle.IndexName) is not (<= MaxIndexBytes and var bytes))
+            return null;
+
+        using var text = new MemoryStream();
+        await foreach (var piece in ReadAsync(tape, file, start + PaxHeader.Bytes, bytes))
+            await text.WriteAsync(piece, cancellationToken);
+
+        // A file that ends within its index has no members.
+        string[] lines = text.Length < bytes ? [] : Encoding.UTF8.GetString(text.ToArray()).Split('\n')[..^1];
+        var entries = lines.Select(BundleEntry.TryParse).OfType<BundleEntry>().ToList();
+        return entries.Count == lines.Length ? Bundle.Of(header, entries, start + PaxHeader.SpaceOf(bytes)) : null;
+    }
+
+    private static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
+        MountedTape tape, int file, long offset, long left)
+    {
+        while (left > 0 && await tape.ReadBlockAsync(file, offset / TapeDrive.BlockBytes) is { IsEmpty: false } block)
+        {
+            int start = (int)(offset % block.Length), count = (int)Math.Min(left, block.Length - start);
+            yield return block.Slice(start, count);
+            (offset, left) = (offset + count, left - count);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using System;
+using System.Threading.Tasks;
+using ScoutFs.Tape.Devices;
+using ScoutFs.Tape.Scsi;
+
+namespace ScoutFs.Tape.Libraries;
+
+/// <summary>How a process reaches a library, and its right to use it.</summary>
+/// <param name="Bus">The devices of the host.</param>
+/// <param name="Time">The clock.</param>
+/// <param name="ReservationKey">Unique to this use of the library, and not 0.</param>
+/// <param name="RequireLease">Called before each command. It throws once another process may have taken over.</param>
+/// <param name="Warn">Logs a warning.</param>
+public sealed record LibraryAccess(
+    IScsiBus Bus, TimeProvider Time, ulong ReservationKey, Action RequireLease, Action<string> Warn)
+{
+    /// <summary>Opens a device, which needs no lease yet, and returns its serial number too.</summary>
+    internal async Task<(IScsiDevice Device, string Serial)> OpenAsync(string name, bool isChanger)
+    {
+        var (device, identity) = await DeviceFinder.OpenAsync(Bus, name, isChanger);
+        return (new LeasedDevice(device, RequireLease), identity.Serial);
+    }
+
+    private sealed class LeasedDevice(IScsiDevice inner, Action requireLease) : IScsiDevice
+    {
+        public string Name => inner.Name;
+
+        public int MaxTransferBytes => inner.MaxTransferBytes;
+
+        public ValueTask<ScsiResult> ExecuteAsync(
+            ReadOnlyMemory<byte> cdb, ReadOnlyMemory<byte> dataOut, Memory<byte> dataIn, TimeSpan timeout)
+        {
+            requireLease();
+            return inner.ExecuteAsync(cdb, dataOut, dataIn, timeout);
+        }
+
+        public void Dispose() => inner.Dispose();
+    }
+}

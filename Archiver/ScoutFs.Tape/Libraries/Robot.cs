@@ -1,0 +1,194 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Tape.Devices;
+using ScoutFs.Tape.Scsi;
+
+namespace ScoutFs.Tape.Libraries;
+
+/// <summary>Moves cartridges between slots, ports and the configured drives. Thread-safe.</summary>
+/// <remarks>It reads the elements before each move, because operators and other stores move cartridges too.</remarks>
+internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, TimeProvider time) : IDisposable
+{
+    private static readonly TimeSpan LoadTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly TapeChanger _changer = new(device, time);
+    private readonly SemaphoreSlim _arm = new(1);
+
+    // Guarded by _arm. The drives that a load has shown to be at their presumed element.
+    private readonly HashSet<DriveBay> _confirmed = [];
+    private volatile IReadOnlyList<ChangerElement> _elements = [];
+
+    /// <summary>The cartridges at the last reading.</summary>
+    public IEnumerable<CartridgeLocation> Cartridges => _elements.Where(one => one.IsFull).Select(one =>
+        new CartridgeLocation(
+            one.Barcode,
+            $"{one.Kind} {one.Address}".ToLowerInvariant(),
+            one.Kind == ElementKind.Slot || bays.Any(bay => FindElement(bay)?.Address == one.Address)));
+
+    /// <summary>Reads the elements.</summary>
+    public Task RefreshAsync(CancellationToken end) => WithArmAsync(() => Task.CompletedTask, end);
+
+    /// <summary>Brings a cartridge into a drive, and returns whether it had to be moved.</summary>
+    public async Task<bool> LoadAsync(DriveBay bay, string barcode, CancellationToken end)
+    {
+        var drive = await bay.ClaimAsync();
+        bool isThere = false;
+        await WithArmAsync(
+            () => Task.FromResult(isThere = Find(barcode) == ElementOf(bay) && IsConfirmed(bay)), end);
+        if (isThere && await bay.MountAsync(end) is not null)
+            return false;
+
+        await UnloadAsync(bay, end);
+        await WithArmAsync(
+            async () =>
+            {
+                if (await drive.WaitReadyAsync(end) != DriveState.Empty)
+                    throw Misplaced(bay);
+                await MoveAsync(FindInSlot(barcode), ElementOf(bay), end);
+
+                // While the arm is held, no other load can make this drive ready.
+                if (!IsConfirmed(bay))
+                    await AwaitLoadAsync(bay, end);
+                _ = _confirmed.Add(bay);
+            },
+            end);
+        await AwaitLoadAsync(bay, end);
+        return true;
+    }
+
+    /// <summary>Returns the cartridge of a drive to a slot. Some libraries need the drive to eject it first.</summary>
+    public async Task UnloadAsync(DriveBay bay, CancellationToken end)
+    {
+        await bay.UnloadAsync();
+        await WithArmAsync(
+            () => ElementOf(bay) is { IsFull: true } from
+                ? MoveAsync(from, FindFree(ElementKind.Slot, from.Source), end)
+                : Task.CompletedTask,
+            end);
+    }
+
+    /// <summary>Moves a cartridge from its slot into an empty drive.</summary>
+    public Task InsertAsync(DriveBay bay, string barcode, CancellationToken end) =>
+        WithArmAsync(() => MoveAsync(FindInSlot(barcode), ElementOf(bay), end), end);
+
+    /// <summary>Moves a cartridge from its slot to a port.</summary>
+    public Task ExportAsync(string barcode, CancellationToken end) => WithArmAsync(
+        () => Find(barcode).Kind == ElementKind.Port
+            ? Task.CompletedTask
+            : MoveAsync(FindInSlot(barcode), FindFree(ElementKind.Port, null), end),
+        end);
+
+    /// <summary>Moves all cartridges from ports to slots.</summary>
+    public Task ImportAsync(Action<string> imported, CancellationToken end) => WithArmAsync(
+        async () =>
+        {
+            foreach (var port in _elements.Where(one => one is { Kind: ElementKind.Port, IsFull: true }))
+            {
+                if (_elements.Count(one => one is { Kind: ElementKind.Drive, IsFull: true })
+                    >= _elements.Count(one => one is { Kind: ElementKind.Slot, IsFull: false }))
+                    throw Refusal($"{device.Name} has no free slot for {port.Barcode}. Export a cartridge.");
+                await MoveAsync(port, FindFree(ElementKind.Slot, null), end);
+                imported(port.Barcode);
+            }
+        },
+        end);
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _arm.Dispose();
+        device.Dispose();
+    }
+
+    private static TapeException Refusal(string message) => new(TapeFault.Refused, message);
+
+    private static bool HasSerial(ChangerElement element, DriveBay bay) =>
+        bay.Serial.Length > 0 && element.Serial == bay.Serial;
+
+    private TapeException Misplaced(DriveBay bay) => new(
+        TapeFault.Device,
+        $"The drive {bay.Name} does not get the cartridges that {device.Name} loads for it. If the library reports no "
+        + "serial numbers, tape.drives must list all its drives, in the library's order.");
+
+    private bool IsConfirmed(DriveBay bay) => HasSerial(ElementOf(bay), bay) || _confirmed.Contains(bay);
+
+    private ChangerElement ElementOf(DriveBay bay) => FindElement(bay) ?? throw Misplaced(bay);
+
+    private ChangerElement? FindElement(DriveBay bay)
+    {
+        var drives = _elements.Where(one => one.Kind == ElementKind.Drive).OrderBy(one => one.Address).ToList();
+        bool isByOrder = drives.Count == bays.Count && !drives.Exists(one => bays.Any(other => HasSerial(one, other)));
+        return isByOrder ? drives.Zip(bays).First(pair => pair.Second == bay).First
+            : drives.FindAll(one => HasSerial(one, bay)) is [var only] ? only
+            : null;
+    }
+
+    private ChangerElement Find(string barcode) =>
+        _elements.Where(one => one.IsFull && one.Barcode == barcode).ToList() switch
+        {
+            [var only] => only,
+            [] => throw Refusal($"{barcode} is not in the library. Check the barcode, or import the cartridge."),
+            _ => throw Refusal($"Several cartridges in the library have the barcode {barcode}. Remove the wrong ones."),
+        };
+
+    private ChangerElement FindInSlot(string barcode) => Find(barcode) switch
+    {
+        { Kind: ElementKind.Slot } slot => slot,
+        { Kind: ElementKind.Port } => throw Refusal($"{barcode} is in a port. Run \"scoutfs-archiver tape import\"."),
+        var drive => throw Refusal($"{barcode} is in another drive, element {drive.Address}. Move it to a slot."),
+    };
+
+    private ChangerElement FindFree(ElementKind kind, int? preferred) =>
+        _elements.Where(one => one.Kind == kind && !one.IsFull).MinBy(one => one.Address != preferred)
+        ?? throw Refusal($"{device.Name} has no free {$"{kind}".ToLowerInvariant()}. Remove a cartridge.");
+
+    private async Task AwaitLoadAsync(DriveBay bay, CancellationToken end)
+    {
+        var drive = await bay.ClaimAsync();
+        for (long start = time.GetTimestamp(); await drive.WaitReadyAsync(end) == DriveState.Empty;)
+        {
+            if (time.GetElapsedTime(start) > LoadTimeout)
+                throw Misplaced(bay);
+            await Task.Delay(TimeSpan.FromSeconds(1), time, end);
+            try
+            {
+                await drive.LoadAsync();
+            }
+            catch (TapeException exception) when (exception.Fault == TapeFault.NoMedium)
+            {
+                // The drive has not noticed the cartridge yet.
+            }
+        }
+    }
+
+    private async Task MoveAsync(ChangerElement from, ChangerElement to, CancellationToken end)
+    {
+        await _changer.MoveAsync(from.Address, to.Address, end);
+        await ReadAsync(end);
+    }
+
+    private async Task ReadAsync(CancellationToken end)
+    {
+        var elements = await _changer.ReadElementsAsync(end);
+        _elements = [.. elements.Select(one => one with { Barcode = one.Barcode.ToUpperInvariant() })];
+        foreach (var bay in bays)
+            bay.Barcode = FindElement(bay) is { IsFull: true } element ? element.Barcode : null;
+    }
+
+    private async Task WithArmAsync(Func<Task> work, CancellationToken end)
+    {
+        await _arm.WaitAsync(end);
+        try
+        {
+            await ReadAsync(end);
+            await work();
+        }
+        finally
+        {
+            _ = _arm.Release();
+        }
+    }
+}
