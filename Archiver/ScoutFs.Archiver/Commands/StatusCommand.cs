@@ -66,7 +66,8 @@ internal static class StatusCommand
             yield return $"Store    {store.Name} ({store.Location}): {state}";
         }
 
-        foreach (var (name, media) in status.Stores.Where(store => store.Media is not null).Select(store => (store.Name, store.Media!)))
+        foreach (var (name, media) in status.Stores.Where(
+            store => store.Media is not null).Select(store => (store.Name, store.Media!)))
         {
             string work = string.Join(", ", media.Activities.DefaultIfEmpty("idle"));
             yield return $"Tape     {name}: {ByteText.Of(media.QueuedBytes)} to write; "

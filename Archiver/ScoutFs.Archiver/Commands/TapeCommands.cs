@@ -47,8 +47,10 @@ internal static class TapeCommands
         CreateJob(host, "verify", "Reads cartridges, and compares all checksums.", ArgumentArity.OneOrMore),
         CreateJob(host, "repack", "Moves the data that is still needed to other cartridges.", ArgumentArity.OneOrMore),
         CreateJob(host, "reuse", "Erases repacked cartridges.", ArgumentArity.OneOrMore),
-        CreateJob(host, "forget", "Gives up lost cartridges, so that their copies count as missing.", ArgumentArity.OneOrMore),
-        CreateJob(host, "clean", "Cleans drives with a cartridge whose barcode begins with CLN.", ArgumentArity.ZeroOrMore),
+        CreateJob(host,
+            "forget", "Gives up lost cartridges, so that their copies count as missing.", ArgumentArity.OneOrMore),
+        CreateJob(
+            host, "clean", "Cleans drives with a cartridge whose barcode begins with CLN.", ArgumentArity.ZeroOrMore),
         CreateJob(host, "scan", "Reads the indexes of cartridges into the cache.", ArgumentArity.ZeroOrMore),
         CreateJob(
             host,
@@ -61,13 +63,15 @@ internal static class TapeCommands
     /// <summary>Adds the options that all subcommands for a store have.</summary>
     public static (Option<string?> Store, Option<bool> Json) AddCommon(ArchiverCommand command)
     {
-        var options = (command.AddValue<string?>("--store", "STORE", "The tape store, if there are several."), AddJson(command));
+        var options =
+            (command.AddValue<string?>("--store", "STORE", "The tape store, if there are several."), AddJson(command));
         _ = command.AddConfig();
         return options;
     }
 
     /// <summary>Adds --json.</summary>
-    public static Option<bool> AddJson(ArchiverCommand command) => command.AddFlag("--json", "Print one JSON object per line.");
+    public static Option<bool> AddJson(ArchiverCommand command) =>
+        command.AddFlag("--json", "Print one JSON object per line.");
 
     /// <summary>Adds the operand BARCODE.</summary>
     public static Argument<string[]> AddBarcodes(ArchiverCommand command, ArgumentArity arity)
@@ -77,25 +81,30 @@ internal static class TapeCommands
         barcodes.Validators.Add(result =>
         {
             foreach (var token in result.Tokens.Where(token => !TapeLabel.IsName(token.Value) || token.Value[0] == '-'))
-                result.AddError($"'{token.Value}' is neither an option nor a barcode of up to 32 letters, digits, - and _.");
+                result.AddError(
+                    $"'{token.Value}' is neither an option nor a barcode of up to 32 letters, digits, - and _.");
         });
         return barcodes;
     }
 
     /// <summary>The tape stores that a command line selects.</summary>
     public static List<StoreSettings> Choose(ArchiverSettings settings, string? name) => settings.Stores
-        .Where(store => store.Tape is not null && store.Name.Equals(name ?? store.Name, StringComparison.OrdinalIgnoreCase))
+        .Where(store =>
+            store.Tape is not null && store.Name.Equals(name ?? store.Name, StringComparison.OrdinalIgnoreCase))
         .ToList() is { Count: > 0 } stores
         ? stores
         : throw new NodeException(
-            $"The configuration has no store {(name is null ? "" : $"\"{name}\" ")}with the group \"tape\".", ExitCodes.Usage);
+            $"The configuration has no store {(name is null ? "" : $"\"{name}\" ")}with the group \"tape\".",
+            ExitCodes.Usage);
 
-    /// <summary>Runs a job with a progress line. Without a terminal, a line at intervals says what takes so long.</summary>
+    /// <summary>Runs a job with a progress line. Without a terminal, a line at intervals says what takes so long.
+    /// </summary>
     public static Task ExecuteAsync(
         ArchiverHost host, StoreSettings store, TapeJob job, Action<TapeJobReply.Result> finish, CancellationToken end)
     {
         var (text, start, due) = ("starting", host.Time.GetTimestamp(), FirstNotice);
-        return ProgressLine.RunAsync(() => text, write => host.MakeTapeMover(store, new MoverReport(host.Time, write)).ExecuteAsync(
+        return ProgressLine.RunAsync(
+            () => text, write => host.MakeTapeMover(store, new MoverReport(host.Time, write)).ExecuteAsync(
             job,
             progress =>
             {
@@ -110,7 +119,8 @@ internal static class TapeCommands
     }
 
     private static Command CreateJob(
-        ArchiverHost host, string verb, string description, ArgumentArity? arity, (string Name, string Help)? flag = null)
+        ArchiverHost host,
+        string verb, string description, ArgumentArity? arity, (string Name, string Help)? flag = null)
     {
         var command = new ArchiverCommand(host, verb, description);
         var operands = arity is null ? null

@@ -28,7 +28,8 @@ internal static class TapeListCommands
     public static Command CreateDiscover(ArchiverHost host)
     {
         var command = new ArchiverCommand(host, "discover", "Lists drives and changers with their serial numbers.");
-        var paths = command.AddOperand<string[]>("DEVICE", ArgumentArity.ZeroOrMore, "A path or iSCSI URL. [default: all local ones]");
+        var paths = command.AddOperand<string[]>(
+            "DEVICE", ArgumentArity.ZeroOrMore, "A path or iSCSI URL. [default: all local ones]");
         ArchiverCommand.ValidatePaths(paths);
         var json = TapeCommands.AddJson(command);
         return command.WithAction(async (parse, _) =>
@@ -41,7 +42,8 @@ internal static class TapeListCommands
                 string type = isChanger ? "changer" : "drive";
                 Print(
                     parse.GetValue(json),
-                    new() { ["path"] = path, ["type"] = type, ["vendor"] = vendor, ["product"] = product, ["serial"] = serial },
+                    new() { ["path"] = path,
+                        ["type"] = type, ["vendor"] = vendor, ["product"] = product, ["serial"] = serial },
                     $"{type,-8}{serial,-16} {vendor} {product}  {path}");
             }
 
@@ -65,14 +67,16 @@ internal static class TapeListCommands
                 var cache = host.OpenTapeCache(store);
                 using var medium = cache.Medium;
                 var failure = await Attempt.CatchAsync(
-                    () => TapeCommands.ExecuteAsync(host, store, new("list", []), result => fault = result.Message, end),
+                    () =>
+                        TapeCommands.ExecuteAsync(host, store, new("list", []), result => fault = result.Message, end),
                     exception => exception is TapeException);
                 fault ??= failure?.Message;
                 await ListAsync(store.Name, cache, parse.GetValue(usage), parse.GetValue(json), end);
                 _ = await cache.RequireStoreIdAsync(end);
             }
 
-            return fault is null ? ExitCodes.Success : throw new NodeException($"The locations may be outdated. {fault}");
+            return fault is null ? ExitCodes.Success : throw new NodeException(
+                $"The locations may be outdated. {fault}");
         });
     }
 
@@ -80,15 +84,18 @@ internal static class TapeListCommands
     public static Command CreateFiles(ArchiverHost host)
     {
         var command = new ArchiverCommand(
-            host, "files", "Lists the files whose current data is on cartridges. It examines all inodes of the volume.");
+            host,
+            "files", "Lists the files whose current data is on cartridges. It examines all inodes of the volume.");
         var operands = TapeCommands.AddBarcodes(command, ArgumentArity.OneOrMore);
         var (only, json) = TapeCommands.AddCommon(command);
         return command.WithSession(async (session, parse, end) =>
         {
             var (volume, stores) = (session.Volume, TapeCommands.Choose(session.Settings, parse.GetValue(only)));
             var barcodes = parse.GetRequiredValue(operands).Select(one => one.ToUpperInvariant()).ToHashSet();
-            var known = await Task.WhenAll(stores.Select(store => ReadAsync(host, store, cache => cache.ListCartridgesAsync(end))));
-            if (barcodes.Except(known.SelectMany(all => all).Select(one => one.Barcode)).FirstOrDefault() is { } unknown)
+            var known = await Task.WhenAll(
+                stores.Select(store => ReadAsync(host, store, cache => cache.ListCartridgesAsync(end))));
+            if (barcodes.Except(
+                known.SelectMany(all => all).Select(one => one.Barcode)).FirstOrDefault() is { } unknown)
                 throw new NodeException($"No store has a cartridge {unknown}. See \"scoutfs-archiver tape list\".");
 
             var (locating, count) = (MakeLocating(session, stores, PrintAsync), 0L);
@@ -129,14 +136,16 @@ internal static class TapeListCommands
     public static Command CreateNeeded(ArchiverHost host)
     {
         var command = new ArchiverCommand(host, "needed", "Lists the cartridges that have the data of files.");
-        var paths = command.AddPaths(ArgumentArity.OneOrMore, "Files of the volume. A directory stands for all files below it.");
+        var paths = command.AddPaths(
+            ArgumentArity.OneOrMore, "Files of the volume. A directory stands for all files below it.");
         var (only, json) = TapeCommands.AddCommon(command);
         return command.WithSession(async (session, parse, end) =>
         {
             var stores = TapeCommands.Choose(session.Settings, parse.GetValue(only));
             var totals = new SortedDictionary<(string Store, string Barcode), (long Files, long Bytes)>();
             var (locating, count, exitCode) = (MakeLocating(session, stores, AddAsync), 0L, ExitCodes.Success);
-            await ProgressLine.RunAsync(() => $"{count} files examined", write => new TreeWalk(session.Volume, locating, (file, _, result) =>
+            await ProgressLine.RunAsync(
+                () => $"{count} files examined", write => new TreeWalk(session.Volume, locating, (file, _, result) =>
             {
                 count++;
                 if (result.Outcome != FileOutcome.Failed)
@@ -153,7 +162,8 @@ internal static class TapeListCommands
                     string at = status.LocationOf(barcode);
                     Print(
                         parse.GetValue(json),
-                        new() { ["store"] = name, ["barcode"] = barcode, ["location"] = at, ["files"] = files, ["bytes"] = bytes },
+                        new() { ["store"] = name,
+                            ["barcode"] = barcode, ["location"] = at, ["files"] = files, ["bytes"] = bytes },
                         $"{name}  {barcode,-10} {at,-11} {files} files ({ByteText.Of(bytes)})");
                 }
             }
@@ -176,7 +186,8 @@ internal static class TapeListCommands
 
     private static FileLocating MakeLocating(
         ArchiverSession session, List<StoreSettings> stores, Func<InodeState, ArchiveStore, string, Task> found) =>
-        new(FileOperations.ContentsOf(session), session.Stores.All.Where(one => stores.Exists(store => store.Name == one.Label.Name)), found);
+        new(FileOperations.ContentsOf(
+            session), session.Stores.All.Where(one => stores.Exists(store => store.Name == one.Label.Name)), found);
 
     private static async Task<T> ReadAsync<T>(ArchiverHost host, StoreSettings store, Func<TapeCache, Task<T>> read)
     {
@@ -185,7 +196,8 @@ internal static class TapeListCommands
         return await read(cache);
     }
 
-    private static async Task ListAsync(string store, TapeCache cache, bool hasUsage, bool isJson, CancellationToken end)
+    private static async Task ListAsync(
+        string store, TapeCache cache, bool hasUsage, bool isJson, CancellationToken end)
     {
         var (status, own) = (await cache.ReadStatusAsync(end), await cache.ListCartridgesAsync(end));
         var rows = status.Inventory.Concat(own.ExceptBy(status.Inventory.Select(one => one.Barcode), one => one.Barcode)
@@ -193,7 +205,8 @@ internal static class TapeListCommands
         foreach (var (barcode, location, _) in rows.OrderBy(row => row.Barcode, StringComparer.Ordinal))
         {
             var known = own.Find(one => one.Barcode == barcode);
-            string state = known?.State.ToString().ToLowerInvariant() ?? (CartridgeLocation.IsCleaning(barcode) ? "cleaning" : "unknown");
+            string state = known?.State.ToString().ToLowerInvariant()
+                ?? (CartridgeLocation.IsCleaning(barcode) ? "cleaning" : "unknown");
             string? note = barcode is "" ? "Its barcode is unreadable." : known?.FindProblem() ?? known?.Note;
             long? live = hasUsage && known is not null ? await SumLiveAsync(cache, known, end) : null;
             var line = new JsonObject
@@ -208,7 +221,8 @@ internal static class TapeListCommands
                 ["worm"] = known is { IsWorm: true },
                 ["note"] = note,
             };
-            string size = known is null ? "" : ByteText.Of(known.Bytes) + (live is { } bytes ? $", {ByteText.Of(bytes)} needed" : "");
+            string size = known is null ? "" : ByteText.Of(
+                known.Bytes) + (live is { } bytes ? $", {ByteText.Of(bytes)} needed" : "");
             Print(isJson, line, $"{store}  {barcode,-10} {state,-9} {location,-11} {size}{(known is { IsWorm: true } ? ", WORM" : "")}  {note}");
         }
     }

@@ -14,7 +14,8 @@ namespace ScoutFs.Archiver.Files;
 /// <param name="stores">The tape stores to look in.</param>
 /// <param name="found">Receives each file, once for each of its cartridges.</param>
 internal sealed class FileLocating(
-    ContentsArchive contents, IEnumerable<ArchiveStore> stores, Func<InodeState, ArchiveStore, string, Task> found) : IFileOperation
+    ContentsArchive contents,
+    IEnumerable<ArchiveStore> stores, Func<InodeState, ArchiveStore, string, Task> found) : IFileOperation
 {
     /// <summary>The files with data that is on none of the cartridges.</summary>
     public long UnplacedCount { get; private set; }

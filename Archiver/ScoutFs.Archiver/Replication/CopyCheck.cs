@@ -31,7 +31,8 @@ internal sealed class CopyCheck
     private readonly ConcurrentDictionary<ArchiveStore, (string Key, HashSet<string> Members)> _wholeContainers = new();
 
     // The same on tape, with its verdict.
-    private readonly ConcurrentDictionary<ArchiveStore, (string Key, HashSet<string> Members, CopyFinding Finding)> _taped = new();
+    private readonly ConcurrentDictionary<ArchiveStore,
+    (string Key, HashSet<string> Members, CopyFinding Finding)> _taped = new();
 
     // Parallel repairs of one container would each write all of it.
     private readonly ConcurrentDictionary<(ArchiveStore, string), Task> _repairs = new();
@@ -137,7 +138,8 @@ internal sealed class CopyCheck
         try
         {
             if (await _contents.ForStore(store).FindPlacementFaultAsync(copy, cancellationToken) is { } fault)
-                found = new(store, CopyState.Cold, $"Its copy in the store \"{store.Label.Name}\" does not count. {fault}");
+                found = new(
+                    store, CopyState.Cold, $"Its copy in the store \"{store.Label.Name}\" does not count. {fault}");
         }
         catch (Exception exception) when (exception is StoreException or IOException)
         {
@@ -196,7 +198,8 @@ internal sealed class CopyCheck
         || await ContainerTransfer.FindIndexAsync(store, current.Key, cancellationToken) is not null
         || await store.FindLengthAsync(current.Key, cancellationToken) is null;
 
-    private async Task<CopyFinding> VouchForDataAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
+    private async Task<CopyFinding> VouchForDataAsync(
+        ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
     {
         var found = await InspectAsync(store, copy, isQuick: false, cancellationToken);
         if (found.State != CopyState.Cold)

@@ -33,7 +33,8 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
         {
             var mover = host.MakeTapeMover(store, report);
             var failure = await Attempt.CatchAsync(
-                () => mover.ExecuteAsync(new("flush", []), _ => { }, result => Note(result.IsOk ? null : result.Message), end),
+                () => mover.ExecuteAsync(
+                    new("flush", []), _ => { }, result => Note(result.IsOk ? null : result.Message), end),
                 TapePool.IsFailure);
             Note(failure?.Message);
 
@@ -48,7 +49,8 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
         return faults is [];
     }
 
-    /// <summary>Lets a command wait for data on tape. From then on, it drives the libraries that nobody else does.</summary>
+    /// <summary>Lets a command wait for data on tape. From then on, it drives the libraries that nobody else does.
+    /// </summary>
     public async Task WaitAsync(IReadOnlyList<StoreException> reasons, MoverReport report, CancellationToken end)
     {
         Task helping;
@@ -77,6 +79,7 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
         var movers = Stores.Select(store => host.MakeTapeMover(store, report)).ToList();
         report.ReadLabeled = () => movers.SelectMany(mover => mover.Metrics);
         return Concurrency.RaceAsync(
-            movers.Select<TapeMover, Func<CancellationToken, Task>>(mover => token => mover.RunAsync(isService, token)), end);
+            movers.Select<TapeMover, Func<CancellationToken, Task>>(
+                mover => token => mover.RunAsync(isService, token)), end);
     }
 }

@@ -37,7 +37,8 @@ internal static class StoreConfiguration
 
         var drives = stores.SelectMany(store => store.Tape?.Drives ?? []).CountBy(drive => drive);
         return drives.FirstOrDefault(drive => drive.Value > 1).Key is { } shared
-            ? throw reader.Refusal(keys is [] ? "store" : "stores", $"the drive {shared} is named twice. Each tape store needs its own drives")
+            ? throw reader.Refusal(keys is [] ? "store" : "stores",
+                $"the drive {shared} is named twice. Each tape store needs its own drives")
             : stores;
     }
 

@@ -25,11 +25,13 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
         string changer = reader.Text($"{key}:changer", "");
         var tape = new TapeSettings(changer.Length > 0 ? changer : null, reader.Texts($"{key}:drives"));
         ulong? size = reader.Size($"{key}:cacheSize");
-        int? delay = reader.Text($"{key}:delaySeconds", "") is "" ? null : reader.Number($"{key}:delaySeconds", 0, 604_800);
+        int? delay = reader.Text(
+            $"{key}:delaySeconds", "") is "" ? null : reader.Number($"{key}:delaySeconds", 0, 604_800);
         if (tape is { Changer: null, Drives: [] } && size is null && delay is null)
             return null;
         if (tape.Drives is [] || tape.Drives.Any(string.IsNullOrWhiteSpace))
-            throw reader.Refusal($"{key}:drives", "it must name the drives. \"scoutfs-archiver tape discover\" lists them");
+            throw reader.Refusal(
+                $"{key}:drives", "it must name the drives. \"scoutfs-archiver tape discover\" lists them");
         if (tape is { Changer: null, Drives.Count: > 1 })
             throw reader.Refusal($"{key}:changer", "several drives need a changer");
         return size is < 1 << 20 or > long.MaxValue

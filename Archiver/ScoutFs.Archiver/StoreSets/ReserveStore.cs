@@ -65,7 +65,8 @@ internal sealed class ReserveStore(
             : isNewData ? base.Create(key, expectedBytes)
             : new BufferedWriter(PublishAsync);
 
-        Task<bool> PublishAsync(ScratchFile bytes, bool mayReplace, CancellationToken end) => inner.SpendingReserveAsync(
+        Task<bool> PublishAsync(ScratchFile bytes, bool mayReplace, CancellationToken end) =>
+            inner.SpendingReserveAsync(
             () => inner.WriteAsync(key, bytes.Length, bytes.ReadChunks(), mayReplace, end),
             end,
             () => Interlocked.Exchange(ref _allowance, -1));

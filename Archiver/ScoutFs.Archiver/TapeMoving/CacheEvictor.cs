@@ -11,7 +11,8 @@ using ScoutFs.Tape.Format;
 
 namespace ScoutFs.Archiver.TapeMoving;
 
-/// <summary>Removes the oldest file data from the cache. Only this class removes intact data that is in use, and only after its place on tape is durable. Thread-safe.</summary>
+/// <summary>Removes the oldest file data from the cache. Only this class removes intact data that is in use, and only
+/// after its place on tape is durable. Thread-safe.</summary>
 internal sealed class CacheEvictor(TapePool pool)
 {
     private const int MaxRemembered = 100_000;

@@ -24,7 +24,8 @@ internal sealed class CacheRecovery(TapePool pool)
     public async Task RequireLostAsync(CancellationToken end)
     {
         if (await Cache.FindStoreIdAsync(end) is not null || (!await Cache.HasAsync(TapeKeys.Recovering, end)
-            && (await Cache.HasAsync(TapeKeys.Mark, end) || await Cache.Medium.ListAsync(StoreKeys.Volumes, end).AnyAsync(end))))
+            && (await Cache.HasAsync(TapeKeys.Mark, end)
+                || await Cache.Medium.ListAsync(StoreKeys.Volumes, end).AnyAsync(end))))
         {
             throw TapePool.Refusal(
                 $"{Cache.Medium.Name} has an archive. A recovery needs an empty cache, without \"init\". To complete "
@@ -61,7 +62,8 @@ internal sealed class CacheRecovery(TapePool pool)
             throw TapePool.Refusal("Another command is recovering another store into this cache.");
         var cartridge = await pool.UpdateAsync(
             barcode,
-            one => one.Label == label ? one with { State = one.State == CartridgeState.Lost ? CartridgeState.Unscanned : one.State }
+            one => one.Label == label ? one with { State =
+                one.State == CartridgeState.Lost ? CartridgeState.Unscanned : one.State }
                 : one.Label.Sequence < label.Sequence || one.State == CartridgeState.Lost
                     ? new(label, CartridgeState.Unscanned, []) { Sequence = label.Sequence, IsWorm = isWorm }
                     : throw TapePool.Refusal($"A newer cartridge of this store has the name {barcode}."),
@@ -122,7 +124,8 @@ internal sealed class CacheRecovery(TapePool pool)
         int file = source.Checkpoint?.File ?? (source.Verified is [[int first, _], ..] ? first : source.LastFile);
         await pool.UseAsync(source.Barcode, "reading the checkpoint on", async (tape, _) =>
         {
-            var bundle = (await tape.ReadIndexAsync(file, end)).Bundle is { Members.Count: > 0 } found ? found : throw Unreadable();
+            var bundle = (await tape.ReadIndexAsync(
+                file, end)).Bundle is { Members.Count: > 0 } found ? found : throw Unreadable();
             foreach (var member in bundle.Members.Where(member => member.Entry.Version == TapeKeys.Unversioned))
             {
                 if (!await pool.RestoreAsync(tape, member, end))
@@ -138,7 +141,8 @@ internal sealed class CacheRecovery(TapePool pool)
     }
 
     // Returns the cartridges that are missing. The others stay closed if they were.
-    private async Task<List<Cartridge>> CompareAsync(IEnumerable<Cartridge> known, List<Cartridge> scanned, CancellationToken end)
+    private async Task<List<Cartridge>> CompareAsync(
+        IEnumerable<Cartridge> known, List<Cartridge> scanned, CancellationToken end)
     {
         var missing = scanned.FindAll(one => one.State == CartridgeState.Unscanned);
         foreach (var old in known.ExceptBy([.. missing.Select(one => one.Barcode)], one => one.Barcode))
@@ -164,7 +168,8 @@ internal sealed class CacheRecovery(TapePool pool)
                 left.Add(await Cache.FindPlaceAsync(TapeKeys.VersionOfPart(part), end));
         }
 
-        foreach (var places in left.OfType<TapePlace>().ToLookup(place => place.Barcode).Where(same => pool.Library.Has(same.Key)))
+        foreach (var places in left.OfType<TapePlace>().ToLookup(
+            place => place.Barcode).Where(same => pool.Library.Has(same.Key)))
         {
             await pool.UseAsync(places.Key, "reading the catalogue on", async (tape, cartridge) =>
             {

@@ -36,12 +36,14 @@ internal sealed class CartridgeLabeling(TapePool pool)
 
         string? WhyNot(MountedTape tape) => tape switch
         {
-            { Label: { } old } when used.Exists(one => one.Barcode == old.Barcode && (one.Label.Store is "" || one.Label.Store == old.Store)) =>
+            { Label: { } old } when used.Exists(
+                one => one.Barcode == old.Barcode && (one.Label.Store is "" || one.Label.Store == old.Store)) =>
                 $"The cartridge is {old.Barcode}, which this store uses. Nothing was written.",
             { Label: { } old } when old.Store != eraseStore =>
                 $"It has data of the store \"{old.StoreName}\". \"scoutfs-archiver tape scan\" reads it, or after the loss "
                 + $"of a cache, \"tape recover\". To destroy the data, add --erase-store {old.Store}.",
-            { Content: TapeContent.Foreign } when !isForced => "It has data of another program. To destroy that, add --force.",
+            { Content: TapeContent.Foreign } when !isForced =>
+                "It has data of another program. To destroy that, add --force.",
             { Content: TapeContent.Unreadable } when !isForced =>
                 "The drive cannot read it, so it may have data. Clean the drive. To destroy any data, add --force.",
             _ => null,
@@ -55,7 +57,8 @@ internal sealed class CartridgeLabeling(TapePool pool)
         if (old is { State: CartridgeState.Open, LastFile: 0 })
             return "It is empty already.";
         if (old.State != CartridgeState.Empty)
-            throw TapePool.Refusal($"It may have data that is needed. Run \"scoutfs-archiver tape repack {barcode}\" first.");
+            throw TapePool.Refusal(
+                $"It may have data that is needed. Run \"scoutfs-archiver tape repack {barcode}\" first.");
 
         // An interrupted reuse may have left it blank, or with the new label.
         bool isOld = false;
@@ -86,16 +89,19 @@ internal sealed class CartridgeLabeling(TapePool pool)
     private async Task<string> WriteAsync(string barcode, Func<MountedTape, string?> whyNot, CancellationToken end)
     {
         var label = new TapeLabel(
-            await pool.Cache.RequireStoreIdAsync(end), pool.Name, barcode, $"{UniqueIds.New():n}", await pool.NextSequenceAsync(end));
+            await pool.Cache.RequireStoreIdAsync(
+                end), pool.Name, barcode, $"{UniqueIds.New():n}", await pool.NextSequenceAsync(end));
         await pool.Library.UseAsync(barcode, "labeling", async tape =>
         {
             // The label of an interrupted command stays, because a WORM cartridge takes no other.
             await tape.IdentifyAsync();
-            if (tape.Label is { } own && (own.Store, own.Barcode) == (label.Store, barcode) && await tape.EndsBeforeAsync(1))
+            if (tape.Label is { } own
+                && (own.Store, own.Barcode) == (label.Store, barcode) && await tape.EndsBeforeAsync(1))
                 label = own;
             else
                 await tape.RelabelAsync(label, () => end.IsCancellationRequested ? "It was canceled." : whyNot(tape));
-            var cartridge = new Cartridge(label, CartridgeState.Open, []) { Sequence = label.Sequence, IsWorm = tape.Medium.IsWorm };
+            var cartridge = new Cartridge(
+                label, CartridgeState.Open, []) { Sequence = label.Sequence, IsWorm = tape.Medium.IsWorm };
             _ = await pool.UpdateAsync(barcode, _ => cartridge, end);
         }, end);
         return "It is labeled, and ready for data.";

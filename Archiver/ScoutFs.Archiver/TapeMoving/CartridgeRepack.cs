@@ -29,7 +29,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
             await pool.UseAsync(
                 barcode,
                 "repacking",
-                async (_, _) => cartridge = await pool.UpdateAsync(barcode, one => one with { State = CartridgeState.Draining }, end),
+                async (_, _) => cartridge = await pool.UpdateAsync(
+                    barcode, one => one with { State = CartridgeState.Draining }, end),
                 end);
             _ = await pool.WalkAsync(barcode, "repacking", VisitAsync, FlushAsync, end);
         }
@@ -37,7 +38,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         // An object may be dead because its replacement is still queued, so the last flush follows the verdict.
         await FlushAsync();
         int left = await Cache.ListEntriesAsync(cartridge.Label, end).CountAsync(
-            async (entry, token) => await IsUnsettledAsync(entry, token) && await IsPlacedOnAsync(cartridge, entry, token), end);
+            async (entry, token) =>
+                await IsUnsettledAsync(entry, token) && await IsPlacedOnAsync(cartridge, entry, token), end);
         if (left > 0)
         {
             throw TapePool.Refusal($"{left} objects are still only on {barcode}. " + (pool.Library.Has(barcode)
@@ -78,7 +80,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         }
     }
 
-    /// <summary>Fails if a repacked cartridge has anything that no other has. Its successors may have failed since.</summary>
+    /// <summary>Fails if a repacked cartridge has anything that no other has. Its successors may have failed since.
+    /// </summary>
     public async Task RequireUnneededAsync(Cartridge cartridge, CancellationToken end)
     {
         _ = await pool.WalkAsync(cartridge.Barcode, "checking", VisitAsync, null, end);
@@ -105,7 +108,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         _ = await pool.RequireAsync(barcode, end);
         var cartridge = await pool.UpdateAsync(barcode, one => one with { State = CartridgeState.Lost }, end);
         int lost = await Cache.ListEntriesAsync(cartridge.Label, end).CountAsync(
-            async (entry, token) => await IsUnsettledAsync(entry, token) && !await pool.RequeueAsync(entry, token), end);
+            async (entry, token) =>
+                await IsUnsettledAsync(entry, token) && !await pool.RequeueAsync(entry, token), end);
         await Cache.Medium.FlushAsync(end);
         return $"It is given up, with {lost} objects that this store has nowhere else. Run \"scoutfs-archiver verify\" to "
             + $"replace them. \"tape scan {barcode}\" takes the cartridge back.";
@@ -116,9 +120,11 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
 
     // Each flush takes care of the unversioned objects.
     private async Task<bool> IsUnsettledAsync(BundleEntry entry, CancellationToken end) =>
-        TapeKeys.IsVersioned(entry.Key) && !await Cache.IsSettledAsync(entry.Version, end) && !await Cache.IsDeadAsync(entry, end);
+        TapeKeys.IsVersioned(entry.Key)
+            && !await Cache.IsSettledAsync(entry.Version, end) && !await Cache.IsDeadAsync(entry, end);
 
-    private async Task<List<BundleMember>> ListUnsettledAsync(Cartridge cartridge, int file, Bundle? bundle, CancellationToken end)
+    private async Task<List<BundleMember>> ListUnsettledAsync(
+        Cartridge cartridge, int file, Bundle? bundle, CancellationToken end)
     {
         if (bundle?.Header.Sequence > cartridge.Sequence)
             throw new TapeException(TapeFault.Unrecorded, Cartridge.Unknown(cartridge.Barcode).FindProblem()!);
@@ -126,7 +132,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
             await Cache.WriteIndexAsync(bundle, end);
         var members = bundle?.Members ?? await Cache.FindMembersAsync(cartridge.Label, file, end);
         if (members is null && cartridge.HasVerified(file))
-            throw TapePool.Refusal($"Neither the cache nor {cartridge.Barcode} tells what its file {file} has. Keep it.");
+            throw TapePool.Refusal(
+                $"Neither the cache nor {cartridge.Barcode} tells what its file {file} has. Keep it.");
         return await (members ?? []).ToAsyncEnumerable()
             .Where(async (member, token) => await IsUnsettledAsync(member.Entry, token)).ToListAsync(end);
     }

@@ -35,9 +35,11 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     {
         string barcode = cartridge.Barcode;
         if (!isThorough)
-            _ = await pool.WalkAsync(barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end);
+            _ = await pool.WalkAsync(
+                barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end);
         int last = await pool.WalkAsync(
-            barcode, isThorough ? "verifying" : "scanning", (tape, file, bundle) => VisitAsync(tape, file, bundle, end), null, end);
+            barcode, isThorough ? "verifying" : "scanning", (tape, file, bundle) =>
+                VisitAsync(tape, file, bundle, end), null, end);
         _hasFaults |= last != _found.LastFile;
         for (int file = last + 1; file <= cartridge.LastFile; file++)
         {
@@ -58,11 +60,13 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
                 State = state,
                 Sequence = Math.Max(one.Sequence, _found.Sequence),
                 IsDamaged = _lostCount > 0 || (!isThorough && one.IsDamaged),
-                Note = _hasFaults ? "It has missing, foreign or unreadable files." : isThorough || state != cartridge.State ? null : one.Note,
+                Note = _hasFaults ? "It has missing, foreign or unreadable files." : isThorough
+                    || state != cartridge.State ? null : one.Note,
             },
             end);
 
-        var unknown = _unknownFiles.FindAll(file => _vouched.HasVerified(file) || cartridge.HasVerified(file) || file > _found.LastFile);
+        var unknown = _unknownFiles.FindAll(
+            file => _vouched.HasVerified(file) || cartridge.HasVerified(file) || file > _found.LastFile);
         if (unknown.Count > 0)
             throw new TapeException(TapeFault.Medium, $"The tape files {string.Join(", ", unknown)} of {barcode} have no readable index, so their data is unknown. Clean the drive, and try again.");
         return _lostCount == 0
@@ -92,7 +96,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             var entry = member.Entry;
             bool isWanted = TapeKeys.IsVersioned(entry.Key) && !TapeKeys.IsEvictable(entry.Key)
                 && !await Cache.IsCachedAsync(entry, end) && !await IsBuriedAsync(entry, end);
-            if (isWanted ? await pool.RestoreAsync(tape, member, end) : isTrusted || await pool.VerifyAsync(tape, member, end))
+            if (isWanted ? await pool.RestoreAsync(tape, member, end) : isTrusted
+                || await pool.VerifyAsync(tape, member, end))
                 good.Add(member);
             else
                 await CondemnAsync(member, end);
@@ -122,7 +127,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         var members = await Cache.FindMembersAsync(cartridge.Label, file, end);
 
         // A file that the drive can read, and that is no bundle, has none of the store's data.
-        if (members is null && (_vouched.HasVerified(file) || !await tape.TwiceAsync(async () => !await tape.EndsBeforeAsync(file))))
+        if (members is null
+            && (_vouched.HasVerified(file) || !await tape.TwiceAsync(async () => !await tape.EndsBeforeAsync(file))))
             _unknownFiles.Add(file);
         foreach (var member in members ?? [])
         {
@@ -140,7 +146,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     }
 
     private async Task<bool> IsBuriedAsync(BundleEntry entry, CancellationToken end) =>
-        await Cache.FindCurrentAsync(entry, end) is null && await Cache.HasAsync(TapeKeys.TombstoneOf(entry.Version), end);
+        await Cache.FindCurrentAsync(entry, end) is null
+            && await Cache.HasAsync(TapeKeys.TombstoneOf(entry.Version), end);
 
     private async Task AdoptAsync(TapePlace place, bool wasRead, CancellationToken end)
     {
@@ -158,7 +165,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         var current = await Cache.FindAsync(entry.Key, end);
         if (current == entry || await IsBuriedAsync(entry, end))
             return;
-        bool isLater = isRecovering && current is not null && await Cache.FindPlaceAsync(current.Version, end) is { } other
+        bool isLater = isRecovering
+            && current is not null && await Cache.FindPlaceAsync(current.Version, end) is { } other
             && (other.Sequence, other.Member.File).CompareTo((place.Sequence, place.Member.File)) < 0;
         if (!await Cache.PointAsync(entry, isLater || current?.Version == entry.Version, end))
             await Cache.BuryAsync(entry, end);

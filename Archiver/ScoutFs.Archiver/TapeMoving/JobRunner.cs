@@ -76,7 +76,8 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
                 return present is [] ? throw TapePool.Refusal("There is no cartridge to scan. Insert one.") : present;
             case { Verb: "recover" }:
                 await _recovery.RequireLostAsync(end);
-                var done = (await pool.Cache.ListCartridgesAsync(end)).Where(one => one.IsKept && (job.HasFlag || one.Note is null));
+                var done = (await pool.Cache.ListCartridgesAsync(end)).Where(
+                    one => one.IsKept && (job.HasFlag || one.Note is null));
                 return [.. present.Except(done.Select(one => one.Barcode))];
             default:
                 return job.Subjects;
@@ -115,7 +116,8 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
 
         // A write that is in progress ends first.
         await pool.UseAsync(barcode, "identifying", (tape, _) => tape.IdentifyAsync(), end);
-        return await new CartridgeScan(pool, await pool.RequireAsync(barcode, end), isThorough: true, isRecovering: false).RunAsync(end);
+        return await new CartridgeScan(
+            pool, await pool.RequireAsync(barcode, end), isThorough: true, isRecovering: false).RunAsync(end);
     }
 
     private async Task<string> ExportAsync(string barcode, CancellationToken end)

@@ -34,7 +34,8 @@ internal sealed class JobServer(TapePool pool, JobRunner runner, Func<Cancellati
         foreach (string id in ids.Union(_seen.Keys).ToList())
         {
             var job = await pool.Cache.Medium.TryReadJsonAsync(TapeJob.Folder + id, TapeJson.Default.TapeJob, end);
-            bool isKnown = _seen.TryGetValue(id, out var last), isAlive = id == ownJob || (isKnown && last.Beat != job?.Beat);
+            bool isKnown = _seen.TryGetValue(id, out var last), isAlive = id == ownJob
+                || (isKnown && last.Beat != job?.Beat);
             if (job is null || (isKnown && !isAlive && pool.Time.GetElapsedTime(last.Since) > MaxSilence))
             {
                 await RemoveAsync(id, end);
@@ -51,7 +52,8 @@ internal sealed class JobServer(TapePool pool, JobRunner runner, Func<Cancellati
                     await RemoveAsync(id, end);
             }
             else if (isAlive
-                && await pool.Cache.Medium.TryReadJsonAsync(TapeJobReply.Folder + id, TapeJson.Default.TapeJobReply, end) is not { IsDone: true })
+                && await pool.Cache.Medium.TryReadJsonAsync(
+                    TapeJobReply.Folder + id, TapeJson.Default.TapeJobReply, end) is not { IsDone: true })
             {
                 var stop = CancellationTokenSource.CreateLinkedTokenSource(end);
                 _started[id] = (Task.Run(() => RunAsync(id, job, stop.Token), CancellationToken.None), stop);
@@ -107,7 +109,8 @@ internal sealed class JobServer(TapePool pool, JobRunner runner, Func<Cancellati
                 + $"{ByteText.Of(pool.Written.Value - written)} written, {ByteText.Of(pool.Read.Value - read)} read";
             var reply = new TapeJobReply([.. results], progress, isDone);
             return await Attempt.OnStoreAsync(
-                () => pool.Cache.WriteAsync(TapeJobReply.Folder + id, reply, TapeJson.Default.TapeJobReply, CancellationToken.None)) is null;
+                () => pool.Cache.WriteAsync(
+                    TapeJobReply.Folder + id, reply, TapeJson.Default.TapeJobReply, CancellationToken.None)) is null;
         }
     }
 }

@@ -88,7 +88,8 @@ internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeP
         bool wasHeld = _isHeld;
         _isHeld = false;
         if (wasHeld)
-            _ = await Attempt.OnStoreAsync(() => cache.WriteAsync($"{Folder}{_number}", Released, CancellationToken.None));
+            _ = await Attempt.OnStoreAsync(
+                () => cache.WriteAsync($"{Folder}{_number}", Released, CancellationToken.None));
     }
 
     private string NewBeat() => $"{process.Host} {process.Id} {UniqueIds.New():n}\n";

@@ -92,7 +92,8 @@ internal sealed class MoverTerm : IDisposable
     }
 
     // A long listing is repeated less often.
-    private Func<CancellationToken, Task> Repeat(string subject, TimeSpan interval, Func<CancellationToken, Task> step) =>
+    private Func<CancellationToken, Task> Repeat(
+        string subject, TimeSpan interval, Func<CancellationToken, Task> step) =>
         async end =>
         {
             while (true)
@@ -115,7 +116,8 @@ internal sealed class MoverTerm : IDisposable
                 _pool.Report.Warn(TapeStatus.AskFor(barcode));
             if (_pool.Time.GetElapsedTime(_refreshedAt) > (wanted.Count + failures > 0 ? 3 : 60) * Tick)
             {
-                failures = await _pool.TryAsync(Subject, () => _pool.Library.RefreshAsync(wanted.Count > 0, end)) ? 0 : failures + 1;
+                failures = await _pool.TryAsync(
+                    Subject, () => _pool.Library.RefreshAsync(wanted.Count > 0, end)) ? 0 : failures + 1;
                 _refreshedAt = _pool.Time.GetTimestamp();
             }
 

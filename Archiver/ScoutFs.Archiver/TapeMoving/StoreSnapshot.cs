@@ -84,21 +84,25 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     /// <summary>Makes the member that completes a checkpoint.</summary>
     public BundleEntry Describe(IReadOnlyList<Cartridge> cartridges)
     {
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(new TapeCheckpoint(Parts, cartridges), TapeJson.Default.TapeCheckpoint);
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(
+            new TapeCheckpoint(Parts, cartridges), TapeJson.Default.TapeCheckpoint);
         var entry = new BundleEntry(HashOf(json), json.Length, TapeKeys.Unversioned, TapeCheckpoint.Key);
         _offsets[entry] = _copies.Length;
         _copies.Append(json);
         return entry;
     }
 
-    /// <summary>Opens an object of the snapshot or of the cache. The stream ends early where the object is lost.</summary>
+    /// <summary>Opens an object of the snapshot or of the cache. The stream ends early where the object is lost.
+    /// </summary>
     public async Task<Stream> OpenAsync(BundleEntry entry, CancellationToken end)
     {
         if (_offsets.TryGetValue(entry, out long offset))
             return _copies.Open((offset, entry.Bytes));
-        var stream = await Attempt.OrDefaultAsync(() => cache.Medium.OpenAsync(TapeKeys.BytesOf(entry), 0, null, end), IsLoss)
+        var stream = await Attempt.OrDefaultAsync(
+            () => cache.Medium.OpenAsync(TapeKeys.BytesOf(entry), 0, null, end), IsLoss)
             ?? Stream.Null;
-        return ReadOnlyStream.Of(stream, (buffer, token) => new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), IsLoss)));
+        return ReadOnlyStream.Of(stream, (buffer, token) =>
+            new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), IsLoss)));
     }
 
     /// <summary>Whether <see cref="OpenAsync"/> gives the right bytes.</summary>
@@ -126,10 +130,12 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     {
         var (isPart, offset, length) = (TapeKeys.IsPart(key), _copies.Length, 0L);
         bool isCopied = !isPart || offset < MaxCopiedBytes;
-        byte[]? hash = await Attempt.UnlessMissingAsync(() => cache.Medium.ReadHashedAsync(TapeKeys.StoredKeyOf(key), Consume, end));
+        byte[]? hash = await Attempt.UnlessMissingAsync(
+            () => cache.Medium.ReadHashedAsync(TapeKeys.StoredKeyOf(key), Consume, end));
         if (hash is null)
             return;
-        entries.Add(new(Convert.ToHexStringLower(hash), length, isPart ? TapeKeys.VersionOfPart(key) : TapeKeys.Unversioned, key));
+        entries.Add(new(
+            Convert.ToHexStringLower(hash), length, isPart ? TapeKeys.VersionOfPart(key) : TapeKeys.Unversioned, key));
         if (isCopied)
             _offsets[entries[^1]] = offset;
 

@@ -20,7 +20,8 @@ namespace ScoutFs.Archiver.TapeMoving;
 /// <param name="report">Metrics and log.</param>
 /// <param name="time">The clock.</param>
 internal sealed class TapeMover(
-    StoreSettings store, Func<IObjectStore> open, IScsiBus bus, ProcessIdentity process, MoverReport report, TimeProvider time)
+    StoreSettings store,
+    Func<IObjectStore> open, IScsiBus bus, ProcessIdentity process, MoverReport report, TimeProvider time)
 {
     // Longer than other nodes take to notice that the lease is free.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
@@ -40,7 +41,8 @@ internal sealed class TapeMover(
     /// <param name="progress">Receives what the mover does.</param>
     /// <param name="finish">Receives each result.</param>
     /// <param name="end">Cancels the job.</param>
-    public async Task ExecuteAsync(TapeJob job, Action<string> progress, Action<TapeJobReply.Result> finish, CancellationToken end)
+    public async Task ExecuteAsync(
+        TapeJob job, Action<string> progress, Action<TapeJobReply.Result> finish, CancellationToken end)
     {
         using var medium = open();
         var (cache, id) = (new TapeCache(medium, time), $"{UniqueIds.New():n}");
@@ -49,7 +51,8 @@ internal sealed class TapeMover(
         try
         {
             await cache.WriteAsync(TapeJob.Folder + id, job, TapeJson.Default.TapeJob, end);
-            await Concurrency.RaceAsync([AwaitReplyAsync, token => RunAsync(isService: false, id, needsMark, token)], end);
+            await Concurrency.RaceAsync(
+                [AwaitReplyAsync, token => RunAsync(isService: false, id, needsMark, token)], end);
         }
         finally
         {
@@ -64,7 +67,8 @@ internal sealed class TapeMover(
             for (long beat = 1; ; beat++)
             {
                 await Task.Delay(MaxBeatInterval * Math.Min(1, beat / 16.0), time, token);
-                var reply = await medium.TryReadJsonAsync(TapeJobReply.Folder + id, TapeJson.Default.TapeJobReply, token);
+                var reply = await medium.TryReadJsonAsync(
+                    TapeJobReply.Folder + id, TapeJson.Default.TapeJobReply, token);
                 foreach (var result in reply?.Results.Where(one => shown.Add((one.Subject, one.IsOk))) ?? [])
                     finish(result);
                 if (reply is { IsDone: true })
@@ -102,7 +106,8 @@ internal sealed class TapeMover(
         }
     }
 
-    private async Task ServeAsync(IObjectStore medium, MoverLease lease, bool isService, string? ownJob, CancellationToken end)
+    private async Task ServeAsync(
+        IObjectStore medium, MoverLease lease, bool isService, string? ownJob, CancellationToken end)
     {
         var mounts = report.Counter("tape_mounts", "Cartridges loaded by the changer.");
         ulong key = BitConverter.ToUInt64(UniqueIds.New().ToByteArray()) | 1;

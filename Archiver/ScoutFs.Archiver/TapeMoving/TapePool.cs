@@ -16,7 +16,8 @@ using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.TapeMoving;
 
-/// <summary>The cartridges of a store, for the mover that holds the lease. Only it changes their records. Thread-safe.</summary>
+/// <summary>The cartridges of a store, for the mover that holds the lease. Only it changes their records. Thread-safe.
+/// </summary>
 internal sealed class TapePool(
     StoreSettings store, TapeCache cache, TapeLibrary library, MoverReport report, TimeProvider time)
 {
@@ -61,7 +62,8 @@ internal sealed class TapePool(
     /// <summary>Rejects a request.</summary>
     public static TapeException Refusal(string message) => new(TapeFault.Refused, message);
 
-    /// <summary>Runs a task of the mover once, and returns whether it has succeeded. Its failure shows in the status.</summary>
+    /// <summary>Runs a task of the mover once, and returns whether it has succeeded. Its failure shows in the status.
+    /// </summary>
     public async Task<bool> TryAsync(string subject, Func<Task> work)
     {
         if (await Attempt.CatchAsync(work, IsFailure) is { } failure)
@@ -94,8 +96,10 @@ internal sealed class TapePool(
         return changed;
     }
 
-    /// <summary>Mounts a recorded cartridge for one turn. If it contradicts its record, the record says so afterwards.</summary>
-    public async Task UseAsync(string barcode, string activity, Func<MountedTape, Cartridge, Task> work, CancellationToken end)
+    /// <summary>Mounts a recorded cartridge for one turn. If it contradicts its record, the record says so afterwards.
+    /// </summary>
+    public async Task UseAsync(
+        string barcode, string activity, Func<MountedTape, Cartridge, Task> work, CancellationToken end)
     {
         try
         {
@@ -167,7 +171,8 @@ internal sealed class TapePool(
     public Task<bool> VerifyAsync(MountedTape tape, BundleMember member, CancellationToken end) =>
         tape.VerifyAsync(member, bytes => Read.Add(bytes), end);
 
-    /// <summary>Copies a member into the cache, and returns whether it was intact. Otherwise nothing is published.</summary>
+    /// <summary>Copies a member into the cache, and returns whether it was intact. Otherwise nothing is published.
+    /// </summary>
     public Task<bool> RestoreAsync(MountedTape tape, BundleMember member, CancellationToken end) =>
         tape.TwiceAsync(async () =>
         {
@@ -191,10 +196,12 @@ internal sealed class TapePool(
             || place.Member != member)
             return false;
         await cache.WritePlaceAsync(place with { IsBad = true }, end);
-        bool isLoss = await cache.FindCurrentAsync(member.Entry, end) is not null && !await RequeueAsync(member.Entry, end);
+        bool isLoss = await cache.FindCurrentAsync(member.Entry, end) is not null
+            && !await RequeueAsync(member.Entry, end);
         _ = await UpdateAsync(
             label.Barcode,
-            one => one.Close(CartridgeState.Closed, "It has had a read error.") with { IsDamaged = one.IsDamaged || isLoss },
+            one => one.Close(
+                CartridgeState.Closed, "It has had a read error.") with { IsDamaged = one.IsDamaged || isLoss },
             end);
         if (isLoss)
             report.Warn($"{member.Entry.Key} cannot be read from file {member.File} of the tape {label.Barcode}.");

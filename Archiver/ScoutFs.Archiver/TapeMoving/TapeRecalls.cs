@@ -64,7 +64,8 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             _sweeps.GetOrAdd(place.Barcode, _ => new Sweep()).Add(place.Member);
         }
 
-        foreach (var (barcode, sweep) in _sweeps.Where(one => one.Value.Serving.IsCompleted).OrderBy(one => one.Key, StringComparer.Ordinal))
+        foreach (var (barcode, sweep) in _sweeps.Where(
+            one => one.Value.Serving.IsCompleted).OrderBy(one => one.Key, StringComparer.Ordinal))
             sweep.Serving = Task.Run(() => ServeAsync(barcode, sweep, end), CancellationToken.None);
     }
 
@@ -111,7 +112,8 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             }
             else
             {
-                await pool.UseAsync(barcode, "reading", (tape, cartridge) => SweepAsync(tape, cartridge.Label, sweep, end), end);
+                await pool.UseAsync(
+                    barcode, "reading", (tape, cartridge) => SweepAsync(tape, cartridge.Label, sweep, end), end);
                 (since, backoff) = (pool.Time.GetTimestamp(), Pause / 2);
             }
         }
@@ -125,7 +127,8 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
         {
             if (pool.Library.IsContended && pool.Time.GetElapsedTime(start) > MaxTurn)
                 return;
-            if (await FindAsync(member.Entry, end) is not { } place || (place.LabelId, place.Member) != (label.Id, member))
+            if (await FindAsync(member.Entry, end) is not { } place
+                || (place.LabelId, place.Member) != (label.Id, member))
             {
                 Forget(sweep, member);
             }
@@ -186,7 +189,8 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
     {
         // Also the monitor.
         private readonly SortedSet<BundleMember> _members = new(Comparer<BundleMember>.Create(
-            (one, other) => (one.File, one.Offset, one.Entry.Version).CompareTo((other.File, other.Offset, other.Entry.Version))));
+            (one, other) =>
+                (one.File, one.Offset, one.Entry.Version).CompareTo((other.File, other.Offset, other.Entry.Version))));
 
         public Task Serving { get; set; } = Task.CompletedTask;
 
@@ -212,7 +216,8 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             {
                 return after is null
                     ? _members.Min
-                    : _members.GetViewBetween(after with { Offset = after.Offset + 1 }, after with { File = int.MaxValue }).Min;
+                    : _members.GetViewBetween(
+                        after with { Offset = after.Offset + 1 }, after with { File = int.MaxValue }).Min;
             }
         }
     }

@@ -65,7 +65,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             do
                 await Task.Delay(backoff = PollInterval, pool.Time, end);
             while (pool.Time.GetElapsedTime(start) < pool.Settings.Delay && QueuedBytes < BatchBytes
-                && (QueuedBytes == 0 || !await Attempt.OrDefaultAsync(() => Cache.Medium.IsReserveSpentAsync(end), TapePool.IsFailure)));
+                && (QueuedBytes == 0
+                    || !await Attempt.OrDefaultAsync(() => Cache.Medium.IsReserveSpentAsync(end), TapePool.IsFailure)));
         }
     }
 
@@ -157,7 +158,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         }
         else if (found is null && await Cache.FindCurrentAsync(entry, end) is not null)
         {
-            pool.Report.Warn(_omission = $"The cache has lost {entry.Key} before it was on tape. Run \"scoutfs-archiver verify\".");
+            pool.Report.Warn(
+                _omission = $"The cache has lost {entry.Key} before it was on tape. Run \"scoutfs-archiver verify\".");
         }
 
         await Cache.DequeueAsync(entry, end);
@@ -165,7 +167,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     }
 
     // Empties the list.
-    private async Task WriteAsync(StoreSnapshot snapshot, List<BundleEntry> entries, string? digest, CancellationToken end)
+    private async Task WriteAsync(
+        StoreSnapshot snapshot, List<BundleEntry> entries, string? digest, CancellationToken end)
     {
         for (int failures = 0; entries.Count > 0;)
         {
@@ -175,7 +178,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
                 await pool.UseAsync(
                     barcode,
                     "writing and checking",
-                    (tape, cartridge) => IsWritable(cartridge) ? turn.RunAsync(tape, cartridge, entries, end) : Task.CompletedTask,
+                    (tape, cartridge) =>
+                        IsWritable(cartridge) ? turn.RunAsync(tape, cartridge, entries, end) : Task.CompletedTask,
                     end);
             }
             catch (TapeException exception)
@@ -214,7 +218,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             if (await Cache.LocateAsync(entry.Version, end) is not null)
                 await Cache.DeleteAsync(TapeKeys.BytesOf(entry), end);
             else if (await Cache.HasAsync(TapeKeys.BytesOf(entry), end))
-                await NoteAsync(entry, $"{TapeKeys.BytesOf(entry)} in {Cache.Medium.Name} was damaged before it was on tape. "
+                await NoteAsync(
+                    entry, $"{TapeKeys.BytesOf(entry)} in {Cache.Medium.Name} was damaged before it was on tape. "
                     + "Move it away, and run \"scoutfs-archiver verify\", which copies its files again.");
         }
 

@@ -11,7 +11,8 @@ using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.TapeMoving;
 
-/// <summary>Appends bundles to one cartridge, flushes the drive, reads them back, and only then records their places.</summary>
+/// <summary>Appends bundles to one cartridge, flushes the drive, reads them back, and only then records their places.
+/// </summary>
 /// <param name="pool">The store.</param>
 /// <param name="snapshot">The source of the objects.</param>
 /// <param name="digest">If it is not null, the objects are a checkpoint, which counts only as a whole.</param>
@@ -33,7 +34,8 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
     public BundleEntry? TooLarge { get; private set; }
 
     /// <summary>Writes the first objects of a list.</summary>
-    public async Task RunAsync(MountedTape tape, Cartridge cartridge, IReadOnlyList<BundleEntry> entries, CancellationToken end)
+    public async Task RunAsync(
+        MountedTape tape, Cartridge cartridge, IReadOnlyList<BundleEntry> entries, CancellationToken end)
     {
         long sequence = await pool.NextSequenceAsync(end);
         await tape.ProveEndAsync(cartridge.Label, cartridge.LastFile, cartridge.Sequence);
@@ -47,10 +49,12 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
             if (tape.IsNearEnd || (pool.Library.IsContended && pool.Time.GetElapsedTime(start) > Turn))
                 break;
             var header = new BundleHeader(
-                BundleHeader.CurrentFormat, cartridge.Label, tape.EndFile, sequence, digest is not null, cartridge.Verified);
+                BundleHeader.CurrentFormat,
+                cartridge.Label, tape.EndFile, sequence, digest is not null, cartridge.Verified);
 
             // A scan reads only the objects that stay in the cache, so they come first.
-            bundles.Add(Bundle.Of(header, [.. snapshot.Root, .. members.OrderBy(one => TapeKeys.IsEvictable(one.Key))]));
+            bundles.Add(
+                Bundle.Of(header, [.. snapshot.Root, .. members.OrderBy(one => TapeKeys.IsEvictable(one.Key))]));
             await BundleWriter.WriteAsync(
                 tape, bundles[^1], entry => snapshot.OpenAsync(entry, end), bytes => pool.Written.Add(bytes), end);
         }
@@ -70,7 +74,8 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
             if (!await snapshot.IsIntactAsync(failed, end))
                 Unreadable.Add(failed);
             else if (!tape.IsNearEnd || bundle != bundles[^1])
-                throw new TapeException(TapeFault.Medium, $"{cartridge.Barcode} does not return what was just written. Check the drive and its adapter.");
+                throw new TapeException(TapeFault.Medium,
+                    $"{cartridge.Barcode} does not return what was just written. Check the drive and its adapter.");
             else if (wasEmpty && Done.Count + Unreadable.Count == 0)
                 TooLarge = failed;
         }

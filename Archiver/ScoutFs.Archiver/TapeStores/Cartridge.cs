@@ -46,7 +46,8 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
     public static Cartridge Unknown(string barcode) => new(new("", "", barcode, "", 0), CartridgeState.Unscanned, []);
 
     /// <summary>Whether a file was read back intact.</summary>
-    public bool HasVerified(int file) => Verified.Any(range => range is [int first, int last] && first <= file && file <= last);
+    public bool HasVerified(int file) =>
+        Verified.Any(range => range is [int first, int last] && first <= file && file <= last);
 
     /// <summary>Adds a file, which follows all others, to <see cref="Verified"/>.</summary>
     public Cartridge WithVerified(int file) => this with

@@ -23,7 +23,8 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
     /// <summary>The directory or bucket.</summary>
     public IObjectStore Medium => medium;
 
-    /// <summary>Writes a record, even if the cache is full. It returns false if the key is taken and may not be replaced.</summary>
+    /// <summary>Writes a record, even if the cache is full. It returns false if the key is taken and may not be
+    /// replaced.</summary>
     public Task<bool> WriteAsync(string key, string text, CancellationToken end, bool mayReplace = true)
     {
         requireLease?.Invoke();
@@ -70,7 +71,8 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
     public async Task WriteMarkAsync(string id, CancellationToken end)
     {
         await medium.FlushAsync(end);
-        _ = await WriteAsync(StoreMark.Key, new StoreMark { Format = StoreMark.TapeFormat, Id = id }.ToJson(), end, false);
+        _ = await WriteAsync(
+            StoreMark.Key, new StoreMark { Format = StoreMark.TapeFormat, Id = id }.ToJson(), end, false);
         await medium.FlushAsync(end);
     }
 
@@ -89,7 +91,8 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
             ? current.Version != entry.Version
             : await HasAsync(TapeKeys.TombstoneOf(entry.Version), end);
 
-    /// <summary>Makes a version the current one. It returns false if the key is taken and may not be replaced.</summary>
+    /// <summary>Makes a version the current one. It returns false if the key is taken and may not be replaced.
+    /// </summary>
     public async Task<bool> PointAsync(BundleEntry entry, bool mayReplace, CancellationToken end)
     {
         string key = TapeKeys.Pointers + entry.Key;
@@ -126,7 +129,8 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
 
     /// <summary>Whether those bytes have their checksum.</summary>
     public Task<bool> IsIntactAsync(BundleEntry entry, CancellationToken end) => Attempt.OrDefaultAsync(
-        async () => Convert.ToHexStringLower(await medium.ReadHashedAsync(TapeKeys.BytesOf(entry), null, end)) == entry.Sha256,
+        async () =>
+            Convert.ToHexStringLower(await medium.ReadHashedAsync(TapeKeys.BytesOf(entry), null, end)) == entry.Sha256,
         exception => exception is StoreException { IsLoss: true });
 
     /// <summary>Whether a version is in the cache or on tape. An eviction cannot hide it from this order.</summary>
@@ -147,7 +151,8 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
         if (await FindPlaceAsync(version, end) is not { IsBad: false } place)
             return null;
         var cartridge = await FindCartridgeAsync(place.Barcode, end) ?? Cartridge.Unknown(place.Barcode);
-        return cartridge.State != CartridgeState.Lost && (cartridge.Label.Id is "" || cartridge.Label.Id == place.LabelId)
+        return cartridge.State != CartridgeState.Lost
+            && (cartridge.Label.Id is "" || cartridge.Label.Id == place.LabelId)
             ? (place, cartridge)
             : null;
     }

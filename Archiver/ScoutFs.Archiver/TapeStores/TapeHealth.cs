@@ -11,7 +11,8 @@ namespace ScoutFs.Archiver.TapeStores;
 internal static class TapeHealth
 {
     /// <summary>The message for work that waits without a mover.</summary>
-    public const string NoMover = "No tape mover is running. Start \"scoutfs-archiver run\" on a node with the library.";
+    public const string NoMover =
+        "No tape mover is running. Start \"scoutfs-archiver run\" on a node with the library.";
 
     private const int MaxStuckListed = 10;
 
@@ -35,11 +36,13 @@ internal static class TapeHealth
         {
             bytes += entry.Bytes;
             isOverdue = isOverdue || (TapeKeys.TimeOf(entry) < (isRunning ? due - MaxWriteTime : due)
-                && await cache.FindCurrentAsync(entry, end) is not null && await cache.LocateAsync(entry.Version, end) is null);
+                && await cache.FindCurrentAsync(entry, end) is not null
+                    && await cache.LocateAsync(entry.Version, end) is null);
         }
 
         if (isOverdue)
             problems.Add($"Data is overdue for tape. {(isRunning ? $"See the log on {status.Host}." : NoMover)}");
-        return new MediaHealth(isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. problems.Distinct()]);
+        return new MediaHealth(
+            isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. problems.Distinct()]);
     }
 }

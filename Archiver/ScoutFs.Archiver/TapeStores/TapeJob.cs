@@ -7,7 +7,8 @@ namespace ScoutFs.Archiver.TapeStores;
 /// <param name="Subjects">Its barcodes or drives.</param>
 /// <param name="HasFlag">It has its one flag: --force, --evict or --partial.</param>
 /// <param name="EraseStore">The ID of a store whose labels may be overwritten.</param>
-internal sealed record TapeJob(string Verb, IReadOnlyList<string> Subjects, bool HasFlag = false, string? EraseStore = null)
+internal sealed record TapeJob(
+    string Verb, IReadOnlyList<string> Subjects, bool HasFlag = false, string? EraseStore = null)
 {
     /// <summary>Folder of the requests.</summary>
     public const string Folder = "tape/jobs/";

@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
@@ -64,7 +65,8 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     {
         if (!TapeKeys.IsVersioned(key))
             return await Inner.FindLengthAsync(TapeKeys.StoredKeyOf(key), cancellationToken);
-        for (BundleEntry? tried = null; await Cache.FindAsync(key, cancellationToken) is { } entry && entry != tried; tried = entry)
+        for (BundleEntry? tried = null; await Cache.FindAsync(key, cancellationToken) is { } entry
+            && entry != tried; tried = entry)
         {
             if (await Cache.ExistsAsync(entry, cancellationToken))
                 return entry.Bytes;
@@ -120,7 +122,8 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     /// <inheritdoc/>
     public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
     {
-        if (await Cache.FindAsync(key, cancellationToken) is { } entry && !await Cache.IsCachedAsync(entry, cancellationToken))
+        if (await Cache.FindAsync(key, cancellationToken) is { } entry
+            && !await Cache.IsCachedAsync(entry, cancellationToken))
             await Cache.AddMarkerAsync(TapeKeys.Requests, entry, cancellationToken);
     }
 
@@ -137,7 +140,8 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
 
         return await Cache.ExistsAsync(entry, cancellationToken)
             ? [new(null, "It is not on tape yet. \"scoutfs-archiver tape flush\" writes it now.")]
-            : await Cache.FindPlaceAsync(entry.Version, cancellationToken) is { } lost ? [new(lost.Barcode, $"It is lost on {lost.Barcode}.")] : [];
+            : await Cache.FindPlaceAsync(entry.Version, cancellationToken) is { } lost ? [new(
+                lost.Barcode, $"It is lost on {lost.Barcode}.")] : [];
     }
 
     /// <inheritdoc/>
@@ -213,9 +217,11 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             return _bytes.WriteAsync(bytes, cancellationToken);
         }
 
-        public Task CompleteAsync(CancellationToken cancellationToken) => PublishAsync(mayReplace: true, cancellationToken);
+        public Task CompleteAsync(CancellationToken cancellationToken) =>
+            PublishAsync(mayReplace: true, cancellationToken);
 
-        public Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) => PublishAsync(mayReplace: false, cancellationToken);
+        public Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
+            PublishAsync(mayReplace: false, cancellationToken);
 
         public ValueTask DisposeAsync()
         {

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -24,7 +25,8 @@ public static class BundleReader
         (bool, Bundle?) found = (true, null);
         _ = await TwiceAsync(tape, async () =>
         {
-            found = await tape.EndsBeforeAsync(file) ? (false, null) : (true, await ParseAsync(tape, file, cancellationToken));
+            found = await tape.EndsBeforeAsync(
+                file) ? (false, null) : (true, await ParseAsync(tape, file, cancellationToken));
             return true;
         });
         return found;
@@ -88,7 +90,8 @@ public static class BundleReader
             return null;
         long start = PaxHeader.SpaceOf(PaxHeader.TryReadLength(first.Span, Bundle.HeaderName)!.Value);
         if (start + PaxHeader.Bytes > first.Length
-            || PaxHeader.TryReadLength(first.Span[(int)start..], Bundle.IndexName) is not (<= MaxIndexBytes and var bytes))
+            || PaxHeader.TryReadLength(
+                first.Span[(int)start..], Bundle.IndexName) is not (<= MaxIndexBytes and var bytes))
             return null;
 
         using var text = new MemoryStream();

@@ -26,7 +26,8 @@ public sealed class BundleWriter
     {
     }
 
-    /// <summary>Appends a bundle and a file mark. Only reading it back shows which members it has: it ends early at the drive's early warning, and at an object that is too short.</summary>
+    /// <summary>Appends a bundle and a file mark. Only reading it back shows which members it has: it ends early at the
+    /// drive's early warning, and at an object that is too short.</summary>
     /// <param name="tape">A tape whose end is proven.</param>
     /// <param name="bundle">The bundle.</param>
     /// <param name="open">Opens an object.</param>

@@ -131,7 +131,8 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
 
             if (!isClosed || outcome == ReadOutcome.OtherLength
                 || (outcome == ReadOutcome.Block && !IsAccountedFor(file + 1)))
-                throw new TapeException(TapeFault.Unrecorded, $"{label.Barcode} has more tape files than are recorded.");
+                throw new TapeException(
+                    TapeFault.Unrecorded, $"{label.Barcode} has more tape files than are recorded.");
         }
 
         bool IsAccountedFor(int file) => FindHeader(file)?.Sequence <= lastSequence;
@@ -176,7 +177,8 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
             && await drive.ReadPositionAsync() != position)
         {
             throw new TapeException(
-                TapeFault.Reset, $"A reset or another program has moved the tape in {drive.Name}. Writing has stopped.");
+                TapeFault.Reset,
+                $"A reset or another program has moved the tape in {drive.Name}. Writing has stopped.");
         }
 
         _cut = default;

@@ -36,8 +36,10 @@ public sealed record BundleHeader(
             var header = JsonSerializer.Deserialize(
                 block.Slice(PaxHeader.Bytes, (int)bytes), BundleHeaderJson.Default.BundleHeader);
             if (header is { Format: > CurrentFormat })
-                throw new TapeException(TapeFault.Refused, $"The tape has format {header.Format}. Upgrade the archiver.");
-            return header is { Label: var label } && new[] { label.Store, label.Barcode, label.Id }.All(TapeLabel.IsName)
+                throw new TapeException(
+                    TapeFault.Refused, $"The tape has format {header.Format}. Upgrade the archiver.");
+            return header is { Label: var label }
+                && new[] { label.Store, label.Barcode, label.Id }.All(TapeLabel.IsName)
                 ? header
                 : null;
         }

@@ -9,7 +9,8 @@ using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Tape.Libraries;
 
-/// <summary>A configured drive and its cartridge. Only the task that has it from the queue may call its methods.</summary>
+/// <summary>A configured drive and its cartridge. Only the task that has it from the queue may call its methods.
+/// </summary>
 internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
 {
     private static readonly TimeSpan AvoidedFor = TimeSpan.FromMinutes(10);

@@ -6,7 +6,8 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Tape.Libraries;
 
-/// <summary>Grants drives in the order of the requests, and each cartridge to one task at a time. Thread-safe.</summary>
+/// <summary>Grants drives in the order of the requests, and each cartridge to one task at a time. Thread-safe.
+/// </summary>
 internal sealed class DriveQueue(IEnumerable<DriveBay> bays)
 {
     private readonly Lock _lock = new();
@@ -67,5 +68,6 @@ internal sealed class DriveQueue(IEnumerable<DriveBay> bays)
         ?? _bays.Where(bay => !_granted.ContainsKey(bay) && (!bay.IsAvoided || _bays.TrueForAll(one => one.IsAvoided)))
             .MinBy(bay => (_waiting.Exists(other => other.Barcode == bay.Barcode), bay.Barcode is not null));
 
-    private sealed record Request(string Barcode, DriveBay? Only, string Activity, TaskCompletionSource<DriveBay> Grant);
+    private sealed record Request(
+        string Barcode, DriveBay? Only, string Activity, TaskCompletionSource<DriveBay> Grant);
 }

@@ -120,10 +120,14 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
     private ChangerElement? FindElement(DriveBay bay)
     {
         var drives = _elements.Where(one => one.Kind == ElementKind.Drive).OrderBy(one => one.Address).ToList();
-        bool isByOrder = drives.Count == bays.Count && !drives.Exists(one => bays.Any(other => HasSerial(one, other)));
-        return isByOrder ? drives.Zip(bays).First(pair => pair.Second == bay).First
-            : drives.FindAll(one => HasSerial(one, bay)) is [var only] ? only
-            : null;
+        if (drives.FindAll(one => HasSerial(one, bay)) is [var only])
+            return only;
+
+        // The others go by order, which a load must confirm. A drive with another serial may be another store's.
+        var unmatched = bays.Where(other => drives.Count(one => HasSerial(one, other)) != 1).ToList();
+        var left = drives.FindAll(one => !bays.Except(unmatched).Any(other => HasSerial(one, other))
+            && (drives.Count == bays.Count || one.Serial.Length == 0));
+        return left.Count == unmatched.Count ? left[unmatched.IndexOf(bay)] : null;
     }
 
     private ChangerElement Find(string barcode) =>

@@ -61,14 +61,16 @@ public sealed class TapeLibrary : IDisposable
     {
         foreach (var bay in _bays)
         {
-            if (await bay.TryAsync(bay.OpenAsync) is { Fault: not TapeFault.Device } refusal)
+            if (await bay.TryAsync(bay.OpenAsync) is { Fault: TapeFault.Refused } refusal)
                 throw refusal;
         }
 
         if (Fault is { } fault)
             throw new TapeException(TapeFault.Device, fault);
-        if (_bays.GroupBy(bay => bay.Serial).FirstOrDefault(same => same.Key.Length > 0 && same.Count() > 1) is { } twice)
-            throw new TapeException(TapeFault.Refused, $"tape.drives has two paths to the drive {twice.Key}. Keep one.");
+        if (_bays.GroupBy(
+            bay => bay.Serial).FirstOrDefault(same => same.Key.Length > 0 && same.Count() > 1) is { } twice)
+            throw new TapeException(
+                TapeFault.Refused, $"tape.drives has two paths to the drive {twice.Key}. Keep one.");
         if (changer is not null)
             _robot = new Robot((await _access.OpenAsync(changer, isChanger: true)).Device, _bays, _access.Time);
     }
@@ -103,7 +105,8 @@ public sealed class TapeLibrary : IDisposable
             async bay =>
             {
                 if (CartridgeLocation.IsCleaning(barcode))
-                    throw new TapeException(TapeFault.Refused, $"{barcode} is a cleaning cartridge, and holds no data.");
+                    throw new TapeException(
+                        TapeFault.Refused, $"{barcode} is a cleaning cartridge, and holds no data.");
                 TapeException? failure;
                 try
                 {
@@ -147,12 +150,14 @@ public sealed class TapeLibrary : IDisposable
         _robot?.ImportAsync(imported, end)
         ?? throw new TapeException(TapeFault.Refused, "The store has no changer. Insert the cartridge into the drive.");
 
-    /// <summary>Cleans a drive with the first cleaning cartridge that works. Without a changer, an operator has done so.</summary>
+    /// <summary>Cleans a drive with the first cleaning cartridge that works. Without a changer, an operator has done
+    /// so.</summary>
     public async Task CleanAsync(string drive, CancellationToken end)
     {
         var bay = _bays.Find(one => one.Name == drive)
             ?? throw new TapeException(TapeFault.Refused, $"tape.drives does not list {drive}.");
-        foreach (var (barcode, _, _) in Cartridges.Where(one => one.IsReachable && CartridgeLocation.IsCleaning(one.Barcode)))
+        foreach (var (barcode, _, _) in Cartridges.Where(
+            one => one.IsReachable && CartridgeLocation.IsCleaning(one.Barcode)))
         {
             await WithDriveAsync(barcode, bay, $"cleaning {drive}", _ => CleanWithAsync(barcode), end);
             if (bay is { NeedsCleaning: false, Alerts: [] })
@@ -162,7 +167,8 @@ public sealed class TapeLibrary : IDisposable
 
         bay.NeedsCleaning &= HasChanger;
         if (HasChanger)
-            throw new TapeException(TapeFault.Refused, $"{drive} was not cleaned. Import a new cleaning cartridge (CLN...).");
+            throw new TapeException(
+                TapeFault.Refused, $"{drive} was not cleaned. Import a new cleaning cartridge (CLN...).");
 
         async Task CleanWithAsync(string barcode)
         {

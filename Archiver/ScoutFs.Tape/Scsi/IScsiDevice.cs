@@ -12,7 +12,8 @@ public interface IScsiDevice : IDisposable
     /// <summary>The longest transfer that the adapter claims to support.</summary>
     int MaxTransferBytes { get; }
 
-    /// <summary>Sends a command exactly once. It cannot be canceled, and is never repeated after a reconnection.</summary>
+    /// <summary>Sends a command exactly once. It cannot be canceled, and is never repeated after a reconnection.
+    /// </summary>
     /// <exception cref="TapeException">The transport has failed or timed out, so the outcome is unknown.</exception>
     ValueTask<ScsiResult> ExecuteAsync(
         ReadOnlyMemory<byte> cdb, ReadOnlyMemory<byte> dataOut, Memory<byte> dataIn, TimeSpan timeout);
