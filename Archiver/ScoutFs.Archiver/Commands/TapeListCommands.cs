@@ -223,7 +223,8 @@ internal static class TapeListCommands
             };
             string size = known is null ? "" : ByteText.Of(
                 known.Bytes) + (live is { } bytes ? $", {ByteText.Of(bytes)} needed" : "");
-            Print(isJson, line, $"{store}  {barcode,-10} {state,-9} {location,-11} {size}{(known is { IsWorm: true } ? ", WORM" : "")}  {note}");
+            size += known is { IsWorm: true } ? ", WORM" : "";
+            Print(isJson, line, $"{store}  {barcode,-10} {state,-9} {location,-11} {size}  {note}");
         }
     }
 

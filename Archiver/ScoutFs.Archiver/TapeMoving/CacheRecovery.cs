@@ -93,12 +93,16 @@ internal sealed class CacheRecovery(TapePool pool)
         var checkpoint = await Cache.Medium.TryReadJsonAsync(TapeCheckpoint.Key, TapeJson.Default.TapeCheckpoint, end);
         List<string> gaps = checkpoint is null ? ["No cartridge has a checkpoint, so there is no catalogue."] : [];
         var missing = await CompareAsync(checkpoint?.Cartridges ?? [], scanned, end);
+        string names = string.Join(", ", missing.Select(one => one.Barcode));
         if (missing.Count > 0)
-            gaps.Add($"These cartridges were not read, or not to their end: {string.Join(", ", missing.Select(one => one.Barcode))}.");
+            gaps.Add($"These cartridges were not read, or not to their end: {names}.");
         if ((isPartial || gaps is []) && await RestorePartsAsync(checkpoint?.Parts ?? [], end) is { } fault)
             gaps.Add(fault);
         if (gaps.Count > 0 && !isPartial)
-            throw TapePool.Refusal($"{string.Join(' ', gaps)} Bring the cartridges, and repeat the command. With --partial it finishes without them.");
+        {
+            gaps.Add("Bring the cartridges, and repeat the command. With --partial it finishes without them.");
+            throw TapePool.Refusal(string.Join(' ', gaps));
+        }
 
         foreach (var known in missing)
             _ = await pool.UpdateAsync(known.Barcode, _ => known with { State = CartridgeState.Unscanned }, end);
@@ -137,7 +141,8 @@ internal sealed class CacheRecovery(TapePool pool)
 
         TapeException Unreadable() => new(
             TapeFault.Medium,
-            $"The checkpoint in file {file} of {source.Barcode} is unreadable. Scan that cartridge again to use an earlier one.");
+            $"The checkpoint in file {file} of {source.Barcode} is unreadable. Scan that cartridge again "
+            + "to use an earlier one.");
     }
 
     // Returns the cartridges that are missing. The others stay closed if they were.
@@ -178,7 +183,7 @@ internal sealed class CacheRecovery(TapePool pool)
             }, end);
         }
 
-        return left is [] ? null
-            : $"{left.Count} catalogue parts were not read from {string.Join(", ", left.Select(place => place?.Barcode ?? "any cartridge").Distinct())}.";
+        var sources = left.Select(place => place?.Barcode ?? "any cartridge").Distinct();
+        return left is [] ? null : $"{left.Count} catalogue parts were not read from {string.Join(", ", sources)}.";
     }
 }

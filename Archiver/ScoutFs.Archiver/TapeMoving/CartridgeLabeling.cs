@@ -23,7 +23,12 @@ internal sealed class CartridgeLabeling(TapePool pool)
         if (used.Find(one => one.Barcode == barcode) is { } known)
         {
             if (known is not { State: CartridgeState.Open, LastFile: 0 })
-                throw TapePool.Refusal($"The store has a cartridge {barcode} already. To erase it, run \"scoutfs-archiver tape repack\", and then \"tape reuse\".");
+            {
+                throw TapePool.Refusal(
+                    $"The store has a cartridge {barcode} already. To erase it, run \"scoutfs-archiver tape repack\", "
+                    + "and then \"tape reuse\".");
+            }
+
             await pool.UseAsync(barcode, "identifying", async (tape, _) =>
             {
                 await tape.IdentifyAsync();
@@ -40,8 +45,8 @@ internal sealed class CartridgeLabeling(TapePool pool)
                 one => one.Barcode == old.Barcode && (one.Label.Store is "" || one.Label.Store == old.Store)) =>
                 $"The cartridge is {old.Barcode}, which this store uses. Nothing was written.",
             { Label: { } old } when old.Store != eraseStore =>
-                $"It has data of the store \"{old.StoreName}\". \"scoutfs-archiver tape scan\" reads it, or after the loss "
-                + $"of a cache, \"tape recover\". To destroy the data, add --erase-store {old.Store}.",
+                $"It has data of the store \"{old.StoreName}\". \"scoutfs-archiver tape scan\" reads it, or after "
+                + $"the loss of a cache, \"tape recover\". To destroy the data, add --erase-store {old.Store}.",
             { Content: TapeContent.Foreign } when !isForced =>
                 "It has data of another program. To destroy that, add --force.",
             { Content: TapeContent.Unreadable } when !isForced =>

@@ -43,7 +43,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         if (left > 0)
         {
             throw TapePool.Refusal($"{left} objects are still only on {barcode}. " + (pool.Library.Has(barcode)
-                ? "They are unreadable. Run \"scoutfs-archiver verify\", and repeat the command; or give them up with \"tape forget\"."
+                ? "They are unreadable. Run \"scoutfs-archiver verify\", and repeat the command; or give "
+                    + "them up with \"tape forget\"."
                 : "Insert it, and repeat the command."));
         }
 
@@ -111,8 +112,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
             async (entry, token) =>
                 await IsUnsettledAsync(entry, token) && !await pool.RequeueAsync(entry, token), end);
         await Cache.Medium.FlushAsync(end);
-        return $"It is given up, with {lost} objects that this store has nowhere else. Run \"scoutfs-archiver verify\" to "
-            + $"replace them. \"tape scan {barcode}\" takes the cartridge back.";
+        return $"It is given up, with {lost} objects that this store has nowhere else. Run \"scoutfs-archiver "
+            + $"verify\" to replace them. \"tape scan {barcode}\" takes the cartridge back.";
     }
 
     private async Task<bool> IsPlacedOnAsync(Cartridge cartridge, BundleEntry entry, CancellationToken end) =>

@@ -67,11 +67,16 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
 
         var unknown = _unknownFiles.FindAll(
             file => _vouched.HasVerified(file) || cartridge.HasVerified(file) || file > _found.LastFile);
-        if (unknown.Count > 0)
-            throw new TapeException(TapeFault.Medium, $"The tape files {string.Join(", ", unknown)} of {barcode} have no readable index, so their data is unknown. Clean the drive, and try again.");
-        return _lostCount == 0
+        string? fault = unknown.Count > 0
+            ? $"The tape files {string.Join(", ", unknown)} of {barcode} have no readable index, so their data is "
+                + "unknown. Clean the drive, and try again."
+            : _lostCount > 0
+                ? $"{_lostCount} objects on {barcode} are unreadable. \"scoutfs-archiver verify\" names their files, "
+                    + "and replaces the copies if it can."
+                : null;
+        return fault is null
             ? $"It has {last} bundles with {ByteText.Of(_found.Bytes)}." + (isThorough ? " No data is lost." : "")
-            : throw new TapeException(TapeFault.Medium, $"{_lostCount} objects on {barcode} are unreadable. \"scoutfs-archiver verify\" names their files, and replaces the copies if it can.");
+            : throw new TapeException(TapeFault.Medium, fault);
     }
 
     private bool NoteHeader(Bundle? bundle)

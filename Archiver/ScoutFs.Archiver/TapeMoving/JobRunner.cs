@@ -32,9 +32,9 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
                 case "flush":
                     await writer.FlushAsync(isForced: true, end);
                     await evictor.TrimAsync(isFull: false, end);
-                    return "All data and the catalogue are on tape." + (job.HasFlag
-                        ? $" {ByteText.Of(await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end))} left the cache."
-                        : "");
+                    long freed = job.HasFlag ? await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end) : 0;
+                    return "All data and the catalogue are on tape."
+                        + (job.HasFlag ? $" {ByteText.Of(freed)} left the cache." : "");
                 case "import":
                     string? summary = "The ports are empty.";
                     await pool.Library.ImportAsync(
@@ -129,6 +129,7 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
     private async Task<string> CleanAsync(string drive, CancellationToken end)
     {
         await pool.Library.CleanAsync(drive, end);
-        return pool.Library.HasChanger ? "It is cleaned." : "Its alert is cleared. Insert a cleaning cartridge, unless you have.";
+        return pool.Library.HasChanger ? "It is cleaned."
+            : "Its alert is cleared. Insert a cleaning cartridge, unless you have.";
     }
 }

@@ -151,7 +151,8 @@ internal sealed class MoverTerm : IDisposable
         [
             .. _pool.Problems.Values.Order(StringComparer.Ordinal), .. _pool.Library.Problems,
             .. _pool.Library.DirtyDrives.Select(drive =>
-                $"The drive {drive} needs cleaning. Insert a cleaning cartridge, and run \"scoutfs-archiver tape clean\"."),
+                $"The drive {drive} needs cleaning. Insert a cleaning cartridge, and run "
+                + "\"scoutfs-archiver tape clean\"."),
         ],
         IsService && _writer.QueuedBytes > _pool.Settings.CacheBytes / 2);
 

@@ -185,7 +185,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             catch (TapeException exception)
             {
                 var state = exception.Fault == TapeFault.Overflow ? CartridgeState.Full : CartridgeState.Closed;
-                if (exception.Fault is TapeFault.Medium or TapeFault.Protected or TapeFault.Incompatible or TapeFault.Overflow)
+                if (exception.Fault is TapeFault.Medium or TapeFault.Protected or TapeFault.Incompatible
+                    or TapeFault.Overflow)
                     _ = await pool.UpdateAsync(barcode, one => one.Close(state, exception.Message), end);
                 if (exception.Fault != TapeFault.Protected && ++failures == MaxAttempts)
                     throw;
