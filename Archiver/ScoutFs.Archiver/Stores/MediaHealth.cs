@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using ScoutFs.Archiver.Service;
 
 namespace ScoutFs.Archiver.Stores;
 

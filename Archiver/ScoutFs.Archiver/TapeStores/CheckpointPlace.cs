@@ -1,5 +1,3 @@
-using System.IO;
-
 namespace ScoutFs.Archiver.TapeStores;
 
 /// <summary>A checkpoint on a cartridge.</summary>

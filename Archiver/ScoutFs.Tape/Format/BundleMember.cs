@@ -1,5 +1,3 @@
-using System.IO;
-
 namespace ScoutFs.Tape.Format;
 
 /// <summary>An object on a tape.</summary>
