@@ -10,6 +10,7 @@ namespace ScoutFs.Archiver.Tests.Stores;
 [TestFixture("watched")]
 [TestFixture("reserve")]
 [TestFixture("segmented")]
+[TestFixture("tape")]
 [TestFixture("throttled")]
 internal sealed class DirectoryObjectStoreTests(string wrapper) : ObjectStoreTests(wrapper)
 {

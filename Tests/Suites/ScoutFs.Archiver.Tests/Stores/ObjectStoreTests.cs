@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.TapeStores;
 
 namespace ScoutFs.Archiver.Tests.Stores;
 
@@ -31,6 +32,7 @@ internal abstract class ObjectStoreTests(string wrapper)
             "encrypted" => await new MemorySecrets().EncryptAsync(_medium),
             "watched" => new WatchedStore(_medium, new("test", () => Task.FromResult<string?>(null), time)),
             "reserve" => new ReserveStore(_medium, (1024, 1024), time),
+            "tape" => new TapeStore(_medium, TimeSpan.Zero, time),
             "segmented" => new SegmentedStore(_medium, time),
             _ => new StoreSet(null, [new("/a", null, "", "") { BytesPerSecond = 1 << 30 }], _ => _medium, time).First,
         };
