@@ -28,7 +28,10 @@ internal static class AgeHeader
     public static long PlainLengthOf(long storedBytes)
     {
         var (chunks, rest) = Math.DivRem(storedBytes - Bytes, ChunkCipher.StoredBytes);
-        return (chunks * ChunkCipher.PlainBytes) + Math.Max(0, rest - ChunkCipher.TagBytes);
+
+        // Only an empty plaintext has an empty chunk. Stray bytes after a full one must not pass for no bytes.
+        return (chunks * ChunkCipher.PlainBytes) + Math.Max(
+            chunks > 0 && rest > 0 ? 1 : 0, rest - ChunkCipher.TagBytes);
     }
 
     /// <summary>Writes a header with a new file key, and returns the cipher of the payload.</summary>

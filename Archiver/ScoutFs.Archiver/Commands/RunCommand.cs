@@ -105,7 +105,7 @@ internal static class RunCommand
             foreach (string warning in PathWarnings.List(session.Settings, names))
                 report.Warn(warning);
             await RunUntilStoppedAsync(
-                end => isOnce ? own.RunOnceAsync(end)
+                end => isOnce ? session.Tapes?.RunPassAsync(own.RunOnceAsync, report, end) ?? own.RunOnceAsync(end)
                     : session.Tapes?.RunBesideAsync(own.RunAsync, report, end) ?? own.RunAsync(end),
                 host.Time,
                 cancellationToken);

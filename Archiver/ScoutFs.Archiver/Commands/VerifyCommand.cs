@@ -44,6 +44,7 @@ internal static class VerifyCommand
     private static async Task<int> RunAsync(
         ArchiverSession session, string[] paths, bool isQuick, bool resumes, CancellationToken cancellationToken)
     {
+        session.AllowTapeWaits();
         await session.RequireAccessAsync(cancellationToken);
         var epoch = await session.BeginEpochAsync(cancellationToken);
         var (volume, store, number, time) = (session.Volume, session.Store, epoch.Number, session.Time);

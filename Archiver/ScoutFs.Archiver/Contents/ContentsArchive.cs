@@ -342,10 +342,13 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
     /// <summary>Why a copy must not count although it exists, as while only a cache has it; null: it may.</summary>
     public async Task<string?> FindPlacementFaultAsync(CopyRecord copy, CancellationToken cancellationToken)
     {
+        if (!store.Set.HasTape)
+            return null;
         var places = new List<Placement>();
-        foreach (string key in store.Set.HasTape ? await FindKeysAsync(copy, cancellationToken) : [])
+        foreach (string key in await FindKeysAsync(copy, cancellationToken))
             places.AddRange(await store.LocateAsync(key, cancellationToken));
-        return places.Find(place => place.Fault is not null)?.Fault;
+        return places.Find(place => place.Fault is not null)?.Fault
+            ?? (await IsThereAsync(copy, cancellationToken) ? null : "It has just been lost.");
     }
 
     /// <summary>The pieces of a copy, ascending.</summary>

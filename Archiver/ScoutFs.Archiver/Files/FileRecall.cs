@@ -20,6 +20,9 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
     /// <summary>Waits before files on tape are tried again, given the reasons; null: they fail.</summary>
     public Func<IReadOnlyList<StoreException>, CancellationToken, Task>? Wait { get; init; }
 
+    /// <summary>No further files are requested while so much waits.</summary>
+    public long WindowBytes { get; init; } = long.MaxValue;
+
     /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
@@ -28,8 +31,12 @@ internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFi
         foreach (var found in isOffline[false])
             finish(found.Inode.Ino, FileResult.Unchanged);
         var waiting = new ConcurrentDictionary<ulong, StoreException>();
-        for (var left = isOffline[true].ToList(); left.Count > 0; waiting.Clear())
+        var next = new Queue<InodeDescription>(isOffline[true]);
+        for (List<InodeDescription> left = []; left.Count + next.Count > 0; waiting.Clear())
         {
+            double bytes = left.Sum(found => (double)found.Inode.Size);
+            for (; bytes < WindowBytes && next.TryDequeue(out var found); bytes += found.Inode.Size)
+                left.Add(found);
             await new BulkRecall(recall).RecallManyAsync(left, parallelCount, Finish, cancellationToken);
             left = left.FindAll(found => waiting.ContainsKey(found.Inode.Ino));
             if (left.Count > 0)

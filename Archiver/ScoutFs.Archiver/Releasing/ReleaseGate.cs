@@ -107,7 +107,8 @@ internal sealed class ReleaseGate(
     {
         var findings = await _check.InspectAsync(copy, isQuick: false, cancellationToken);
         findings = await findings.ToAsyncEnumerable().Select(async (found, end) =>
-            found.State == CopyState.Good && await FindRecoveryFaultAsync(found.Store, end) is { } fault
+            found.State == CopyState.Good && (await FindRecoveryFaultAsync(found.Store, end)
+                ?? await contents.ForStore(found.Store).FindPlacementFaultAsync(copy, end)) is { } fault
                 ? new CopyFinding(found.Store, CopyState.Unavailable, fault)
                 : found).ToListAsync(cancellationToken);
         if (findings.Any(found => found.State == CopyState.Good))

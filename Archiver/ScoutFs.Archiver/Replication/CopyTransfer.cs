@@ -32,6 +32,23 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
     public async Task<IReadOnlyList<CopyRecord>> CopyAsync(
         ArchiveStore target, IReadOnlyList<CopyRecord> copies, CancellationToken cancellationToken)
     {
+        while (true)
+        {
+            try
+            {
+                return await CopyOnceAsync(target, copies, cancellationToken);
+            }
+            catch (StoreException exception)
+                when (exception is { RetryAfter: not null, NeedsOperator: false } && target.Set.WaitForTape is { } wait)
+            {
+                await wait(exception, cancellationToken);
+            }
+        }
+    }
+
+    private async Task<IReadOnlyList<CopyRecord>> CopyOnceAsync(
+        ArchiveStore target, IReadOnlyList<CopyRecord> copies, CancellationToken cancellationToken)
+    {
         if (copies[0].IsMember)
             return await new ContainerTransfer(target, copies[0].Key, readsBack).CopyAsync(copies, cancellationToken);
 
@@ -80,17 +97,22 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
             using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             using var rental = BufferPool.Shared.Rent((int)Math.Min(copy.Bytes, ContentsPiece.MaxBytes));
             var buffer = rental.Memory;
+            Task<Memory<byte>> ReadAsync(ContentsPiece piece) => ArchiveReader.ReadAsync(
+                sources,
+                async store =>
+                {
+                    await contents.ForStore(store).ReadPieceAsync(copy, piece, buffer, cancellationToken);
+                    return buffer[..(int)piece.Length];
+                },
+                RestoreAsync);
+
+            // Segments return from tape in order, and a copy that overtakes them would have to start over.
+            if (target.Set.HasTape && copy.Bytes >= SegmentedStore.MinResumableBytes)
+                _ = await ReadAsync(pieces[^1]);
             await using var writer = target.Create(copy.Key, (long)copy.Bytes);
             foreach (var piece in pieces)
             {
-                var data = await ArchiveReader.ReadAsync(
-                    sources,
-                    async store =>
-                    {
-                        await contents.ForStore(store).ReadPieceAsync(copy, piece, buffer, cancellationToken);
-                        return buffer[..(int)piece.Length];
-                    },
-                    RestoreAsync);
+                var data = await ReadAsync(piece);
                 if (copy.IsMapped)
                     whole.AppendData(data.Span);
                 await writer.WriteAsync(data, cancellationToken);

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -102,6 +103,13 @@ internal sealed class ArchiverSession(
     public Task RequireAccessAsync(CancellationToken cancellationToken) =>
         ArchiveAccess.RequireAsync(Volume, Store, cancellationToken);
 
+    /// <summary>Lets repairs and replication wait for data on tape.</summary>
+    public void AllowTapeWaits()
+    {
+        var report = new MoverReport(Time, Console.Error.WriteLine);
+        Stores.WaitForTape = Tapes is null ? null : (reason, end) => Tapes.WaitAsync([reason], report, end);
+    }
+
     /// <summary>Creates a replicator for the volume's number in the archive.</summary>
     public Replicator MakeReplicator(ulong number, Action<string> report) =>
         new(Volume, number, new(Volume, Store, Settings.Archive.ReadsBack), Settings.Archive, report, Time);
@@ -134,6 +142,7 @@ internal sealed class ArchiverSession(
     /// <summary>Repairs or records the damage that the command has met, and disconnects.</summary>
     public async ValueTask DisposeAsync()
     {
+        Stores.WaitForTape = null;
         using var timeout = new CancellationTokenSource(SettleTimeout, Time);
         try
         {

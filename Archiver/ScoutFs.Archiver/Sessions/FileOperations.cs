@@ -46,6 +46,7 @@ internal static class FileOperations
         session.Settings.Recall.ParallelCount)
     {
         Wait = session.Tapes is { } tapes ? (reasons, end) => tapes.WaitAsync(reasons, report, end) : null,
+        WindowBytes = session.Tapes?.WindowBytes ?? long.MaxValue,
     };
 
     /// <summary>The file data in a session's archive.</summary>

@@ -17,6 +17,9 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
     private readonly Lock _lock = new();
     private Task? _helping;
 
+    /// <summary>How much a command may request at once, so that nothing is evicted before it is staged.</summary>
+    public long WindowBytes => Stores.Min(store => store.Tape!.CacheBytes) / 2;
+
     private IEnumerable<StoreSettings> Stores => settings.Stores.Where(store => store.Tape is not null);
 
     /// <summary>Runs them as a service beside other work, until that returns.</summary>
@@ -24,6 +27,19 @@ internal sealed class TapeMovers(ArchiverHost host, ArchiverSettings settings) :
         await Attempt.CatchAsync(
             () => Concurrency.RaceAsync([work, token => RunAsync(report, isService: true, token)], end),
             exception => exception is OperationCanceledException && end.IsCancellationRequested);
+
+    /// <summary>Runs one pass of the archiver. If that takes long, movers join it, so that the caches do not fill.
+    /// </summary>
+    public Task RunPassAsync(Func<CancellationToken, Task> pass, MoverReport report, CancellationToken end)
+    {
+        return Concurrency.RaceAsync([pass, JoinAsync], end);
+
+        async Task JoinAsync(CancellationToken token)
+        {
+            await Task.Delay(TimeSpan.FromMinutes(1), host.Time, token);
+            await RunAsync(report, isService: false, token);
+        }
+    }
 
     /// <summary>Writes all that waits, and returns whether that has succeeded.</summary>
     public async Task<bool> FlushAsync(MoverReport report, CancellationToken end)

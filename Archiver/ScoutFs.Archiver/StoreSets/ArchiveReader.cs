@@ -52,7 +52,7 @@ internal static class ArchiveReader
 
         var (cold, wait) = failures.Select(failure => (failure.Store, Cause: failure.Cause as StoreException))
             .Where(failure => failure.Cause is { IsCold: true })
-            .OrderBy(failure => failure.Cause!.NeedsOperator).FirstOrDefault();
+            .OrderBy(failure => (failure.Cause!.NeedsOperator, failure.Cause.RetryAfter is null)).FirstOrDefault();
         if (cold is not null && restore is not null)
             await restore(cold);
         if (failures is [var only])

@@ -32,8 +32,9 @@ internal sealed class ArchiveStore : ArchiveView
     public ArchiveStore(StoreSet set, StoreLabel label, StoreConnection store, StoreSettings settings)
         : base(set)
     {
-        (Label, _store, _time, Restores) = (label, store, set.Time, new PendingRestores(set.Time));
+        (Label, _store, _time) = (label, store, set.Time);
         IsTape = settings.Tape is not null;
+        Restores = new PendingRestores(_time, IsTape);
         (IsCold, MayBeCold) = (settings.IsCold, settings.IsCold || IsTape || !settings.IsDirectory);
         var limit = settings.BytesPerSecond == 0 ? null : new BandwidthLimit(settings.BytesPerSecond, _time);
         _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), _time)

@@ -8,13 +8,13 @@ namespace ScoutFs.Archiver.StoreSets;
 /// <summary>The cold objects of one store whose restore was requested so that a release can verify them. Thread-safe.
 /// </summary>
 /// <remarks>While no copy counts, a release pass examines every candidate. It must not restore them all.</remarks>
-internal sealed class PendingRestores(TimeProvider time)
+internal sealed class PendingRestores(TimeProvider time, bool isTape = false)
 {
     /// <summary>How many may be pending.</summary>
     public const int MaxCount = 1000;
 
-    // The slowest restore takes two days.
-    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(2);
+    // The slowest restore takes two days. A tape mover drops requests that are not repeated.
+    private readonly TimeSpan _lifetime = isTape ? TimeSpan.FromMinutes(1) : TimeSpan.FromDays(2);
 
     private readonly Lock _lock = new();
 
@@ -26,7 +26,7 @@ internal sealed class PendingRestores(TimeProvider time)
     {
         lock (_lock)
         {
-            foreach (var expired in _requests.Where(one => time.GetElapsedTime(one.Value) > Lifetime).ToList())
+            foreach (var expired in _requests.Where(one => time.GetElapsedTime(one.Value) > _lifetime).ToList())
                 _ = _requests.Remove(expired.Key);
             return _requests.Count < MaxCount && _requests.TryAdd(key, time.GetTimestamp());
         }

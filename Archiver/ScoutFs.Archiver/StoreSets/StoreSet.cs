@@ -61,6 +61,9 @@ internal sealed class StoreSet : IDisposable
     /// <summary>A recall may have to wait for a cartridge.</summary>
     public bool HasTape => All.Any(store => store.IsTape);
 
+    /// <summary>Lets a repair wait for its source on tape; null: the repair fails, and is repeated later.</summary>
+    public Func<StoreException, CancellationToken, Task>? WaitForTape { get; set; }
+
     /// <summary>The damage that was found in them.</summary>
     public DamageLedger Damage { get; }
 

@@ -67,7 +67,7 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
                 var entry = member.Entry;
                 if (!await Cache.IsIntactAsync(entry, end) && !await pool.RestoreAsync(tape, member, end))
                 {
-                    _ = await pool.CondemnAsync(cartridge.Label, member, end);
+                    await pool.CondemnAsync(cartridge.Label, member, end);
                     continue;
                 }
 

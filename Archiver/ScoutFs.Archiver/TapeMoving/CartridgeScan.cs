@@ -16,7 +16,7 @@ namespace ScoutFs.Archiver.TapeMoving;
 /// <param name="pool">The store.</param>
 /// <param name="cartridge">Its record, which has the label that is on the tape.</param>
 /// <param name="isThorough">Read all data. Otherwise only that of bundles for which no later one vouches.</param>
-/// <param name="isRecovering">The cache was lost, so the last write of each key is the current one.</param>
+/// <param name="isRecovering">The cache was lost, so it needs the places of catalogue parts too.</param>
 internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isThorough, bool isRecovering)
 {
     private readonly List<int> _unknownFiles = [];
@@ -24,7 +24,6 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     // The files that the tape's last header vouches for.
     private Cartridge _vouched = cartridge with { Verified = [] };
     private Cartridge _found = cartridge with { Verified = [], Bytes = 0, Checkpoint = null };
-    private int _lostCount;
     private bool _hasFaults;
 
     private TapeCache Cache => pool.Cache;
@@ -34,6 +33,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
     public async Task<string> RunAsync(CancellationToken end)
     {
         string barcode = cartridge.Barcode;
+        int lostBefore = pool.LossCounts.GetValueOrDefault(barcode);
         if (!isThorough)
             _ = await pool.WalkAsync(
                 barcode, "listing", (_, _, bundle) => Task.FromResult(NoteHeader(bundle)), null, end);
@@ -47,6 +47,9 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
                 await CondemnAsync(member, end);
         }
 
+        // A recall may have met damage between two turns.
+        int lostCount = pool.LossCounts.GetValueOrDefault(barcode) - lostBefore;
+        _hasFaults |= lostCount > 0;
         var state = cartridge.State switch
         {
             CartridgeState.Full or CartridgeState.Draining or CartridgeState.Empty => cartridge.State,
@@ -59,7 +62,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             {
                 State = state,
                 Sequence = Math.Max(one.Sequence, _found.Sequence),
-                IsDamaged = _lostCount > 0 || (!isThorough && one.IsDamaged),
+                IsDamaged = lostCount > 0 || (!isThorough && one.IsDamaged),
                 Note = _hasFaults ? "It has missing, foreign or unreadable files." : isThorough
                     || state != cartridge.State ? null : one.Note,
             },
@@ -70,8 +73,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         string? fault = unknown.Count > 0
             ? $"The tape files {string.Join(", ", unknown)} of {barcode} have no readable index, so their data is "
                 + "unknown. Clean the drive, and try again."
-            : _lostCount > 0
-                ? $"{_lostCount} objects on {barcode} are unreadable. \"scoutfs-archiver verify\" names their files, "
+            : lostCount > 0
+                ? $"{lostCount} objects on {barcode} are unreadable. \"scoutfs-archiver verify\" names their files, "
                     + "and replaces the copies if it can."
                 : null;
         return fault is null
@@ -104,6 +107,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             if (isWanted ? await pool.RestoreAsync(tape, member, end) : isTrusted
                 || await pool.VerifyAsync(tape, member, end))
                 good.Add(member);
+            else if (_vouched.HasVerified(file))
+                await AdoptLostAsync(TapePlace.Of(header, member), end);
             else
                 await CondemnAsync(member, end);
         }
@@ -144,10 +149,21 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         }
     }
 
-    private async Task CondemnAsync(BundleMember member, CancellationToken end)
+    private Task CondemnAsync(BundleMember member, CancellationToken end) =>
+        pool.CondemnAsync(cartridge.Label, member, end);
+
+    // It was intact once, so it is a loss even if the cache has never known it.
+    private async Task AdoptLostAsync(TapePlace place, CancellationToken end)
     {
-        if (await pool.CondemnAsync(cartridge.Label, member, end))
-            (_lostCount, _hasFaults) = (_lostCount + 1, true);
+        var entry = place.Member.Entry;
+        if (TapeKeys.IsVersioned(entry.Key) && await Cache.FindPlaceAsync(entry.Version, end) is null
+            && !await Cache.IsDeadAsync(entry, end))
+        {
+            await Cache.WritePlaceAsync(place with { IsBad = true }, end);
+            _ = await Cache.PointAsync(entry, mayReplace: false, end);
+        }
+
+        await CondemnAsync(place.Member, end);
     }
 
     private async Task<bool> IsBuriedAsync(BundleEntry entry, CancellationToken end) =>
@@ -170,9 +186,9 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         var current = await Cache.FindAsync(entry.Key, end);
         if (current == entry || await IsBuriedAsync(entry, end))
             return;
-        bool isLater = isRecovering
-            && current is not null && await Cache.FindPlaceAsync(current.Version, end) is { } other
-            && (other.Sequence, other.Member.File).CompareTo((place.Sequence, place.Member.File)) < 0;
+        bool isLater = current is not null && (await Cache.FindPlaceAsync(current.Version, end) is { } other
+            ? (other.Sequence, other.Member.File).CompareTo((place.Sequence, place.Member.File)) < 0
+            : string.CompareOrdinal(current.Version, entry.Version) < 0);
         if (!await Cache.PointAsync(entry, isLater || current?.Version == entry.Version, end))
             await Cache.BuryAsync(entry, end);
     }

@@ -40,8 +40,11 @@ internal sealed class MoverTerm : IDisposable
         _jobs = new JobServer(pool, new JobRunner(pool, _writer, _evictor), PublishAsync, ownJob);
     }
 
-    /// <summary>It writes without being asked.</summary>
-    public bool IsService { get; init; }
+    /// <summary>It pauses the archivers while the cache is behind.</summary>
+    public bool IsService => WritesAfter == TimeSpan.Zero;
+
+    /// <summary>After how long it writes without being asked.</summary>
+    public TimeSpan WritesAfter { get; init; }
 
     /// <summary>Its gauges.</summary>
     public IEnumerable<Metric> Metrics =>
@@ -71,6 +74,7 @@ internal sealed class MoverTerm : IDisposable
     public void Dispose()
     {
         _writer.Dispose();
+        _recalls.Dispose();
         _publishing.Dispose();
     }
 
@@ -85,9 +89,13 @@ internal sealed class MoverTerm : IDisposable
             Repeat("Recalls cannot be served", Tick, _recalls.PollAsync),
             Repeat("The cache cannot be trimmed", 10 * Tick, token => _evictor.TrimAsync(isFull: false, token)),
             Repeat("A drive cannot be cleaned", 10 * Tick, CleanAsync),
+            async token =>
+            {
+                await Task.Delay(WritesAfter, _pool.Time, token);
+                await Concurrency.RaceAsync(
+                    [_writer.RunAsync, Repeat("The queue cannot be listed", 5 * Tick, _writer.MeasureAsync)], token);
+            },
         ];
-        if (IsService)
-            tasks.AddRange(_writer.RunAsync, Repeat("The queue cannot be listed", 5 * Tick, _writer.MeasureAsync));
         await Concurrency.RaceAsync(tasks, end);
     }
 

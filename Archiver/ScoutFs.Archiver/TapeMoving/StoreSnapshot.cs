@@ -44,6 +44,9 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     /// <summary>Those of them that have been written since. A merge may have deleted their places again.</summary>
     public HashSet<string> WrittenParts { get; } = [];
 
+    /// <summary>Why objects could not be read.</summary>
+    public Dictionary<BundleEntry, StoreException> Failures { get; } = [];
+
     /// <summary>Takes the snapshot.</summary>
     public async Task TakeAsync(CancellationToken end)
     {
@@ -92,27 +95,32 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
         return entry;
     }
 
-    /// <summary>Opens an object of the snapshot or of the cache. The stream ends early where the object is lost.
+    /// <summary>Opens an object of the snapshot or of the cache. The stream ends early where a read fails.
     /// </summary>
     public async Task<Stream> OpenAsync(BundleEntry entry, CancellationToken end)
     {
         if (_offsets.TryGetValue(entry, out long offset))
             return _copies.Open((offset, entry.Bytes));
         var stream = await Attempt.OrDefaultAsync(
-            () => cache.Medium.OpenAsync(TapeKeys.BytesOf(entry), 0, null, end), IsLoss)
+            () => cache.Medium.OpenAsync(TapeKeys.BytesOf(entry), 0, null, end), NoteFailure)
             ?? Stream.Null;
         return ReadOnlyStream.Of(stream, (buffer, token) =>
-            new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), IsLoss)));
+            new(Attempt.OrDefaultAsync(() => stream.ReadAsync(buffer, token).AsTask(), NoteFailure)));
+
+        bool NoteFailure(Exception exception)
+        {
+            if (exception is StoreException cause)
+                Failures[entry] = cause;
+            return exception is StoreException;
+        }
     }
 
     /// <summary>Whether <see cref="OpenAsync"/> gives the right bytes.</summary>
     public async Task<bool> IsIntactAsync(BundleEntry entry, CancellationToken end) =>
-        _offsets.ContainsKey(entry) || await cache.IsIntactAsync(entry, end);
+        _offsets.ContainsKey(entry) || (!Failures.ContainsKey(entry) && await cache.IsIntactAsync(entry, end));
 
     /// <inheritdoc/>
     public void Dispose() => _copies.Dispose();
-
-    private static bool IsLoss(Exception exception) => exception is StoreException { IsLoss: true };
 
     private static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 

@@ -27,6 +27,9 @@ internal sealed class TapeMover(
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxBeatInterval = TimeSpan.FromSeconds(2);
 
+    // A command that keeps the lease for longer does the writing of the services that it keeps out.
+    private static readonly TimeSpan LongCommand = TimeSpan.FromMinutes(5);
+
     private volatile MoverTerm? _term;
     private volatile string? _holder;
 
@@ -95,7 +98,8 @@ internal sealed class TapeMover(
                 _holder = null;
                 if (needsMark)
                     _ = await cache.RequireStoreIdAsync(end);
-                await ServeAsync(medium, lease, isService, ownJob, end);
+                var writesAfter = isService ? TimeSpan.Zero : needsMark ? LongCommand : Timeout.InfiniteTimeSpan;
+                await ServeAsync(medium, lease, writesAfter, ownJob, end);
             }
             catch (Exception exception) when (TapePool.IsFailure(exception) && (ownJob is null || ++failures < 2))
             {
@@ -107,7 +111,7 @@ internal sealed class TapeMover(
     }
 
     private async Task ServeAsync(
-        IObjectStore medium, MoverLease lease, bool isService, string? ownJob, CancellationToken end)
+        IObjectStore medium, MoverLease lease, TimeSpan writesAfter, string? ownJob, CancellationToken end)
     {
         var mounts = report.Counter("tape_mounts", "Cartridges loaded by the changer.");
         ulong key = BitConverter.ToUInt64(UniqueIds.New().ToByteArray()) | 1;
@@ -116,13 +120,13 @@ internal sealed class TapeMover(
             Mounted = () => mounts.Add(1),
         };
         var pool = new TapePool(store, new TapeCache(medium, time, lease.Require), library, report, time);
-        using var term = new MoverTerm(pool, process.Host, ownJob) { IsService = isService };
+        using var term = new MoverTerm(pool, process.Host, ownJob) { WritesAfter = writesAfter };
         try
         {
             await library.OpenAsync(store.Tape.Changer);
             if (!await lease.TryTakeAsync(end))
                 return;
-            if (isService)
+            if (term.IsService)
                 report.Inform($"This node drives the tapes of the store \"{store.Name}\".");
             _term = term;
 

@@ -49,6 +49,9 @@ internal sealed class TapePool(
     /// <summary>The last failure of each task that has not succeeded since.</summary>
     public ConcurrentDictionary<string, string> Problems { get; } = new();
 
+    /// <summary>By cartridge, how often an object in use was found lost.</summary>
+    public ConcurrentDictionary<string, int> LossCounts { get; } = new();
+
     /// <summary>Bytes that were read from tape.</summary>
     public Metric Read { get; } = report.Counter("tape_read_bytes", "Bytes read from tape, including read-back.");
 
@@ -189,12 +192,12 @@ internal sealed class TapePool(
             }
         });
 
-    /// <summary>Notes that a member is unreadable. Returns whether the store has lost an object by that.</summary>
-    public async Task<bool> CondemnAsync(TapeLabel label, BundleMember member, CancellationToken end)
+    /// <summary>Notes that a member is unreadable.</summary>
+    public async Task CondemnAsync(TapeLabel label, BundleMember member, CancellationToken end)
     {
         if (await cache.FindPlaceAsync(member.Entry.Version, end) is not { } place || place.LabelId != label.Id
             || place.Member != member)
-            return false;
+            return;
         await cache.WritePlaceAsync(place with { IsBad = true }, end);
         bool isLoss = await cache.FindCurrentAsync(member.Entry, end) is not null
             && !await RequeueAsync(member.Entry, end);
@@ -203,9 +206,10 @@ internal sealed class TapePool(
             one => one.Close(
                 CartridgeState.Closed, "It has had a read error.") with { IsDamaged = one.IsDamaged || isLoss },
             end);
-        if (isLoss)
-            report.Warn($"{member.Entry.Key} cannot be read from file {member.File} of the tape {label.Barcode}.");
-        return isLoss;
+        if (!isLoss)
+            return;
+        _ = LossCounts.AddOrUpdate(label.Barcode, 1, (_, count) => count + 1);
+        report.Warn($"{member.Entry.Key} cannot be read from file {member.File} of the tape {label.Barcode}.");
     }
 
     /// <summary>Has a versioned object written again, if the cache has it.</summary>

@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Cartridges;
@@ -13,7 +14,7 @@ using ScoutFs.Tape.Scsi;
 namespace ScoutFs.Archiver.TapeMoving;
 
 /// <summary>Serves the requests for evicted data: one task for each cartridge, in the order of the tape.</summary>
-internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
+internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor) : IDisposable
 {
     private const int MaxRequests = 100_000;
 
@@ -29,6 +30,9 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
 
     private readonly ConcurrentDictionary<string, Sweep> _sweeps = new();
     private readonly ConcurrentDictionary<string, bool> _known = new();
+
+    // No more sweeps ask for a drive than there are drives, so the writer never waits behind many.
+    private readonly SemaphoreSlim _turns = new(pool.Settings.Drives.Count);
 
     /// <summary>The number of requests that wait.</summary>
     public int Count => _known.Count;
@@ -72,6 +76,9 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
     public async Task DrainAsync() => await Task.WhenAll(_sweeps.Values.Select(sweep => sweep.Serving))
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
+    /// <inheritdoc/>
+    public void Dispose() => _turns.Dispose();
+
     private static string SubjectOf(string barcode) => $"{barcode} cannot be read";
 
     // Null: there is nothing to read.
@@ -111,9 +118,19 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             }
             else
             {
-                await pool.UseAsync(
-                    barcode, "reading", (tape, cartridge) => SweepAsync(tape, cartridge.Label, sweep, end), end);
-                (since, backoff) = (pool.Time.GetTimestamp(), Pause / 2);
+                long began = pool.Time.GetTimestamp();
+                using var turn = await _turns.HoldAsync(end);
+                try
+                {
+                    await pool.UseAsync(
+                        barcode, "reading", (tape, cartridge) => SweepAsync(tape, cartridge.Label, sweep, end), end);
+                    (since, backoff) = (began, Pause / 2);
+                }
+                finally
+                {
+                    // Only the pauses count as waiting.
+                    since += pool.Time.GetTimestamp() - began;
+                }
             }
         }
     }
@@ -124,7 +141,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
         var (start, hasFailed) = (pool.Time.GetTimestamp(), false);
         while (sweep.First(sweep.Last) is { } member)
         {
-            if (pool.Library.IsContended && pool.Time.GetElapsedTime(start) > MaxTurn)
+            if (pool.Time.GetElapsedTime(start) > MaxTurn)
                 return;
             if (await FindAsync(member.Entry, end) is not { } place
                 || (place.LabelId, place.Member) != (label.Id, member))
@@ -141,7 +158,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             }
             else
             {
-                _ = await pool.CondemnAsync(label, member, end);
+                await pool.CondemnAsync(label, member, end);
                 await FinishAsync(sweep, member, end);
             }
 

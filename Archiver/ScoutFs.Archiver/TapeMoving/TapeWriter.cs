@@ -16,6 +16,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 {
     private const string Subject = "Data cannot be written to tape";
     private const int MaxAttempts = 3;
+    private const int MaxDelayed = 10;
 
     // The limits of what is written between two flushes of the drive.
     private const int MaxTurnCount = 20_000;
@@ -31,6 +32,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 
     // Guarded by _writing: why the current flush is incomplete.
     private string? _omission;
+
+    private volatile bool _hasDriveFailed;
 
     // The versions that the last flush could not write.
     private volatile HashSet<string> _skipped = [];
@@ -56,7 +59,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             if (!await pool.TryAsync(Subject, () => FlushAsync(isForced: false, end)))
             {
                 // A broken drive must not spoil one cartridge after the other.
-                var limit = pool.Written.Value > written ? MaxBackoff : 6 * PollInterval;
+                var limit = _hasDriveFailed || pool.Written.Value > written ? MaxBackoff : 6 * PollInterval;
                 backoff = 4 * backoff < limit ? 4 * backoff : limit;
                 await Task.Delay(backoff, pool.Time, end);
                 continue;
@@ -77,7 +80,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     {
         using var held = await _writing.HoldAsync(end);
         _ = await pool.Cache.RequireStoreIdAsync(end);
-        _omission = null;
+        (_omission, _hasDriveFailed) = (null, false);
         for (int attempt = 1; !await TryFlushAsync(isForced, end); attempt++)
         {
             if (attempt == MaxAttempts)
@@ -117,6 +120,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 
         _skipped = skipped;
         await WriteAsync(snapshot, batch, null, end);
+        if (snapshot.Failures.Values.FirstOrDefault(failure => !failure.IsLoss) is { } delay)
+            throw delay;
         foreach (string part in snapshot.Parts)
         {
             if (!snapshot.WrittenParts.Contains(part) && !await Cache.IsSettledAsync(TapeKeys.VersionOfPart(part), end))
@@ -188,7 +193,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
                 if (exception.Fault is TapeFault.Medium or TapeFault.Protected or TapeFault.Incompatible
                     or TapeFault.Overflow)
                     _ = await pool.UpdateAsync(barcode, one => one.Close(state, exception.Message), end);
-                if (exception.Fault != TapeFault.Protected && ++failures == MaxAttempts)
+                _hasDriveFailed = true;
+                if (++failures == MaxAttempts)
                     throw;
                 pool.Report.Warn($"Writing to {barcode} has failed: {exception.Message}");
             }
@@ -199,6 +205,12 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
                 turn.Done.Where(entry => TapeKeys.IsVersioned(entry.Key)),
                 Concurrency.Of(WriteTurn.ParallelCount, end),
                 async (entry, token) => await Cache.DequeueAsync(entry, token));
+
+            // A failure that may pass is left to the next flush. It must not hold up the other objects.
+            var delayed = snapshot.Failures.Where(one => !one.Value.IsLoss).ToDictionary();
+            _ = entries.RemoveAll(delayed.ContainsKey) + turn.Unreadable.RemoveAll(delayed.ContainsKey);
+            if (delayed.Count > MaxDelayed)
+                throw delayed.Values.First();
             if (turn.Unreadable.Count > 0 || turn.TooLarge is not null)
                 await SetAsideAsync(turn, entries, end);
         }
@@ -216,7 +228,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 
         foreach (var entry in turn.Unreadable.Where(entry => TapeKeys.IsVersioned(entry.Key)))
         {
-            if (await Cache.LocateAsync(entry.Version, end) is not null)
+            if (await Cache.LocateAsync(entry.Version, end) is { Cartridge.IsTrusted: true })
                 await Cache.DeleteAsync(TapeKeys.BytesOf(entry), end);
             else if (await Cache.HasAsync(TapeKeys.BytesOf(entry), end))
                 await NoteAsync(

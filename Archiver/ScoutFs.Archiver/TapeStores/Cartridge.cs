@@ -21,6 +21,10 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
     [JsonIgnore]
     public bool IsKept => State is CartridgeState.Open or CartridgeState.Full or CartridgeState.Closed;
 
+    /// <summary>Its copies count for a release.</summary>
+    [JsonIgnore]
+    public bool IsTrusted => IsKept || State == CartridgeState.Draining;
+
     /// <summary>The last file whose index was read back.</summary>
     public int LastFile { get; init; }
 

@@ -9,6 +9,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Platform.Threading;
 using ScoutFs.Tape.Format;
 
 namespace ScoutFs.Archiver.TapeStores;
@@ -25,6 +26,8 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
 
     // The versions whose cached bytes were compared with their checksum.
     private readonly ConcurrentDictionary<string, bool> _checked = new();
+    private readonly KeyedLock<string> _checking = new();
+    private volatile Tuple<TapeStatus, long>? _status;
 
     private TapeCache Cache => field ??= new TapeCache(Inner, time);
 
@@ -134,8 +137,8 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             return [];
         if (await Cache.LocateAsync(entry.Version, cancellationToken) is { Cartridge: var cartridge })
         {
-            bool counts = cartridge.IsKept || cartridge.State == CartridgeState.Draining;
-            return [new(cartridge.Barcode, counts ? null : cartridge.FindProblem() ?? "Its cartridge was repacked.")];
+            string? fault = cartridge.IsTrusted ? null : cartridge.FindProblem() ?? "Its cartridge was repacked.";
+            return [new(cartridge.Barcode, fault)];
         }
 
         return await Cache.ExistsAsync(entry, cancellationToken)
@@ -161,7 +164,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
 
         // Recalls need space too. A file that has begun may finish.
         if (TapeKeys.IsEvictable(key) && (!SegmentManifest.IsSegment(key) || key.TrimEnd('0')[^1] == '/')
-            && (await Cache.ReadStatusAsync(cancellationToken)).IsBehind)
+            && (await ReadStatusAsync(cancellationToken)).IsBehind)
             throw new StoreException($"{Name} takes no data while half of its tape.cacheSize waits for tape.");
         return TapeKeys.IsVersioned(key)
             ? new Writer(this, new BundleEntry("", 0, TapeKeys.NewVersion(time.GetUtcNow()), key), expectedBytes)
@@ -173,11 +176,17 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         ? Inner.DeleteAsync(TapeKeys.PlaceOf(TapeKeys.VersionOfPart(key)), cancellationToken)
         : Task.CompletedTask;
 
+    private async Task<TapeStatus> ReadStatusAsync(CancellationToken end) =>
+        _status is var (known, at) && time.GetElapsedTime(at) < PollInterval / 2
+            ? known
+            : (_status = new(await Cache.ReadStatusAsync(end), time.GetTimestamp())).Item1;
+
     // Damage in the cache must not pass for the loss of a copy that a tape has.
     private async Task DropIfDamagedAsync(BundleEntry entry, CancellationToken end)
     {
+        using var held = await _checking.EnterAsync(entry.Version, end);
         if (_checked.ContainsKey(entry.Version) || !await Cache.HasAsync(TapeKeys.BytesOf(entry), end)
-            || await Cache.LocateAsync(entry.Version, end) is null)
+            || await Cache.LocateAsync(entry.Version, end) is not { Cartridge.IsTrusted: true })
             return;
         if (_checked.Count > MaxChecked)
             _checked.Clear();
@@ -192,7 +201,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         // No caller expects the other objects to be cold.
         if (!TapeKeys.IsEvictable(entry.Key))
             await Cache.AddMarkerAsync(TapeKeys.Requests, entry, end);
-        var status = await Cache.ReadStatusAsync(end);
+        var status = await ReadStatusAsync(end);
         string? obstacle = status.Time is null ? TapeHealth.NoMover
             : status.Wanted.Contains(cartridge.Barcode) ? TapeStatus.AskFor(cartridge.Barcode)
             : status.Problems.FirstOrDefault(one => one.StartsWith(cartridge.Barcode + " ", StringComparison.Ordinal));
@@ -200,7 +209,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         {
             IsCold = true,
             RetryAfter = PollInterval,
-            NeedsOperator = obstacle is not null,
+            NeedsOperator = obstacle is not (null or TapeHealth.NoMover),
         };
     }
 

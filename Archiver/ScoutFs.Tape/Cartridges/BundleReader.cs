@@ -22,11 +22,20 @@ public static class BundleReader
     public static async Task<(bool Exists, Bundle? Bundle)> ReadIndexAsync(
         this MountedTape tape, int file, CancellationToken cancellationToken)
     {
-        (bool, Bundle?) found = (true, null);
+        (bool Exists, Bundle? Bundle) found = (true, null);
         _ = await TwiceAsync(tape, async () =>
         {
-            found = await tape.EndsBeforeAsync(
-                file) ? (false, null) : (true, await ParseAsync(tape, file, cancellationToken));
+            try
+            {
+                found = (!await tape.EndsBeforeAsync(file), null);
+            }
+            catch (TapeException exception) when (exception.IsEndMissing)
+            {
+                // That ends a search for bundles. It never permits a write.
+                found = (false, null);
+            }
+
+            found.Bundle = found.Exists ? await ParseAsync(tape, file, cancellationToken) : null;
             return true;
         });
         return found;

@@ -18,7 +18,10 @@ internal static class ResponseErrors
         var sense = response.Result.Sense.Span.TrimEnd((byte)0);
         string raw = sense.IsEmpty ? "" : ", sense " + Convert.ToHexStringLower(sense);
         return new TapeException(
-            fault, $"{device}: {response.Command} failed{deferred}: {cause}{detail} ({codes}{raw}). {advice}");
+            fault, $"{device}: {response.Command} failed{deferred}: {cause}{detail} ({codes}{raw}). {advice}")
+        {
+            IsEndMissing = response.Code == 0x1403,
+        };
     }
 
     private static (TapeFault Fault, string Cause, string Advice) Classify(Response response) => response switch

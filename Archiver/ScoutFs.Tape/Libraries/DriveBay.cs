@@ -17,7 +17,6 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
 
     private IScsiDevice? _device;
     private TapeDrive? _drive;
-    private long _failedAt;
 
     /// <summary>Its name in the configuration.</summary>
     public string Name => name;
@@ -37,8 +36,12 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     /// <summary>Why its last use has failed; null: it has not.</summary>
     public string? Fault { get; private set; }
 
-    /// <summary>It has failed recently.</summary>
-    public bool IsAvoided => Fault is not null && access.Time.GetElapsedTime(_failedAt) < AvoidedFor;
+    /// <summary>When it, or a cartridge in it, last failed; null: not recently.</summary>
+    public long? FailedAt
+    {
+        get => field is { } at && access.Time.GetElapsedTime(at) < AvoidedFor ? at : null;
+        private set;
+    }
 
     /// <summary>It has asked for cleaning.</summary>
     public bool NeedsCleaning { get; set; }
@@ -117,9 +120,11 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
         catch (TapeException exception)
         {
             Tape = null;
+            if (exception.Fault is not (TapeFault.Refused or TapeFault.Reset or TapeFault.Overflow))
+                FailedAt = access.Time.GetTimestamp();
             if (exception.Fault is TapeFault.Device or TapeFault.Reserved)
             {
-                (Fault, _failedAt) = (exception.Message, access.Time.GetTimestamp());
+                Fault = exception.Message;
                 Dispose();
             }
 

@@ -62,10 +62,11 @@ internal sealed class DriveQueue(IEnumerable<DriveBay> bays)
         }
     }
 
-    // A request for a cartridge that is being unloaded waits for that drive.
+    // A request for a cartridge that is being unloaded waits for that drive. A retry avoids the drive that failed.
     private DriveBay? Choose(Request request) => request.Only
         ?? _bays.Find(bay => bay.Barcode == request.Barcode)
-        ?? _bays.Where(bay => !_granted.ContainsKey(bay) && (!bay.IsAvoided || _bays.TrueForAll(one => one.IsAvoided)))
+        ?? _bays.GroupBy(bay => bay.FailedAt ?? long.MinValue).MinBy(same => same.Key)!
+            .Where(bay => !_granted.ContainsKey(bay))
             .MinBy(bay => (_waiting.Exists(other => other.Barcode == bay.Barcode), bay.Barcode is not null));
 
     private sealed record Request(

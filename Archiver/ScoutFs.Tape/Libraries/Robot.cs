@@ -22,11 +22,7 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
     private volatile IReadOnlyList<ChangerElement> _elements = [];
 
     /// <summary>The cartridges at the last reading.</summary>
-    public IEnumerable<CartridgeLocation> Cartridges => _elements.Where(one => one.IsFull).Select(one =>
-        new CartridgeLocation(
-            one.Barcode,
-            $"{one.Kind} {one.Address}".ToLowerInvariant(),
-            one.Kind == ElementKind.Slot || bays.Any(bay => FindElement(bay)?.Address == one.Address)));
+    public IReadOnlyList<CartridgeLocation> Cartridges { get; private set; } = [];
 
     /// <summary>Reads the elements.</summary>
     public Task RefreshAsync(CancellationToken end) => WithArmAsync(() => Task.CompletedTask, end);
@@ -180,6 +176,11 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
         _elements = [.. elements.Select(one => one with { Barcode = one.Barcode.ToUpperInvariant() })];
         foreach (var bay in bays)
             bay.Barcode = FindElement(bay) is { IsFull: true } element ? element.Barcode : null;
+        var own = bays.Select(FindElement).ToList();
+        Cartridges = [.. _elements.Where(one => one.IsFull).Select(one => new CartridgeLocation(
+            one.Barcode,
+            $"{one.Kind} {one.Address}".ToLowerInvariant(),
+            one.Kind == ElementKind.Slot || own.Contains(one)))];
     }
 
     private async Task WithArmAsync(Func<Task> work, CancellationToken end)

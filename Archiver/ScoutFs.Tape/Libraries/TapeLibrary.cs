@@ -43,7 +43,7 @@ public sealed class TapeLibrary : IDisposable
     public string? Fault => _bays.TrueForAll(bay => bay.Fault is not null) ? _bays[0].Fault : null;
 
     /// <summary>The cartridges at the last <see cref="RefreshAsync"/> or move.</summary>
-    public IReadOnlyList<CartridgeLocation> Cartridges => _robot is not null ? [.. _robot.Cartridges]
+    public IReadOnlyList<CartridgeLocation> Cartridges => _robot is not null ? _robot.Cartridges
         : _bays[0].Barcode is { } barcode ? [new(barcode, "drive", true)]
         : [];
 

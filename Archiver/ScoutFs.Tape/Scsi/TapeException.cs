@@ -9,4 +9,7 @@ public sealed class TapeException(TapeFault fault, string message, Exception? in
 {
     /// <summary>What is to blame.</summary>
     public TapeFault Fault => fault;
+
+    /// <summary>The recording stops without an end-of-data mark, as after a power failure during a write.</summary>
+    public bool IsEndMissing { get; init; }
 }

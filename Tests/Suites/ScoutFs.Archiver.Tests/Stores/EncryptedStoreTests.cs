@@ -37,6 +37,11 @@ internal sealed class EncryptedStoreTests : IDisposable
     }
 
     [Test]
+    public void PlainLength_WithStrayBytesAtTheEnd_Differs(
+        [Values(0, 5, 65_536)] int length, [Values(1, 16)] int stray) =>
+        Assert.That(AgeHeader.PlainLengthOf(AgeHeader.StoredLengthOf(length) + stray), Is.Not.EqualTo(length));
+
+    [Test]
     public async Task AgeProgram_AndTheStore_ReadEachOther(
         [Values(0, 1, Chunk - 1, Chunk, Chunk + 1, 40 * Chunk)] int length)
     {

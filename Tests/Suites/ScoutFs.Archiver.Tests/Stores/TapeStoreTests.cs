@@ -1,0 +1,128 @@
+using System;
+using System.Formats.Tar;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Tape.Format;
+
+namespace ScoutFs.Archiver.Tests.Stores;
+
+/// <summary>The cache of a tape store. The archiver's simulator tests the mover.</summary>
+internal sealed class TapeStoreTests
+{
+    private const string Key = "volumes/0000000000000abc/contents/0/a.1";
+
+    private string _directory = "";
+    private TapeCache _cache = null!;
+    private TapeStore _store = null!;
+
+    [SetUp]
+    public async Task OpenAsync()
+    {
+        _directory = Directory.CreateTempSubdirectory("scoutfs-cache-").FullName;
+        _cache = new TapeCache(new DirectoryStore(_directory), TimeProvider.System);
+        _store = new TapeStore(_cache.Medium, TimeSpan.Zero, TimeProvider.System);
+        await new StoreMark { Format = StoreMark.CurrentFormat, Id = "a" }.WriteAsync(_store, default);
+    }
+
+    [TearDown]
+    public void Close()
+    {
+        _store.Dispose();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Test]
+    public void Cache_ConfiguredWithoutTape_IsRefused() =>
+        Assert.That(() => StoreMark.ReadAsync(_cache.Medium, default), Throws.Exception.Message.Contain("tape store"));
+
+    [Test]
+    public async Task Object_Replaced_LosesItsPlaceOnTape()
+    {
+        await _store.WriteTextAsync(Key, "old", default);
+        var old = await PlaceAsync(Key, CartridgeState.Open);
+        Assert.That(await _store.TryWriteNewTextAsync(Key, "new", default), Is.False);
+        Assert.That(await _store.LocateAsync(Key, default), Is.EqualTo([new Placement("T1", null)]));
+
+        await _store.WriteTextAsync(Key, "new", default);
+
+        Assert.That((await _store.LocateAsync(Key, default)).Single().Fault, Does.Contain("not on tape"));
+        Assert.That(await _cache.IsDeadAsync(old, default));
+    }
+
+    [Test]
+    public async Task Version_WithoutAPointer_IsDeadOnlyIfItWasDeleted([Values] bool isDeleted)
+    {
+        await _store.WriteTextAsync(Key, "data", default);
+        var entry = await PlaceAsync(Key, CartridgeState.Open);
+
+        await (isDeleted ? _store.DeleteAsync(Key, default) : _cache.DeleteAsync(TapeKeys.Pointers + Key, default));
+
+        Assert.That(await _cache.IsDeadAsync(entry, default), Is.EqualTo(isDeleted));
+    }
+
+    [Test]
+    public async Task CachedBytes_Damaged_GiveWayOnlyToATrustedCartridge([Values] bool isTrusted)
+    {
+        await _store.WriteTextAsync(Key, "data", default);
+        var entry = await PlaceAsync(Key, isTrusted ? CartridgeState.Full : CartridgeState.Suspect);
+        _ = await _cache.WriteAsync(TapeKeys.BytesOf(entry), "dada", default);
+
+        var failure = await Attempt.OnStoreAsync(() => _store.ReadTextAsync(Key, default));
+
+        Assert.That(failure is StoreException { IsCold: true }, Is.EqualTo(isTrusted));
+        Assert.That(await _cache.IsCachedAsync(entry, default), Is.Not.EqualTo(isTrusted));
+    }
+
+    [Test]
+    public async Task SegmentedObject_UntilEachSegmentAndItsManifestIsOnTape_DoesNotCount()
+    {
+        using var store = new SegmentedStore(_store, TimeProvider.System) { Resumable = (4, 2) };
+        await using var writer = store.Create(Key, 6);
+        _ = await writer.ResumeAsync(default);
+        await writer.WriteAsync(new byte[6], default);
+        Assert.That(await writer.TryCompleteNewAsync(default));
+        var queued = await _cache.ListAsync(TapeKeys.Queue, default).ToListAsync();
+        Assert.That(queued, Has.Count.EqualTo(4));
+
+        foreach (var (index, entry) in queued.Index())
+        {
+            _ = await PlaceAsync(entry.Key, CartridgeState.Open);
+            var places = await store.LocateAsync(Key, default);
+            Assert.That(places.Count(place => place.Fault is not null), Is.EqualTo(3 - index));
+        }
+    }
+
+    [TestCase("../etc/passwd")]
+    [TestCase("/etc/passwd")]
+    [TestCase("volumes/.. /x")]
+    [TestCase(@"C:\x")]
+    public void IndexLine_WithAKeyOutsideTheCache_IsRejected(string key) =>
+        Assert.That(BundleEntry.TryParse(new BundleEntry(new string('0', 64), 1, "-", key).ToLine()), Is.Null);
+
+    [Test]
+    public async Task PaxHeader_OfAnyNameAndLength_IsReadByAnotherParser(
+        [Values(1, 2, 90, 91, 400)] int nameLength, [Values(1, 10, 9L << 30)] long bytes)
+    {
+        string name = new('n', nameLength);
+        using var header = new MemoryStream(PaxHeader.Of(name, bytes, 1));
+        await using var reader = new TarReader(ReadOnlyStream.Of(null, header.ReadAsync));
+
+        var entry = await reader.GetNextEntryAsync();
+
+        Assert.That((entry!.Format, entry.Name, entry.Length), Is.EqualTo((TarEntryFormat.Pax, name, bytes)));
+    }
+
+    private async Task<BundleEntry> PlaceAsync(string key, CartridgeState state)
+    {
+        var entry = (await _cache.FindAsync(key, default))!;
+        var cartridge = new Cartridge(new("store", "primary", "T1", "id", 1), state, []);
+        await _cache.WriteAsync(TapeKeys.Cartridges + "T1", cartridge, TapeJson.Default.Cartridge, default);
+        await _cache.WritePlaceAsync(new("T1", "id", 2, new(entry, 1, 0)), default);
+        return entry;
+    }
+}
