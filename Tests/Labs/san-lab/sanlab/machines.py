@@ -3,18 +3,20 @@ import ctypes
 import json
 import os
 import shlex
+import shutil
 import socket
 import subprocess
 import sys
 import time
 
-from .host import SOURCES, Failure, require, run
+from .host import REPOSITORY, SOURCES, Failure, require, run
 
 # Guest N has the address 10.0.NETWORK.N on each network. Only the control network reaches the host.
 CLUSTER, FABRIC_A, FABRIC_B, CONTROL = NETWORKS = range(4)
 FABRICS = (FABRIC_A, FABRIC_B)
 
 _AGENT_PORT = 7000
+_LIBRARY = REPOSITORY / 'Installer/Tape/virtual-library'
 _CLONE_NEWNET = 0x40000000
 _KERNEL_OPTIONS = ('console=ttyS0 loglevel=5 net.ifnames=0 ipv6.disable=1 mitigations=off init_on_alloc=0 nowatchdog '
                    'no_timer_check tsc=reliable cryptomgr.notests rcupdate.rcu_cpu_stall_suppress=1')
@@ -43,10 +45,18 @@ class Lab:
                 'type', 'bridge')
         run('ip', 'address', 'add', f'10.0.{CONTROL}.254/24', 'dev', f'switch{CONTROL}')
 
+    def start_library(self):
+        """Starts a virtual tape library, and returns the URLs of its changer and its drive."""
+        return run(_LIBRARY, 'start', self.folder / 'tapes', '--drives', 1, '--cartridges', 5,
+                   '--megabytes', 24).split()[1::2]
+
     def destroy(self):
         """Ends the guests and deletes their disks. The logs remain."""
         for guest in self.guests:
             guest.power_off()
+        if (self.folder / 'tapes').exists():
+            run(_LIBRARY, 'stop', self.folder / 'tapes')
+            shutil.rmtree(self.folder / 'tapes')
         for pattern in ['*.qcow2', '*.lun', '*.so']:
             for file in self.folder.glob(pattern):
                 file.unlink()
@@ -72,7 +82,7 @@ class Lab:
 class Guest:
     """One QEMU machine. Its system disk survives power_off."""
 
-    def __init__(self, lab, name, number, kernel, memory_mb, disks=(), shares=()):
+    def __init__(self, lab, name, number, kernel, memory_mb, disks=(), shares=(), scsi_urls=()):
         self.lab = lab
         self.name = name
         self.number = number
@@ -82,6 +92,7 @@ class Guest:
         self._memory_mb = memory_mb
         self._disks = disks
         self._shares = shares
+        self._scsi_urls = scsi_urls
         self._process = None
 
     def __str__(self):
@@ -206,4 +217,8 @@ class Guest:
             command += ['-drive', f'file={disk},format=raw,if=virtio,cache=unsafe,discard=unmap']
         for index, share in enumerate(self._shares):
             command += ['-virtfs', f'local,path={share},mount_tag=share{index},security_model=none,multidevs=remap']
+        for index, url in enumerate(self._scsi_urls):
+            command += ['-drive', f'file={url},format=raw,if=none,id=unit{index}',
+                        '-device', f'virtio-scsi-pci,id=adapter{index}',
+                        '-device', f'scsi-generic,bus=adapter{index}.0,drive=unit{index}']
         return [str(word) for word in command]

@@ -69,6 +69,7 @@ def _parse():
     option('--kernel', choices=KERNELS, default='6.1', help='default: 6.1')
     option('--share', type=path, metavar='DIR', action='append', default=[],
            help='mount this folder at the same path in the guest, like the .NET runtime; can be repeated')
+    option('--tape', action='store_true', help='attach a virtual tape library with one drive and five cartridges')
     options = parser.parse_args()
 
     def check(condition, message):
@@ -77,6 +78,7 @@ def _parse():
 
     check([options.list, bool(options.names), bool(options.exec)].count(True) == 1,
           'give either scenarios, --list or --exec')
+    check(options.exec or not options.tape, '--tape needs --exec')
     check(options.slowdown >= 1, '--slowdown must be at least 1')
     for share in options.share:
         check(share.is_dir(), f'{share} is not a folder')
@@ -101,7 +103,8 @@ def _dotnet_root():
 
 def _run_command(lab, options):
     dotnet = _dotnet_root()
-    guest = Guest(lab, 'guest', 1, options.kernel, memory_mb=3072, shares=[dotnet, *options.share])
+    guest = Guest(lab, 'guest', 1, options.kernel, memory_mb=3072, shares=[dotnet, *options.share],
+                  scsi_urls=lab.start_library() if options.tape else ())
     guest.create()
     guest.power_on()
     guest.await_boot()
