@@ -608,6 +608,19 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private async Task<FsError> WriteOutAsync()
     {
         await Task.Yield();
+        try
+        {
+            return await WriteWhileDirtyAsync();
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            OnLost?.Invoke("Internal error while writing file data: " + exception);
+            throw;
+        }
+    }
+
+    private async Task<FsError> WriteWhileDirtyAsync()
+    {
         var writes = new Queue<(Task<FsError> Task, int Chunks)>();
         var chunks = new List<BufferChunk>();
         var result = FsError.None;
@@ -698,7 +711,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             chunk.WaitForFill(chunk.Writing);
             for (int i = 0; i < ChunkBlocks && result == FsError.None;)
             {
-                int length = RunLength(chunk.Writing, ref i);
+                int length = WritebackRun.NextLength(chunk.Writing, ref i);
                 if (length == 0)
                     break;
                 if (!run.IsFollowedBy(chunk.First + (ulong)i))
@@ -782,16 +795,5 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         foreach (var load in _loads)
             load.IsOutdated |= load.Blkno / ChunkBlocks == chunk.Number;
         RemoveIfIdle(chunk);
-    }
-
-    // Returns the length of the next run of set bits at or after i, and moves i to its start.
-    private static int RunLength(ushort bits, ref int i)
-    {
-        while (i < ChunkBlocks && ((bits >> i) & 1) == 0)
-            i++;
-        int length = 0;
-        while (i + length < ChunkBlocks && ((bits >> (i + length)) & 1) != 0)
-            length++;
-        return length;
     }
 }

@@ -24,6 +24,17 @@ internal sealed class WritebackRun
     /// <summary>The length of the request.</summary>
     public int Bytes => (int)(_end - Start) * FormatConstants.SmallBlockBytes;
 
+    /// <summary>Returns the length of the next run of set bits at or after i, and moves i to its start.</summary>
+    public static int NextLength(ushort bits, ref int i)
+    {
+        while (bits >> i != 0 && ((bits >> i) & 1) == 0)
+            i++;
+        int length = 0;
+        while (((bits >> (i + length)) & 1) != 0)
+            length++;
+        return length;
+    }
+
     /// <summary>Whether a block can be added.</summary>
     public bool IsFollowedBy(ulong blkno) => Chunks.Count == 0 || (blkno == _end && Chunks.Count < MaxChunks);
 

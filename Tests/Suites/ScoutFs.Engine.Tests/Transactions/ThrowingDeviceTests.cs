@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -28,6 +29,31 @@ internal sealed class ThrowingDeviceTests
             Throws.InvalidOperationException);
 
         Assert.That(reason, Does.Contain("broken driver"));
+    }
+
+    [Test]
+    public async Task Writeback_ThatThrows_ReportsTheDataAsLost()
+    {
+        var (meta, data) = await Testing.Nodes.TestNode.FormatAsync(1_000_000, 30_000_000);
+        await meta.DisposeAsync();
+        await using var device = new UnwritableDevice(data);
+        string reason = "";
+        using var buffers = new DataBuffers(new Lock(), device, 1 << 20, TimeProvider.System);
+        buffers.OnLost = text => reason = text;
+        for (ulong blkno = 0; blkno < 128; blkno++)
+            buffers.Dirty(ino: 2, blkno + 128).Clear();
+
+        buffers.Kick();
+
+        await Assert.ThatAsync(async () => await buffers.DrainAsync(), Throws.InvalidOperationException);
+        Assert.That(reason, Does.Contain("broken driver"));
+    }
+
+    private sealed class UnwritableDevice(IBlockDevice device) : PassingDevice(device)
+    {
+        public override ValueTask<FsError> WriteAsync(
+            long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken) =>
+            throw new InvalidOperationException("broken driver");
     }
 
     private sealed class ThrowingDevice(IBlockDevice device) : PassingDevice(device)
