@@ -9,6 +9,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Scheduling;
+using ScoutFs.Archiver.Simulation.TapeWorkloads;
 using ScoutFs.Archiver.Simulation.Workloads;
 
 namespace ScoutFs.Archiver.Simulation;
@@ -30,7 +31,7 @@ internal static class Program
 
     private static readonly Option<int> Every = new("--every")
     {
-        Description = "Run only each Nth case of --faults.",
+        Description = "Run only each Nth case of --faults, and of the sweeps of --tape-cases.",
         DefaultValueFactory = _ => 1,
     };
 
@@ -54,11 +55,26 @@ internal static class Program
         Description = "Run the fixed histories that few seeds reach.",
     };
 
+    private static readonly Option<string> TapeSeeds = new("--tape-seeds")
+    {
+        Description = "Run random lives of an archive on tape.",
+    };
+
+    private static readonly Option<string> Cases = new("--tape-cases")
+    {
+        Description = "Run the fixed tape histories that match patterns, such as '*' or '07-*'.",
+    };
+
+    private static readonly Option<string> Figures = new("--tape-figures")
+    {
+        Description = "Measure and check the simulated tape figures that match patterns, such as 'small/*'.",
+    };
+
     private static Task<int> Main(string[] args)
     {
         var root = new RootCommand("Runs scoutfs-archiver on simulated volumes, stores and clocks.")
         {
-            Seeds, Faults, Every, Level, Twice, FirstFailure, Fixed,
+            Seeds, Faults, Every, Level, Twice, FirstFailure, Fixed, TapeSeeds, Cases, Figures,
         };
         root.SetAction((parse, end) =>
             Console.IsErrorRedirected ? Task.Run(() => RunAsync(parse), end) : RestartAsync(args));
@@ -87,10 +103,15 @@ internal static class Program
             await results.RunAsync(name, "", world, () => new Regressions(world).RunAsync(storeCount, history));
         }
 
-        foreach (ulong seed in ParseSeeds(parse.GetValue(Seeds) ?? ""))
+        await RunTapeCasesAsync(results, TapeCases.List(parse.GetValue(Every)), parse.GetValue(Cases), level);
+        await RunTapeCasesAsync(results, TapeFigures.List(Output), parse.GetValue(Figures), level);
+        var seeds = from option in new[] { Seeds, TapeSeeds }
+                    from seed in ParseSeeds(parse.GetValue(option) ?? "")
+                    select (seed, option == TapeSeeds);
+        foreach (var (seed, hasTape) in seeds)
         {
-            ulong hash = await RunSeedAsync(results, seed, level);
-            if (parse.GetValue(Twice) && hash != await RunSeedAsync(results, seed, level))
+            ulong hash = await RunSeedAsync(results, seed, hasTape, level);
+            if (parse.GetValue(Twice) && hash != await RunSeedAsync(results, seed, hasTape, level))
                 results.Fail("the run is not deterministic", $"{seed}", "Compare the two halves of --trace 3.");
             if (parse.GetValue(FirstFailure) && results.HasFailed)
                 break;
@@ -112,11 +133,24 @@ internal static class Program
         from seed in Enumerable.Sequence(ends[0], ends[^1], 1UL)
         select seed;
 
-    private static async Task<ulong> RunSeedAsync(Results results, ulong seed, int level)
+    private static async Task<ulong> RunSeedAsync(Results results, ulong seed, bool hasTape, int level)
     {
         var world = new World(seed, new EventTrace(Output, level));
-        await results.RunAsync($"{seed}", "", world, new SeededRun(world, seed).RunAsync);
+        Func<Task> run = hasTape ? new TapeRun(world).RunAsync : new SeededRun(world, seed).RunAsync;
+        await results.RunAsync($"{seed}", hasTape ? " (tape)" : "", world, run);
         return world.Scheduler.Trace.Hash;
+    }
+
+    private static async Task RunTapeCasesAsync(
+        Results results, IEnumerable<TapeCase> cases, string? patterns, int level)
+    {
+        foreach (var (name, run) in patterns is null ? [] : cases)
+        {
+            if (!patterns!.Split(',').Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name)))
+                continue;
+            var world = new World(1, new EventTrace(Output, level));
+            await results.RunAsync(name, "", world, () => run(new TapeAdministrator(world)));
+        }
     }
 
     private static async Task EnumerateAsync(

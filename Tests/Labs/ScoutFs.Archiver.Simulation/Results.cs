@@ -38,7 +38,11 @@ internal sealed class Results(TextWriter output)
         _hash += world.Scheduler.Trace.Hash;
     }
 
-    public void Fail(string rule, string name, string detail) => _failures.Add((rule, name, detail));
+    public void Fail(string rule, string name, string detail)
+    {
+        output.WriteLine($"{name}: {rule}");
+        _failures.Add((rule, name, detail));
+    }
 
     /// <returns>The exit code.</returns>
     public int Print()

@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Scheduling;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.Simulation.Hosts;
 
@@ -41,17 +42,22 @@ internal sealed class Invocation : ArchiverHost
 
     public override SecretFiles Secrets => World.Site.Secrets;
 
+    public override IScsiBus Scsi => new ScsiConnection(this, World.Tapes!);
+
     public SimVolume Volume => World.Site.Volumes[Node.Volume];
 
     public bool IsService => Args is ["run"];
 
     /// <summary>The fault for the first store call that admits it, from a zero-based number on.</summary>
-    public (int Call, Fault Fault) Plan { get; init; }
+    public (int Call, Fault Fault) Plan { get; set; }
 
     /// <summary>The fault that has happened.</summary>
     public Fault Suffered { get; set; }
 
     public int CallCount { get; set; }
+
+    /// <summary>The keys that its listings have returned.</summary>
+    public int ListedCount { get; set; }
 
     /// <summary>Receives the store calls unless it is null.</summary>
     public List<StoreCall>? Calls { get; init; }

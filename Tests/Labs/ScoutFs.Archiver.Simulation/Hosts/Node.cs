@@ -48,6 +48,7 @@ internal sealed record Node(int Volume, int Mount)
             Name = store.Name,
             Reserve = (ReserveBytes, ReserveBytes),
             KeyFile = store.IsEncrypted ? SimSecrets.PathOf(KeyName ?? store.Name) : null,
+            Tape = store.Tape,
             Azure = store.Tier is null ? null : new(new Uri($"simulated:{store.Name}"), default, ""),
         }).ToList();
         int percent = ReleasesEagerly ? 0 : 90;

@@ -68,6 +68,7 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
         if (fault == Fault.Missing && changes.LastOrDefault(change => store[change.Key] is not null).Key is { } newest)
             World.Damage(store, newest, fault);
         var found = store.List(folder).ToList();
+        command.ListedCount += found.Count;
         if (fault == Fault.Stale)
         {
             var (key, before) = changes.Last();
@@ -188,7 +189,8 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
         await World.Scheduler.AdmitAsync(command.Job, fault == Fault.Hang ? HangDuration : TimeSpan.Zero);
         command.Job.Log(
             verb is "write" or "delete" or "flush" ? EventTrace.Changes : EventTrace.Calls, $"{verb} {Name}", key);
-        return store.IsDown || fault == Fault.Error ? throw Outage() : fault;
+        bool fails = store.IsDown || fault == Fault.Error || (key == store.FailingKey && verb != "stat");
+        return fails ? throw Outage() : fault;
     }
 
     private void Disturb(Fault fault)

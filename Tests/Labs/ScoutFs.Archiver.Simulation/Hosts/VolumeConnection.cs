@@ -364,7 +364,9 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
         _volume.Put(WithNote(file, new FileTag { Copy = release.Copy, KeptBlocks = release.KeptBlocks }));
         file = RequireVersion(Get(file.Ino), release.Inode.DataVersion);
         command.Job.Log(EventTrace.Changes, $"release inode {file.Ino} to", release.Copy.Key);
-        World.Guarantees.CheckRelease(file, ManualRecovery.CopyOf(release.Copy), command.Settings.Release.Copies);
+        var copy = ManualRecovery.CopyOf(release.Copy);
+        World.Guarantees.CheckRelease(file, copy, command.Settings.Release.Copies);
+        World.Tapes?.Guarantees.CheckRelease(file, copy, command.Settings.Release.Copies);
         uint freed = file.Online & (~0u << (int)release.KeptBlocks);
         return file with
         {

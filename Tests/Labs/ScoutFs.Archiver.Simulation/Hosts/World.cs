@@ -37,6 +37,9 @@ internal sealed class World
 
     public Guarantees Guarantees { get; }
 
+    /// <summary>Null: it has no tape store.</summary>
+    public TapeSite? Tapes { get; set; }
+
     public Scheduler Scheduler => Site.Scheduler;
 
     public Choices Choices => Scheduler.Choices;
@@ -96,6 +99,7 @@ internal sealed class World
     public Task CheckAsync()
     {
         Guarantees.Check();
+        Tapes?.Guarantees.Check();
         return Scheduler.RunAsync(TimeSpan.Zero, () => true);
     }
 
@@ -150,6 +154,8 @@ internal sealed class World
             store.LosePower(key => isWorst ? store[key] is not null : Choices.Percent(50));
         foreach (var volume in Site.Volumes)
             volume.Remount();
+        foreach (var unit in Tapes?.Room.Units ?? [])
+            unit.Reset(losesPower: true);
     }
 
     /// <summary>Makes all stores available, with unlimited space. Damage stays.</summary>

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
+using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Simulation.Models;
@@ -21,6 +22,9 @@ internal sealed class SimStore(string name)
 
     public bool IsDown { get; set; }
 
+    /// <summary>All calls for this key fail, except those for its length.</summary>
+    public string? FailingKey { get; set; }
+
     public bool IsEncrypted { get; set; }
 
     /// <summary>An administrator has tried to prove its recovery key.</summary>
@@ -31,6 +35,12 @@ internal sealed class SimStore(string name)
 
     /// <summary>By version, each object's last change of tier. Until then it is being rehydrated.</summary>
     public ImmutableDictionary<int, (BlobTier Tier, DateTimeOffset Since)> Tiers { get; set; } = [];
+
+    /// <summary>The library if this is the cache of a tape store; otherwise null.</summary>
+    public TapeSettings? Tape { get; set; }
+
+    /// <summary>For a tape store: finds the key of an object on its tapes that has some data.</summary>
+    public Func<Content, string?>? SearchTapes { get; set; }
 
     public long UsedBytes { get; private set; }
 
@@ -48,8 +58,18 @@ internal sealed class SimStore(string name)
         return copy;
     }
 
-    public IEnumerable<KeyValuePair<string, SimObject>> List(string prefix) =>
-        Objects.Where(entry => entry.Key.StartsWith(prefix, StringComparison.Ordinal));
+    public IEnumerable<KeyValuePair<string, SimObject>> List(string prefix)
+    {
+        var (keys, at) = (Objects.Keys, 0);
+        for (int end = keys.Count; at < end;)
+        {
+            int middle = (at + end) / 2;
+            (at, end) = string.CompareOrdinal(keys[middle], prefix) < 0 ? (middle + 1, end) : (at, middle);
+        }
+
+        for (; at < keys.Count && keys[at].StartsWith(prefix, StringComparison.Ordinal); at++)
+            yield return new(keys[at], Objects.GetValueAtIndex(at));
+    }
 
     public bool IsCold(string key) => this[key] is { } found && Tiers.GetValueOrDefault(found.Version).Tier != default;
 

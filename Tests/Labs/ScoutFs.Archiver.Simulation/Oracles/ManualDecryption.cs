@@ -22,9 +22,9 @@ internal static class ManualDecryption
             byte[] wrapped = Convert.FromBase64String(body + "=");
             byte[] fileKey = Open(
                 key.TryAgree(share)!, [.. share, .. key.PublicKey], "age-encryption.org/v1/X25519", 0, wrapped);
-
-            // No simulated object has more than one chunk.
-            return Open(fileKey, payload[..16], "payload", 1, payload[16..]);
+            var chunks = payload[16..].Chunk((64 << 10) + 16).ToList();
+            return [.. chunks.SelectMany((chunk, at) =>
+                Open(fileKey, payload[..16], "payload", (at << 8) | (at == chunks.Count - 1 ? 1 : 0), chunk))];
         }
         catch (AuthenticationTagMismatchException)
         {
@@ -32,11 +32,11 @@ internal static class ManualDecryption
         }
     }
 
-    private static byte[] Open(byte[] secret, byte[] salt, string label, byte last, byte[] box)
+    private static byte[] Open(byte[] secret, byte[] salt, string label, int counter, byte[] box)
     {
         using var cipher = new ChaCha20Poly1305(
             HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, 32, salt, Encoding.ASCII.GetBytes(label)));
-        byte[] nonce = [.. new byte[11], last], plain = new byte[box.Length - 16];
+        byte[] nonce = [.. new byte[10], (byte)(counter >> 8), (byte)counter], plain = new byte[box.Length - 16];
         cipher.Decrypt(nonce, box[..^16], box[^16..], plain);
         return plain;
     }

@@ -45,6 +45,8 @@ internal static class ManualRecovery
     /// <summary>The key of the object that has a copy's data intact; null: the store has none.</summary>
     public static string? Locate(SimStore store, Copy copy, Content content)
     {
+        if (store.SearchTapes is { } search)
+            return search(content);
         if (copy.Offset == 0)
         {
             bool hasMap = !copy.IsMapped || store[copy.Key + ".map"] is { DamagedAt: null };

@@ -43,9 +43,9 @@ internal sealed class Scheduler(Choices choices, EventTrace trace, DateTimeOffse
     public void CancelAll(SimProcess process) => _pending.RemoveAll(wakeup => wakeup.Process == process);
 
     /// <summary>Completes when a call may take effect; never if its process has exited.</summary>
-    public Task AdmitAsync(SimProcess process, TimeSpan delay)
+    public Task AdmitAsync(SimProcess process, TimeSpan delay, TimeSpan? duration = null)
     {
-        Now += CallDuration;
+        Now += duration ?? CallDuration;
         if (delay == TimeSpan.Zero && process is { IsAlive: true, IsPaused: false } && Choices.Percent(InlinePercent))
             return Task.CompletedTask;
         var turn = new TaskCompletionSource();
