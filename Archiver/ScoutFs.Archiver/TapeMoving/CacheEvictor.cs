@@ -57,9 +57,10 @@ internal sealed class CacheEvictor(TapePool pool)
     public async Task TrimAsync(bool isFull, CancellationToken end)
     {
         long used = await pool.Cache.Medium.ListAsync(TapeKeys.Data, end).Select(found => found.Bytes).SumAsync(end);
-        isFull = isFull || await pool.Cache.Medium.IsReserveSpentAsync(end);
-        if (used - Math.Min(pool.Settings.CacheBytes, isFull ? used / 2 : used) is > 0 and long excess)
-            _ = await EvictAsync(excess, sparesHeld: true, end);
+        isFull = isFull || await pool.Cache.IsFullAsync(end);
+        long excess = used - Math.Min(pool.Settings.CacheBytes, isFull ? used / 2 : used);
+        if ((excess == 0 || await EvictAsync(excess, sparesHeld: true, end) > 0) && isFull)
+            await pool.Cache.DeleteAsync(TapeKeys.Full, end);
     }
 
     /// <summary>Evicts up to so many bytes, and returns how many it has.</summary>

@@ -33,6 +33,9 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
                     await writer.FlushAsync(isForced: true, end);
                     await evictor.TrimAsync(isFull: false, end);
                     long freed = job.HasFlag ? await evictor.EvictAsync(long.MaxValue, sparesHeld: false, end) : 0;
+                    var cartridges = await pool.Cache.ListCartridgesAsync(end);
+                    if (cartridges.Find(one => one is { State: CartridgeState.Suspect, LastFile: > 0 }) is { } suspect)
+                        throw TapePool.Refusal($"Only the new data is safely on tape. {suspect.FindProblem()}");
                     return "All data and the catalogue are on tape."
                         + (job.HasFlag ? $" {ByteText.Of(freed)} left the cache." : "");
                 case "import":

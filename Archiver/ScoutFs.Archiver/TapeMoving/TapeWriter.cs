@@ -69,7 +69,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
                 await Task.Delay(backoff = PollInterval, pool.Time, end);
             while (pool.Time.GetElapsedTime(start) < pool.Settings.Delay && QueuedBytes < BatchBytes
                 && (QueuedBytes == 0
-                    || !await Attempt.OrDefaultAsync(() => Cache.Medium.IsReserveSpentAsync(end), TapePool.IsFailure)));
+                    || !await Attempt.OrDefaultAsync(() => Cache.IsFullAsync(end), TapePool.IsFailure)));
         }
     }
 

@@ -50,6 +50,10 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
     public async Task<bool> HasAsync(string key, CancellationToken end) =>
         await medium.FindLengthAsync(key, end) is not null;
 
+    /// <summary>Whether a write has found the medium full.</summary>
+    public async Task<bool> IsFullAsync(CancellationToken end) =>
+        await medium.IsReserveSpentAsync(end) || await HasAsync(TapeKeys.Full, end);
+
     /// <summary>The ID in the store's labels; null if it has no mark.</summary>
     public async Task<string?> FindStoreIdAsync(CancellationToken end) =>
         await Attempt.UnlessMissingAsync(() => StoreMark.ReadAnyAsync(medium, end)) switch

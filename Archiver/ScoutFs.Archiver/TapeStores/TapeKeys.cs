@@ -26,6 +26,9 @@ internal static class TapeKeys
     /// <summary>The <see cref="TapeStatus"/>.</summary>
     public const string Status = "tape/status";
 
+    /// <summary>Tells the mover that file data has found no space.</summary>
+    public const string Full = "tape/full";
+
     /// <summary>Folder of the pointers.</summary>
     public const string Pointers = "tape/pointers/";
 

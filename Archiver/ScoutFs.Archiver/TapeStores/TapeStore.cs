@@ -223,7 +223,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         {
             _hash.AppendData(bytes.Span);
             _length += bytes.Length;
-            return _bytes.WriteAsync(bytes, cancellationToken);
+            return new(ReportingFullAsync(() => _bytes.WriteAsync(bytes, cancellationToken).AsTask()));
         }
 
         public Task CompleteAsync(CancellationToken cancellationToken) =>
@@ -238,12 +238,26 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             return _bytes.DisposeAsync();
         }
 
+        // Small writes may still succeed, so the mover would not notice that it must evict.
+        private async Task ReportingFullAsync(Func<Task> write)
+        {
+            try
+            {
+                await write();
+            }
+            catch (StoreException exception) when (exception.IsFull)
+            {
+                _ = await Attempt.OnStoreAsync(() => store.Cache.WriteAsync(TapeKeys.Full, "", CancellationToken.None));
+                throw;
+            }
+        }
+
         // The marker comes first, so that the mover finds what an interrupted write leaves.
         private async Task<bool> PublishAsync(bool mayReplace, CancellationToken end)
         {
             var entry = started with { Bytes = _length, Sha256 = Convert.ToHexStringLower(_hash.GetHashAndReset()) };
             _ = await store.Cache.WriteAsync(TapeKeys.Queue + TapeKeys.NameOf(entry), "", end);
-            await _bytes.CompleteAsync(end);
+            await ReportingFullAsync(() => _bytes.CompleteAsync(end));
             await store.FlushAsync(end);
             if (await store.Cache.PointAsync(entry, mayReplace, end))
                 return true;

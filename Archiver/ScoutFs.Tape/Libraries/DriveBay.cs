@@ -14,9 +14,11 @@ namespace ScoutFs.Tape.Libraries;
 internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
 {
     private static readonly TimeSpan AvoidedFor = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan AlertLifetime = TimeSpan.FromHours(1);
 
     private IScsiDevice? _device;
     private TapeDrive? _drive;
+    private long _alertedAt;
 
     /// <summary>Its name in the configuration.</summary>
     public string Name => name;
@@ -46,8 +48,9 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     /// <summary>It has asked for cleaning.</summary>
     public bool NeedsCleaning { get; set; }
 
-    /// <summary>The critical alerts of its last use.</summary>
-    public IReadOnlyList<string> Alerts { get; private set; } = [];
+    /// <summary>Its last critical alerts. A use without any clears them once a monitor has had time to see them.
+    /// </summary>
+    public IReadOnlyList<string> Alerts { get; set; } = [];
 
     /// <summary>Opens the device, unless it is open.</summary>
     public async Task OpenAsync()
@@ -79,6 +82,9 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
         {
             // A power cycle drops reservations.
             _ = await drive.ReserveAsync(access.ReservationKey);
+
+            // A mover that was killed on this host may have left the cartridge locked in.
+            await drive.LockAsync(false);
             known = new MountedTape(drive, await drive.PrepareAsync(), access.Time);
             await known.IdentifyAsync();
         }
@@ -103,7 +109,9 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
         foreach (var alert in alerts)
             access.Warn(Describe(alert));
         NeedsCleaning |= alerts.Any(alert => alert.NeedsCleaning);
-        Alerts = [.. alerts.Where(alert => alert is { IsCritical: true, NeedsCleaning: false }).Select(Describe)];
+        var critical = alerts.Where(alert => alert is { IsCritical: true, NeedsCleaning: false }).ToList();
+        if (critical.Count > 0 || access.Time.GetElapsedTime(_alertedAt) > AlertLifetime)
+            (Alerts, _alertedAt) = (critical.ConvertAll(Describe), access.Time.GetTimestamp());
 
         string Describe(TapeAlert alert) => $"The drive {name} reports TapeAlert {alert.Flag} with "
             + $"{Barcode ?? "its cartridge"}: {alert.Message}";

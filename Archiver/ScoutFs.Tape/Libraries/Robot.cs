@@ -41,7 +41,9 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
         await WithArmAsync(
             async () =>
             {
-                if (await drive.WaitReadyAsync(end) != DriveState.Empty)
+                // An ejected cartridge that is still in the drive must not pass for the new one.
+                if (await drive.WaitReadyAsync(end) != DriveState.Empty
+                    || (!IsConfirmed(bay) && await TryLoadAsync(drive)))
                     throw Misplaced(bay);
                 await MoveAsync(FindInSlot(barcode), ElementOf(bay), end);
 
@@ -104,6 +106,19 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
     private static bool HasSerial(ChangerElement element, DriveBay bay) =>
         bay.Serial.Length > 0 && element.Serial == bay.Serial;
 
+    private static async Task<bool> TryLoadAsync(TapeDrive drive)
+    {
+        try
+        {
+            await drive.LoadAsync();
+            return true;
+        }
+        catch (TapeException exception) when (exception.Fault == TapeFault.NoMedium)
+        {
+            return false;
+        }
+    }
+
     private TapeException Misplaced(DriveBay bay) => new(
         TapeFault.Device,
         $"The drive {bay.Name} does not get the cartridges that {device.Name} loads for it. If the library reports no "
@@ -148,19 +163,22 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
     private async Task AwaitLoadAsync(DriveBay bay, CancellationToken end)
     {
         var drive = await bay.ClaimAsync();
+        bool wasLoaded = false;
         for (long start = time.GetTimestamp(); await drive.WaitReadyAsync(end) == DriveState.Empty;)
         {
-            if (time.GetElapsedTime(start) > LoadTimeout)
+            bool isLate = time.GetElapsedTime(start) > LoadTimeout;
+            if (wasLoaded || (isLate && IsConfirmed(bay)))
+            {
+                throw new TapeException(
+                    TapeFault.Device,
+                    $"The drive {bay.Name} does not load {bay.Barcode}. If that is a cleaning cartridge, give it a "
+                    + "barcode that begins with CLN. Otherwise check the cartridge and the drive.");
+            }
+
+            if (isLate)
                 throw Misplaced(bay);
             await Task.Delay(TimeSpan.FromSeconds(1), time, end);
-            try
-            {
-                await drive.LoadAsync();
-            }
-            catch (TapeException exception) when (exception.Fault == TapeFault.NoMedium)
-            {
-                // The drive has not noticed the cartridge yet.
-            }
+            wasLoaded = await TryLoadAsync(drive);
         }
     }
 

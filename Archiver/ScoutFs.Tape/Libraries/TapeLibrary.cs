@@ -176,7 +176,7 @@ public sealed class TapeLibrary : IDisposable
             await _robot.InsertAsync(bay, barcode, end);
             await Task.Delay(CleaningStart, _access.Time, end);
             _ = await (await bay.ClaimAsync()).WaitReadyAsync(end);
-            bay.NeedsCleaning = false;
+            (bay.NeedsCleaning, bay.Alerts) = (false, []);
             await bay.EndUseAsync();
             await _robot.UnloadAsync(bay, end);
         }
