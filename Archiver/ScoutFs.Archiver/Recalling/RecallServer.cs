@@ -39,6 +39,9 @@ internal sealed class RecallServer : IDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AbsencePause = TimeSpan.FromMilliseconds(50);
 
+    // How long Windows applications wait: enough for a queue of mounts, or for an operator to fetch a cartridge.
+    private static readonly TimeSpan TapeTimeout = TimeSpan.FromHours(1);
+
     private readonly IArchiveVolume _volume;
     private readonly ContentsRecall _recall;
     private readonly MoverReport _report;
@@ -47,6 +50,7 @@ internal sealed class RecallServer : IDisposable
     private readonly Lock _mutex = new();
     private readonly SemaphoreSlim _changed = new(0);
     private readonly RecallReadahead _readahead;
+    private readonly bool _hasTape;
 
     // Limits the steps of recalls that have given up their slot in the queue.
     private readonly SemaphoreSlim _longSteps;
@@ -69,6 +73,7 @@ internal sealed class RecallServer : IDisposable
     {
         _volume = volume;
         _recall = new ContentsRecall(volume, contents);
+        _hasTape = contents.Store.Set.HasTape;
         _queue = new RecallQueue(settings);
         _report = report;
         _failures = report.Counter("recall_failures", "Recalls that ended with EIO because every copy is lost.");
@@ -124,6 +129,8 @@ internal sealed class RecallServer : IDisposable
     // Returns false if the node ended the stream.
     private async Task<bool> WatchAsync(CancellationToken cancellationToken)
     {
+        if (_hasTape)
+            await _volume.ExtendWaitsAsync(TapeTimeout, cancellationToken);
         using var time = new CancellationTokenSource(RelistInterval, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);
         lock (_mutex)

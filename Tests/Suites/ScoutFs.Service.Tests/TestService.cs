@@ -24,7 +24,12 @@ internal sealed class TestService : IAsyncDisposable
     private readonly LocalMountRegistry _records;
 
     private TestService(
-        DirectoryInfo directory, IBlockDevice meta, IBlockDevice data, TimeSpan timeout, TimeProvider time)
+        DirectoryInfo directory,
+        IBlockDevice meta,
+        IBlockDevice data,
+        TimeSpan timeout,
+        TimeProvider time,
+        string? mountPoint)
     {
         _directory = directory;
         _records = new LocalMountRegistry(Path.Combine(directory.FullName, "mounts"), "a boot");
@@ -35,9 +40,11 @@ internal sealed class TestService : IAsyncDisposable
             Name = "test",
             Meta = "meta",
             Data = "data",
-            MountPoint = "/mnt/test",
+            MountPoint = mountPoint ?? "/mnt/test",
             Options = NodeOptionTable.Parse(["noatime,lock_idle_count=500"]),
-            SocketPath = Path.Combine(directory.FullName, "test.sock"),
+            SocketPath = mountPoint is null
+                ? Path.Combine(directory.FullName, "test.sock")
+                : NodeSockets.PathOf(NodeSockets.NameOf(mountPoint)),
             UnmountTimeout = timeout,
         };
         Node = new VolumeNode(Plan, _records, time, NullLogger.Instance);
@@ -68,11 +75,13 @@ internal sealed class TestService : IAsyncDisposable
     /// <param name="time">Clock of the node; null: the real one.</param>
     /// <param name="volume">Devices of a volume that exists; null: a new one.</param>
     /// <param name="adminTime">Clock of the admin server; null: the real one.</param>
+    /// <param name="mountPoint">A directory by which other programs find the node; null: they do not.</param>
     public static async Task<TestService> ListenAsync(
         TimeSpan? timeout = null,
         TimeProvider? time = null,
         (IBlockDevice Meta, IBlockDevice Data)? volume = null,
-        TimeProvider? adminTime = null)
+        TimeProvider? adminTime = null,
+        string? mountPoint = null)
     {
         var (meta, data) = volume ?? await TestNode.FormatAsync();
         var service = new TestService(
@@ -80,7 +89,8 @@ internal sealed class TestService : IAsyncDisposable
             meta,
             data,
             timeout ?? TimeSpan.FromMinutes(1),
-            time ?? TimeProvider.System);
+            time ?? TimeProvider.System,
+            mountPoint);
         service.Host = await AdminServer.StartAsync(
             service.Plan,
             service.Node,

@@ -26,7 +26,12 @@ internal sealed class ServedDrive(TestService service, DriveFiles files) : IAsyn
     public DriveFiles Files => files;
 
     /// <summary>Makes and mounts a volume. The seed determines its fsid.</summary>
-    public static async Task<ServedDrive> MountAsync(ulong seed, Func<IBlockDevice, IBlockDevice, Task>? prepare = null)
+    public static async Task<ServedDrive> MountAsync(
+        ulong seed,
+        Func<IBlockDevice, IBlockDevice, Task>? prepare = null,
+        string? mountPoint = null,
+        int recallSeconds = 60,
+        TimeSpan? hangLimit = null)
     {
         var (meta, data) = (new MemoryBlockDevice("meta", DeviceBytes), new MemoryBlockDevice("data", DeviceBytes));
         var request = new FormatRequest { Slots = [new QuorumSlot(0, 0x7f000001, 4000)], AllowSmall = true };
@@ -34,12 +39,12 @@ internal sealed class ServedDrive(TestService service, DriveFiles files) : IAsyn
             DataVolumeAcl.ApplyTo(request, null), DeviceBytes, DeviceBytes, new Prng(seed), DateTimeOffset.UnixEpoch);
         await Formatter.FormatAsync(meta, data, plan, default);
         await (prepare?.Invoke(meta, data) ?? Task.CompletedTask);
-        var service = await TestService.ListenAsync(volume: (meta, data));
+        var service = await TestService.ListenAsync(volume: (meta, data), mountPoint: mountPoint);
         DriveFiles? files = null;
         await service.MountAsync(data, async fs =>
         {
-            var options = new WinFspOptions { MountPoint = "X:", RecallLimit = TimeSpan.FromMinutes(1) };
-            SimulatedHost.Install();
+            var options = new WinFspOptions { MountPoint = "X:", RecallLimit = TimeSpan.FromSeconds(recallSeconds) };
+            SimulatedHost.Install(waitLimit: hangLimit);
             var mount = await SimulatedDrive.MountAsync(fs, options, NullLogger.Instance);
             files = new DriveFiles(SimulatedDrive.KernelOf(mount));
 #pragma warning disable CA1416 // Only its static members need Windows.

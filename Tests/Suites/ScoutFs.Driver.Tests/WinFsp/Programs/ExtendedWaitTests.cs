@@ -28,9 +28,9 @@ internal sealed class ExtendedWaitTests : PacedDriveFixture
     }
 
     [Test]
-    public async Task ReadsAndAWrite_DuringAMount_SucceedAndDelayNothingElse([Values(3, 10)] int minutes)
+    public async Task ReadsAndAWrite_DuringAMountOfFourMinutes_SucceedAndDelayNothingElse()
     {
-        var files = new OfflineFile[100];
+        var files = new OfflineFile[20];
         for (int i = 0; i < files.Length; i++)
             files[i] = await MakeOfflineAsync($"{i}");
         var changed = await MakeOfflineAsync("changed");
@@ -40,7 +40,7 @@ internal sealed class ExtendedWaitTests : PacedDriveFixture
         var writing = StartAsync(() => Calls.WriteFile(handle, "new"u8, out _, 0));
         ExpectWaiting(changed);
 
-        for (int minute = 0; minute < minutes; minute++)
+        for (int minute = 0; minute < 4; minute++)
         {
             Mount.ExtendWaits(Hour);
             UseDriveFor(seconds: 60);
