@@ -32,7 +32,10 @@ internal static class SettingReference
             var reader = new SettingsReader(defaults, file);
             read(reader);
             var shipped = new SettingsReader(defaults);
-            var keys = reader.Keys.ToDictionary(key => Readable(key.Name), StringComparer.Ordinal);
+
+            // The entries of a list of texts are no keys of their own.
+            var keys = reader.Keys.Where(key => !key.Name.EndsWith(":0", StringComparison.Ordinal))
+                .ToDictionary(key => Readable(key.Name), StringComparer.Ordinal);
             string[] described = [.. descriptions.Select(entry => entry.Key)];
             Assert.That(keys.Keys.Except(described), Is.Empty, "Describe these keys in this test");
             Assert.That(described.Except(keys.Keys), Is.Empty, "The program does not read these keys");

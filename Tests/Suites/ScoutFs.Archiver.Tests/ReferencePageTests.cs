@@ -19,9 +19,11 @@ internal sealed partial class ReferencePageTests
     private const string Sample = """
         {
           "volume": "v",
-          "store": { "s3": { "bucket": "one" }, "azure": { "auth": "key", "tier": "hot" } },
+          "store": { "s3": { "bucket": "one" }, "azure": { "auth": "key", "tier": "hot" },
+                     "tape": { "drives": ["one"], "delaySeconds": 1 } },
           "stores": [ { "name": "two", "cold": false, "s3": { "bucket": "two" },
-                        "azure": { "auth": "key", "tier": "hot" } } ],
+                        "azure": { "auth": "key", "tier": "hot" },
+                        "tape": { "drives": ["two"], "delaySeconds": 1 } } ],
           "policies": [ { "path": "/", "release": true, "minAgeHours": 1 } ]
         }
         """;
@@ -160,6 +162,12 @@ internal sealed partial class ReferencePageTests
         ($"{group}.azure.clientId", "Entra application, or user-assigned managed identity.", null),
         ($"{group}.azure.authority", "Entra URL for a client secret.", "the public cloud"),
         ($"{group}.azure.tier", "[Tier](archiver-behavior.md#azure-tiers) of file data.", "that of the account"),
+        ($"{group}.tape.drives", "Paths, serial numbers or iSCSI URLs of the drives of a tape store. The directory or "
+            + "bucket is then its cache.", null),
+        ($"{group}.tape.changer", "The changer, named in the same way. Without one, an operator loads the only drive.",
+            null),
+        ($"{group}.tape.cacheSize", "File data in the cache above which data that is on tape is evicted.", "`1T`"),
+        ($"{group}.tape.delaySeconds", "How long data waits for more before it is written to tape.", "`900`"),
     ];
 
     [GeneratedRegex("""
