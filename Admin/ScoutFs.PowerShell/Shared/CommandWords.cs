@@ -24,6 +24,19 @@ public static class CommandWords
         Word(Program + " cluster join\"?", "Join-ScoutFsCluster"),
         Word(Program + " cluster thaw\"?", "Resume-ScoutFsVolume"),
         Word(Program + " cluster renew\"?", "Update-ScoutFsCertificate"),
+        Tape("discover", "Get-ScoutFsTapeDevice"),
+        Tape("list", "Get-ScoutFsTape"),
+        Tape("label", "Initialize-ScoutFsTape"),
+        Tape("flush", "Sync-ScoutFsTapeCache"),
+        Tape("import", "Import-ScoutFsTape"),
+        Tape("verify", "Test-ScoutFsTape"),
+        Tape("repack", "Optimize-ScoutFsTape"),
+        Tape("reuse", "Clear-ScoutFsTape"),
+        Tape("forget", "Remove-ScoutFsTape"),
+        Tape("clean", "Invoke-ScoutFsTapeCleaning"),
+        Tape("scan(?! )", "Update-ScoutFsTape -All"),
+        Tape("scan", "Update-ScoutFsTape"),
+        Tape("recover", "Restore-ScoutFsTapeCache"),
         Word("--token or --token-file", "-Token"),
         Word("--redfish", "-Redfish"),
         Word("--fence-program", "-FenceProgram"),
@@ -51,6 +64,9 @@ public static class CommandWords
             text = word.Key.Replace(text, word.Value);
         return text;
     }
+
+    private static KeyValuePair<Regex, string> Tape(string command, string cmdlet) =>
+        Word($"\"(?:scoutfs-archiver )?tape {command}( [^\"]*)?\"", cmdlet + "$1");
 
     private static KeyValuePair<Regex, string> Word(string pattern, string cmdlet) =>
         new(new Regex(pattern, RegexOptions.CultureInvariant), cmdlet);

@@ -9,7 +9,7 @@ namespace ScoutFs.PowerShell.Tapes;
 /// <summary>Find-ScoutFsTape.</summary>
 [Cmdlet(VerbsCommon.Find, "ScoutFsTape", DefaultParameterSetName = "Path")]
 [OutputType(typeof(NeededCartridge))]
-[System.ComponentModel.Description("Lists the cartridges that a recall of files needs.")]
+[System.ComponentModel.Description("Lists the cartridges that have the data of files.")]
 [Example(@"Find-ScoutFsTape S:\", "Cartridges to import before a recall")]
 public sealed class FindTapeCommand : ArchiverPathCmdlet
 {

@@ -13,13 +13,7 @@ public sealed class GetTapeFileCommand : CartridgeCmdlet
     /// <inheritdoc/>
     internal override void RunFor(string[] barcodes)
     {
-        foreach (string barcode in barcodes)
-            Try(barcode, () => List(barcode));
-    }
-
-    private void List(string barcode)
-    {
-        foreach (var file in RunTape("files", "--", barcode))
+        foreach (var file in RunTape("files", ["--", .. barcodes]))
             WriteObject(new TapeFile(file));
     }
 }

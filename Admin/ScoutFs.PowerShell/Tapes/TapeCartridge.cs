@@ -11,7 +11,7 @@ public sealed class TapeCartridge
         Barcode = cartridge["barcode"].Text;
         State = cartridge["state"].Text;
         Location = cartridge["location"].Text;
-        TapeFiles = cartridge["files"].Number;
+        Bundles = cartridge["files"].Number;
         WrittenBytes = cartridge["bytes"].Number;
         LiveBytes = cartridge["live_bytes"].IsThere ? cartridge["live_bytes"].Number : null;
         IsWorm = cartridge["worm"].IsTrue;
@@ -30,8 +30,8 @@ public sealed class TapeCartridge
     /// <summary>Where the cartridge is.</summary>
     public string Location { get; }
 
-    /// <summary>The number of tape files: the label and the bundles.</summary>
-    public ulong TapeFiles { get; }
+    /// <summary>The number of tape files after the label.</summary>
+    public ulong Bundles { get; }
 
     /// <summary>Bytes written to it.</summary>
     public ulong WrittenBytes { get; }

@@ -35,8 +35,9 @@ public abstract class TapeCmdlet : ArchiverCmdlet
                 continue;
             }
 
-            string message = $"{result.Subject}: {CommandWords.Translate(result.Message)}";
-            WriteError(new ScoutFsException("Failed", message).ToRecord(result.Subject));
+            string subject = result.Subject.Length > 0 ? result.Subject : result.Store;
+            string message = $"{subject}: {CommandWords.Translate(result.Message)}";
+            WriteError(new ScoutFsException("Failed", message).ToRecord(subject));
         }
     }
 }

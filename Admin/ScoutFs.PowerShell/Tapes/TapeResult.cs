@@ -15,7 +15,7 @@ public sealed class TapeResult
     /// <summary>The tape store.</summary>
     public string Store { get; }
 
-    /// <summary>What was worked on, such as a barcode.</summary>
+    /// <summary>A barcode or a drive; empty for the store as a whole.</summary>
     public string Subject { get; }
 
     /// <summary>What was done.</summary>

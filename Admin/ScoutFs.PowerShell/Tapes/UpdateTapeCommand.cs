@@ -12,7 +12,7 @@ public sealed class UpdateTapeCommand : CartridgeCmdlet
 {
     /// <summary>Names no cartridge.</summary>
     [Parameter(ParameterSetName = "All", Mandatory = true, HelpMessage =
-        "Scans all cartridges in the library that need it.")]
+        "Scans all cartridges in the library.")]
     public SwitchParameter All { get; set; }
 
     /// <inheritdoc/>

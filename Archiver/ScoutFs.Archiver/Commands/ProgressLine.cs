@@ -48,6 +48,7 @@ internal static class ProgressLine
 
         async Task RefreshAsync(Action<string> report, Action<string> show)
         {
+            show(describe());
             var doing = WatchAsync(report);
             while (await Task.WhenAny(doing, Task.Delay(Interval, CancellationToken.None)) != doing)
                 show(describe());

@@ -12,6 +12,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeMoving;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 using ScoutFs.Tape.Format;
 
@@ -109,7 +110,7 @@ internal static class TapeCommands
             progress =>
             {
                 text = NameText.Escape(progress);
-                if (!Console.IsErrorRedirected || host.Time.GetElapsedTime(start) < due)
+                if (!Console.IsErrorRedirected || MarkedErrors.IsRequested || host.Time.GetElapsedTime(start) < due)
                     return;
                 due += NoticeInterval;
                 write($"Still {text}.");

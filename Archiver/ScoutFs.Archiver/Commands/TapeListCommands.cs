@@ -14,6 +14,7 @@ using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Platform.Text;
 using ScoutFs.Tape.Devices;
 using ScoutFs.Tape.Libraries;
@@ -150,7 +151,7 @@ internal static class TapeListCommands
                 count++;
                 if (result.Outcome != FileOutcome.Failed)
                     return;
-                write(NameText.Escape($"{file.Path}: {result.Message}"));
+                write(MarkedErrors.Format(NameText.Escape($"{file.Path}: {result.Message}")));
                 exitCode = ExitCodes.Failed;
             }).RunAsync(parse.GetRequiredValue(paths), end));
 

@@ -25,6 +25,9 @@ public static class MarkedErrors
     public static void Request(ProcessStartInfo child) => child.Environment[Variable] = "1";
 
     /// <summary>Writes the reason for a nonzero exit code to standard error.</summary>
-    public static Task WriteAsync(string message) =>
-        Console.Error.WriteLineAsync(IsRequested ? Mark + message.ReplaceLineEndings($"\n{Mark}") : message);
+    public static Task WriteAsync(string message) => Console.Error.WriteLineAsync(Format(message));
+
+    /// <summary>Marks such a reason if that was requested, for a caller that writes it itself.</summary>
+    public static string Format(string message) =>
+        IsRequested ? Mark + message.ReplaceLineEndings($"\n{Mark}") : message;
 }

@@ -9,6 +9,7 @@ using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
+using ScoutFs.Testing.Tapes;
 
 namespace ScoutFs.PowerShell.Tests;
 
@@ -19,12 +20,15 @@ internal sealed class CmdletTranscriptTests
     private Shell _shell = null!;
     private TestVolume _idle = null!;
     private TestCluster _cluster = null!;
+    private VirtualLibrary? _library;
 
     [OneTimeSetUp]
     public async Task MountAsync()
     {
         TestVolume.RequireFuse();
+        _library = await VirtualLibrary.StartAsync();
         _shell = new Shell();
+        _shell.Set("library", _library);
         _idle = new TestVolume(_shell);
         _shell.Set("idleMeta", _idle.Meta);
         _shell.Set("idleData", _idle.Data);
@@ -53,6 +57,8 @@ internal sealed class CmdletTranscriptTests
         }
 
         _shell?.Dispose();
+        if (_library is not null)
+            await _library.DisposeAsync();
     }
 
     [Test]
@@ -127,6 +133,7 @@ internal sealed class CmdletTranscriptTests
             (Get-ScoutFsSingleWriter -Volume $mount0).Pattern
             Get-ScoutFsQuotaRule -Volume $mount0 | ForEach-Object { "$_" }
             Get-ScoutFsDataWaiter -Volume $mount0 | ForEach-Object { "$($_.Ino) waits" }
+            if (Test-Path $folder/cache) { (Get-ChildItem -Recurse $folder/cache).LastWriteTime.Ticks }
             Get-ChildItem $mount0 | Sort-Object Name | Get-ScoutFsFile | ForEach-Object {
                 "$_ $($_.Length) $($_.DataVersion) $($_.OnlineBytes) $($_.OfflineBytes)"
                 "$($_.IsRetained) $($_.ProjectId)"

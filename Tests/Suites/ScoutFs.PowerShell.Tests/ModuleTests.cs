@@ -99,7 +99,9 @@ internal sealed class ModuleTests
             & $archiver init $mount $store --key-file $mount/../store.key --config $mount/../archiver.json
             Backup-ScoutFsFile new.mov -Configuration $mount/../archiver.json
             """);
-        foreach (var cmdlet in Cmdlets)
+
+        // TapeTests runs the examples that need a library.
+        foreach (var cmdlet in Cmdlets.Where(one => !one.Noun.StartsWith("ScoutFsTape", StringComparison.Ordinal)))
         {
             // What changes something only says what it would do.
             string isTried = cmdlet.Parameters.ContainsKey("WhatIf") ? "$true" : "$false";

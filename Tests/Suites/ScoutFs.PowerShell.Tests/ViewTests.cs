@@ -239,6 +239,14 @@ internal sealed class ViewTests
         ---------- --------- ----------- ----------- --------
         S:         False     81          12          {No archiver runs.}
         """)]
+    [TestCase(
+        "Tapes.TapeCartridge",
+        "Store = 'vault'; Barcode = 'A00001L9'; State = 'full'; Location = 'slot 7'; WrittenBytes = 16TB",
+        """
+        Store Barcode  State Location  Written Live Note
+        ----- -------  ----- --------  ------- ---- ----
+        vault A00001L9 full  slot 7   16.00 TB
+        """)]
     public void Objects_Shown_HaveUnits(string type, string properties, string view)
     {
         string text = _shell.Render($"[pscustomobject]@{{ PSTypeName = 'ScoutFs.PowerShell.{type}'\n{properties} }}");

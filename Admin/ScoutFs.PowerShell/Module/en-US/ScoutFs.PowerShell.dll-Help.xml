@@ -1755,13 +1755,13 @@
     <command:details>
       <command:name>Find-ScoutFsTape</command:name>
       <maml:description>
-        <maml:para>Lists the cartridges that a recall of files needs.</maml:para>
+        <maml:para>Lists the cartridges that have the data of files.</maml:para>
       </maml:description>
       <command:verb>Find</command:verb>
       <command:noun>ScoutFsTape</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists the cartridges that a recall of files needs.</maml:para>
+      <maml:para>Lists the cartridges that have the data of files.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -9302,7 +9302,7 @@
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>All</maml:name>
         <maml:description>
-          <maml:para>Scans all cartridges in the library that need it.</maml:para>
+          <maml:para>Scans all cartridges in the library.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="none" globbing="false">

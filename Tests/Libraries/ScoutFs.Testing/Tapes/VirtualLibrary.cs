@@ -57,6 +57,13 @@ public sealed class VirtualLibrary : IAsyncDisposable
     /// <summary>Puts a cartridge into export slot 1 or 2.</summary>
     public Task PutAsync(string barcode, int slot = 1) => RunAsync("put", $"{slot}", barcode);
 
+    /// <summary>Puts a further cartridge, a copy of TAPE04L8, into export slot 1.</summary>
+    public Task PutNewAsync(string barcode)
+    {
+        File.Copy(Path.Join(_folder.FullName, "TAPE04L8"), Path.Join(_folder.FullName, barcode));
+        return PutAsync(barcode);
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
