@@ -206,7 +206,7 @@ internal sealed class TapeDriveTests
     }
 
     [Test]
-    public async Task Preempted_CannotWriteButMayRelease()
+    public async Task Drive_Preempted_CannotWriteButMayRelease()
     {
         var drive = Drive(Conflict, Conflict);
         await Assert.ThatAsync(drive.FlushAsync, Fails(TapeFault.Reserved));
