@@ -102,7 +102,7 @@ public enum Counter
     /// <summary>Searches for a key in the hash of a leaf.</summary>
     BtreeLeafItemHashSearch,
 
-    /// <summary>Exact lookups in trees.</summary>
+    /// <summary>Always 0: lookups read whole leaves.</summary>
     BtreeLookup,
 
     /// <summary>Merges of log trees into a key range of fs_root.</summary>
