@@ -164,8 +164,13 @@ internal sealed class Mover : IDisposable
         IsUnflushed = FlushTapes is not null && !await FlushTapes(cancellationToken);
         if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
         {
+            bool wasIncomplete = Copies.IsIncomplete;
             _ = await SettleAsync(archiver, cancellationToken);
             await Copies.SyncAsync(cancellationToken);
+
+            // What a store has received only now has missed the flush.
+            if (wasIncomplete && FlushTapes is not null)
+                IsUnflushed = !await FlushTapes(cancellationToken);
         }
 
         await LeaveAsync();

@@ -40,7 +40,7 @@ internal sealed class Results(TextWriter output)
 
     public void Fail(string rule, string name, string detail)
     {
-        output.WriteLine($"{name}: {rule}");
+        output.WriteLine($"{name}: {rule}: {detail}");
         _failures.Add((rule, name, detail));
     }
 

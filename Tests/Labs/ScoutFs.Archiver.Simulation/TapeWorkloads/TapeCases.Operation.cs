@@ -40,6 +40,7 @@ internal sealed partial class TapeCases
         Case("11-adapter/small-blocks", one => one.LimitBlocksAsync()),
         Case("12-cache/full", one => one.FillCacheAsync()),
         Case("12-cache/smaller-than-recall", one => one.RecallMoreThanCacheAsync()),
+        Case("12-cache/late-replication", one => one.ReplicateLateAsync()),
         Case("12-cache/lost", one => one.LoseCacheAsync()),
         .. from line in new[] { "tape flush", $"tape repack {First}" }
            from change in new[] { "deleted", "repaired" }
@@ -293,6 +294,18 @@ internal sealed partial class TapeCases
         Cache.CapacityBytes = Cache.UsedBytes + (3 << 19);
         var recall = admin.Start("recall ~");
         await UntilAsync(10, () => recall.Job.ExitCode == 0, "a recall needs all its data in the cache");
+    }
+
+    // The second store refuses a file until the first flush has begun.
+    private async Task ReplicateLateAsync()
+    {
+        await BeginAsync(new() { Stores = "TT" });
+        _ = await QueueAsync(1);
+        admin.Node = admin.Node with { ReleasesEagerly = true };
+        admin.Files.Write("late", HugeBytes);
+        admin.Stores[1].CapacityBytes = admin.Stores[1].UsedBytes + (HugeBytes / 2);
+        Observe(_ => admin.Stores[1].CapacityBytes = null);
+        _ = await ExpectAsync(0, "run --once", "full");
     }
 
     private async Task LoseCacheAsync()
