@@ -41,9 +41,11 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
         await WithArmAsync(
             async () =>
             {
-                // An ejected cartridge that is still in the drive must not pass for the new one.
-                if (await drive.WaitReadyAsync(end) != DriveState.Empty
-                    || (!IsConfirmed(bay) && await TryLoadAsync(drive)))
+                // An ejected cartridge that is still in the drive must not pass for the new one. The result of
+                // LOAD does not show one, because some drives accept that command while they are empty.
+                if (!IsConfirmed(bay))
+                    _ = await TryLoadAsync(drive);
+                if (await drive.WaitReadyAsync(end) != DriveState.Empty)
                     throw Misplaced(bay);
                 await MoveAsync(FindInSlot(barcode), ElementOf(bay), end);
 
