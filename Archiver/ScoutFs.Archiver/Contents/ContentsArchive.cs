@@ -245,6 +245,7 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
         if (copy is null)
             return null;
         await store.FlushAsync(cancellationToken);
+        await UnverifiedCopies.ClearBadAsync(store, copy.Key, cancellationToken);
 
         // Clearing the digest makes the archiver write a new catalogue record.
         if (copy != tag.Copy)

@@ -168,6 +168,9 @@ internal sealed record ArchiveStatus
                 + "\"scoutfs-archiver run\" or \"verify\" does that.";
         }
 
+        if (Stores.Any(store => store.Media?.LostAt > (Times.Checked ?? DateTimeOffset.MinValue)))
+            yield return "A cartridge was given up. Run \"scoutfs-archiver verify\" to replace its copies.";
+
         if (IsOverdue(Times.SinceCleaning(Time), settings.Clean.Every))
         {
             yield return "Cleaning is overdue (clean.everyHours). See the archiver's log, or run \"scoutfs-archiver "

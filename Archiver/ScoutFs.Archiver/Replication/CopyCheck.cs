@@ -158,7 +158,7 @@ internal sealed class CopyCheck
             ? new CopyFinding(
                 found.Store,
                 CopyState.Unavailable,
-                $"{copy.Key} in {found.Store.Name} was found damaged, and is cold now. Restore it to have it checked.")
+                $"{copy.Key} in {found.Store.Name} was found damaged, and is cold now. Recall it, and verify again.")
             : found;
 
     /// <summary>Replaces a bad copy from the other stores, durably.</summary>
@@ -180,6 +180,8 @@ internal sealed class CopyCheck
 
             var lost = await new CopyTransfer(_contents, readsBack: true).CopyAsync(store, [copy], cancellationToken);
             await store.FlushAsync(cancellationToken);
+            if (lost.Count == 0 && !copy.IsMember)
+                await UnverifiedCopies.ClearBadAsync(store, copy.Key, cancellationToken);
             return new CopyFinding(store, lost.Count == 0 ? CopyState.Good : CopyState.Bad);
         }
         catch (Exception exception) when (exception is StoreException or IOException)

@@ -8,7 +8,7 @@ namespace ScoutFs.Archiver.StoreSets;
 /// <summary>Notes of the data objects that were not read back when they were written, or were found bad later.
 /// </summary>
 /// <remarks>Every other object has been verified, so a release may trust it once it is cold. Only stores that may be
-/// cold have notes. They are outside contents/, and stay as long as their object.</remarks>
+/// cold have notes. They are outside contents/, and stay until a repair or deletion.</remarks>
 internal static class UnverifiedCopies
 {
     private const string Bad = "bad\n";
@@ -26,6 +26,13 @@ internal static class UnverifiedCopies
     /// <summary>Whether an object was found bad. It may have been repaired since.</summary>
     public static async Task<bool> WasBadAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
         await store.ReadTextAsync(KeyOf(key), cancellationToken) == Bad;
+
+    /// <summary>Deletes such a note after a repair is durable. One that was not read back has replaced it.</summary>
+    public static async Task ClearBadAsync(ArchiveView store, string key, CancellationToken cancellationToken)
+    {
+        if (store.MayBeCold && await WasBadAsync(store, key, cancellationToken))
+            await ForgetAsync(store, key, cancellationToken);
+    }
 
     /// <summary>Whether an object has a note.</summary>
     public static async Task<bool> ContainsAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>

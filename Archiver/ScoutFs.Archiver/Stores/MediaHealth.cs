@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 
 namespace ScoutFs.Archiver.Stores;
@@ -13,4 +14,8 @@ internal sealed record MediaHealth(
     long QueuedBytes,
     IReadOnlyList<string> Activities,
     IReadOnlyList<string> Wanted,
-    IReadOnlyList<string> Problems);
+    IReadOnlyList<string> Problems)
+{
+    /// <summary>When a cartridge was last given up, in whole seconds; null: none is.</summary>
+    public DateTimeOffset? LostAt { get; init; }
+}

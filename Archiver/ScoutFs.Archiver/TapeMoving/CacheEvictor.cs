@@ -22,35 +22,12 @@ internal sealed class CacheEvictor(TapePool pool)
 
     private readonly ConcurrentDictionary<string, DateTimeOffset> _restored = new();
 
-    // Also the monitor: the restores that are within that time.
-    private readonly Queue<(long Time, long Bytes)> _held = [];
-    private long _heldBytes;
-
-    /// <summary>Recent restores fill their half of the cache.</summary>
-    public bool IsCrowded
-    {
-        get
-        {
-            lock (_held)
-            {
-                while (_held.TryPeek(out var oldest) && pool.Time.GetElapsedTime(oldest.Time) > Hold)
-                    _heldBytes -= _held.Dequeue().Bytes;
-                return _heldBytes > pool.Settings.CacheBytes / 2;
-            }
-        }
-    }
-
     /// <summary>Notes an object that is restored for a reader.</summary>
     public void Protect(BundleEntry entry)
     {
         if (_restored.Count > MaxRemembered)
             _restored.Clear();
         _restored[entry.Version] = pool.Time.GetUtcNow();
-        lock (_held)
-        {
-            _held.Enqueue((pool.Time.GetTimestamp(), entry.Bytes));
-            _heldBytes += entry.Bytes;
-        }
     }
 
     /// <summary>Evicts down to the configured size. If the medium is full before that, half of the data goes.</summary>

@@ -107,7 +107,14 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
     public async Task<string> ForgetAsync(string barcode, CancellationToken end)
     {
         _ = await pool.RequireAsync(barcode, end);
-        var cartridge = await pool.UpdateAsync(barcode, one => one with { State = CartridgeState.Lost }, end);
+        var cartridge = await pool.UpdateAsync(
+            barcode,
+            one => one with
+            {
+                State = CartridgeState.Lost,
+                LostAt = one.State is CartridgeState.Empty or CartridgeState.Lost ? one.LostAt : pool.Time.GetUtcNow(),
+            },
+            end);
         int lost = await Cache.ListEntriesAsync(cartridge.Label, end).CountAsync(
             async (entry, token) =>
                 await IsUnsettledAsync(entry, token) && !await pool.RequeueAsync(entry, token), end);

@@ -71,7 +71,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         var unknown = _unknownFiles.FindAll(
             file => _vouched.HasVerified(file) || cartridge.HasVerified(file) || file > _found.LastFile);
         string? fault = unknown.Count > 0
-            ? $"The tape files {string.Join(", ", unknown)} of {barcode} have no readable index, so their data is "
+            ? $"From its file {unknown[0]} on, {barcode} has unreadable indexes, so some of its data is "
                 + "unknown. Clean the drive, and try again."
             : lostCount > 0
                 ? $"{lostCount} objects on {barcode} are unreadable. \"scoutfs-archiver verify\" names their files, "

@@ -36,7 +36,7 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
                     var cartridges = await pool.Cache.ListCartridgesAsync(end);
                     if (cartridges.Find(one => one is { State: CartridgeState.Suspect, LastFile: > 0 }) is { } suspect)
                         throw TapePool.Refusal($"Only the new data is safely on tape. {suspect.FindProblem()}");
-                    return "All data and the catalogue are on tape."
+                    return "All new data and the catalogue are on tape."
                         + (job.HasFlag ? $" {ByteText.Of(freed)} left the cache." : "");
                 case "import":
                     string? summary = "The ports are empty.";

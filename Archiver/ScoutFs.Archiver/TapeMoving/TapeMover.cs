@@ -25,6 +25,7 @@ internal sealed class TapeMover(
 {
     // Longer than other nodes take to notice that the lease is free.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SlowOpen = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan MaxBeatInterval = TimeSpan.FromSeconds(2);
 
     // A command that keeps the lease for longer does the writing of the services that it keeps out.
@@ -110,6 +111,9 @@ internal sealed class TapeMover(
         }
     }
 
+    private ITimer WarnAfter(TimeSpan delay, string message) =>
+        time.CreateTimer(_ => report.Warn(message), null, delay, Timeout.InfiniteTimeSpan);
+
     private async Task ServeAsync(
         IObjectStore medium, MoverLease lease, TimeSpan writesAfter, string? ownJob, CancellationToken end)
     {
@@ -121,9 +125,15 @@ internal sealed class TapeMover(
         };
         var pool = new TapePool(store, new TapeCache(medium, time, lease.Require), library, report, time);
         using var term = new MoverTerm(pool, process.Host, ownJob) { WritesAfter = writesAfter };
+        await using var stopping = WarnAfter(
+            Timeout.InfiniteTimeSpan,
+            "Stopping when the library has finished its command. Interrupt again to exit now.");
+        await using var registration = end.Register(() => stopping.Change(RetryInterval, Timeout.InfiniteTimeSpan));
         try
         {
-            await library.OpenAsync(store.Tape.Changer);
+            string silence = $"The library of the store \"{store.Name}\" does not respond. Check its connection.";
+            await using (WarnAfter(SlowOpen, silence))
+                await library.OpenAsync(store.Tape.Changer);
             if (!await lease.TryTakeAsync(end))
                 return;
             if (term.IsService)

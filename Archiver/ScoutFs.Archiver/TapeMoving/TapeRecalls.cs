@@ -172,8 +172,6 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor) : IDispos
 
     private async Task<bool> RestoreAsync(MountedTape tape, BundleMember member, CancellationToken end)
     {
-        while (evictor.IsCrowded)
-            await Task.Delay(Pause, pool.Time, end);
         try
         {
             bool isRestored = await pool.RestoreAsync(tape, member, end);

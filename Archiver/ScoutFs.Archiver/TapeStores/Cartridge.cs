@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text.Json.Serialization;
@@ -39,6 +40,9 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
 
     /// <summary>An object that is in use could not be read from it.</summary>
     public bool IsDamaged { get; init; }
+
+    /// <summary>When it was given up. Only a later check of the volume tells what that has cost.</summary>
+    public DateTimeOffset? LostAt { get; init; }
 
     /// <summary>The reason for its state, if that is unusual.</summary>
     public string? Note { get; init; }

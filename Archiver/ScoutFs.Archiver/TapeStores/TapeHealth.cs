@@ -12,7 +12,7 @@ internal static class TapeHealth
 {
     /// <summary>The message for work that waits without a mover.</summary>
     public const string NoMover =
-        "No tape mover is running. Start \"scoutfs-archiver run\" on a node with the library.";
+        "No tape mover is running. Start \"scoutfs-archiver run\" on a node with the library, or see its log.";
 
     private const int MaxStuckListed = 10;
 
@@ -24,7 +24,9 @@ internal static class TapeHealth
         var status = await cache.ReadStatusAsync(end);
         bool isRunning = status.Time is not null, isOverdue = false;
         List<string> problems = [.. status.Wanted.Select(TapeStatus.AskFor), .. status.Problems];
-        problems.AddRange((await cache.ListCartridgesAsync(end)).Select(one => one.FindProblem()).OfType<string>());
+        var cartridges = await cache.ListCartridgesAsync(end);
+        var lostAt = cartridges.Where(one => one.State == CartridgeState.Lost).Max(one => one.LostAt);
+        problems.AddRange(cartridges.Select(one => one.FindProblem()).OfType<string>());
         await foreach (var entry in cache.ListAsync(TapeKeys.Stuck, end).Take(MaxStuckListed))
         {
             if (await cache.Medium.ReadTextAsync(TapeKeys.Stuck + TapeKeys.NameOf(entry), end) is { } reason)
@@ -40,9 +42,15 @@ internal static class TapeHealth
                     && await cache.LocateAsync(entry.Version, end) is null);
         }
 
+        if (!isRunning && await cache.ListAsync(TapeKeys.Requests, end)
+            .AnyAsync(async (entry, token) => !await cache.IsCachedAsync(entry, token), end))
+            problems.Add($"Data was requested from tape. {NoMover}");
         if (isOverdue)
             problems.Add($"Data is overdue for tape. {(isRunning ? $"See the log on {status.Host}." : NoMover)}");
         return new MediaHealth(
-            isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. problems.Distinct()]);
+            isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. problems.Distinct()])
+        {
+            LostAt = lostAt is { } at ? DateTimeOffset.FromUnixTimeSeconds(at.ToUnixTimeSeconds()) : null,
+        };
     }
 }

@@ -49,7 +49,14 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         {
             var entry = await Cache.FindAsync(key, cancellationToken);
             if (entry is null || entry == tried)
-                throw new StoreException($"{key} is neither in {Name} nor readable on its tapes.", isMissing: true);
+            {
+                var lost = entry is null ? null : await Cache.FindPlaceAsync(entry.Version, cancellationToken);
+                string hint =
+                    lost is null ? "" : $" \"scoutfs-archiver tape verify {lost.Barcode}\" may bring it back.";
+                throw new StoreException(
+                    $"{key} is neither in {Name} nor readable on its tapes.{hint}", isMissing: true);
+            }
+
             await DropIfDamagedAsync(entry, cancellationToken);
             var stream = await Attempt.UnlessMissingAsync(
                 () => Inner.OpenAsync(TapeKeys.BytesOf(entry), offset, length, cancellationToken));

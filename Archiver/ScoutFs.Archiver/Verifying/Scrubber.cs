@@ -203,7 +203,7 @@ internal sealed class Scrubber(
         if (next == 0 && whole.Copies > 0)
         {
             report.Inform(
-                $"The scrub has finished: {whole.Copies} copies read, {whole.Repaired} faults repaired, "
+                $"The scrub has finished: {whole.Copies} copies checked, {whole.Repaired} faults repaired, "
                 + $"{whole.Unrepaired} not repaired; {whole.OnlineFiles} online files compared, "
                 + $"{whole.CorruptFiles} corrupt.");
         }

@@ -155,7 +155,8 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
     {
         { Kind: ElementKind.Slot } slot => slot,
         { Kind: ElementKind.Port } => throw Refusal($"{barcode} is in a port. Run \"scoutfs-archiver tape import\"."),
-        var drive => throw Refusal($"{barcode} is in another drive, element {drive.Address}. Move it to a slot."),
+        var drive => throw Refusal(
+            $"{barcode} is in another drive ({drive.Address}). Export it with that drive's store, and import it."),
     };
 
     private ChangerElement FindFree(ElementKind kind, int? preferred) =>

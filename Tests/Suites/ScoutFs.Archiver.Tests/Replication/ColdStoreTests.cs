@@ -92,6 +92,19 @@ internal sealed class ColdStoreTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Release_OfACopyThatWasRepairedBeforeItWentCold_CountsIt()
+    {
+        var site = await BeginAsync("a");
+        await site.DamageAsync('a', 10);
+        Assert.That((await site.VerifyAsync()).Repaired, Is.Positive);
+        Freeze(site.Disks['a']);
+
+        _ = await site.ReleaseAsync();
+
+        Assert.That(site.Volume.Read(10), Is.Null);
+    }
+
+    [Test]
     public async Task Verify_OfALostFileWhoseCopyHasGoneCold_KeepsTheLossOnRecord()
     {
         var site = await BeginAsync("a");

@@ -97,6 +97,18 @@ internal sealed class TapeStoreTests
         }
     }
 
+    [Test]
+    public async Task Health_WithARequestAndNoMover_NamesThat()
+    {
+        await _store.WriteTextAsync(Key, "data", default);
+        await _cache.DropAsync(await PlaceAsync(Key, CartridgeState.Full), default);
+        Assert.That((await _store.ReadMediaHealthAsync(default))!.Problems, Is.Empty);
+
+        await _store.RequestRestoreAsync(Key, default);
+
+        Assert.That((await _store.ReadMediaHealthAsync(default))!.Problems, Has.One.Contain("No tape mover"));
+    }
+
     [TestCase("../etc/passwd")]
     [TestCase("/etc/passwd")]
     [TestCase("volumes/.. /x")]
