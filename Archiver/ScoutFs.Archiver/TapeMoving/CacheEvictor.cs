@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Format;
 
