@@ -33,7 +33,7 @@ internal sealed class TapeTests
                 @{ name = "s$_"; directory = (New-Item -ItemType Directory "cache$_").FullName; tape = $tape }
             }
             ConvertTo-Json -Depth 4 @{ volume = $mount; store = $stores[0]; stores = , $stores[1] } > tape.json
-            & $archiver init --config tape.json
+            & $archiver init --config tape.json 2>&1
             $PSDefaultParameterValues['*-ScoutFs*:Configuration'] = 'tape.json'
             Initialize-ScoutFsTape TAPE01L8 -Store s0
             Initialize-ScoutFsTape TAPE02L8 -Store s1
