@@ -48,7 +48,7 @@ class Lab:
     def start_library(self):
         """Starts a virtual tape library, and returns the URLs of its changer and its drive."""
         return run(_LIBRARY, 'start', self.folder / 'tapes', '--drives', 1, '--cartridges', 5,
-                   '--megabytes', 24).split()[1::2]
+                   '--megabytes', 5).split()[1::2]
 
     def destroy(self):
         """Ends the guests and deletes their disks. The logs remain."""
