@@ -34,6 +34,9 @@ internal sealed partial class SimDrive : SimUnit
     /// <summary>The cartridge can be taken out.</summary>
     public bool IsEjected { get; private set; }
 
+    /// <summary>The hosts that prevent the removal of the cartridge.</summary>
+    public IEnumerable<string> Preventers => _preventers;
+
     public bool IsLocked => _preventers.Count > 0;
 
     public bool NeedsCleaning { get; set; }

@@ -204,6 +204,7 @@ internal sealed partial class TapeAdministrator(World world)
         {
             if (await world.Scheduler.RunAsync(TimeSpan.FromSeconds(7), isDone))
                 return true;
+            ResetOrphanedDrives();
             foreach (var store in Stores.Where(store => HasOperator && store["tape/status"] is not null))
             {
                 var wanted = JsonElement.Parse(store["tape/status"]!.Bytes).GetProperty("wanted").EnumerateArray();
@@ -226,6 +227,7 @@ internal sealed partial class TapeAdministrator(World world)
 
     public async Task FollowAsync(Invocation failed)
     {
+        ResetOrphanedDrives();
         string output = string.Join('\n', failed.Job.Output);
         foreach (var store in Stores)
         {
@@ -263,7 +265,7 @@ internal sealed partial class TapeAdministrator(World world)
         world.RestoreBackup(new SimStore(store.Name));
         foreach (var cartridge in CartridgesOf(store))
         {
-            // This also unlocks a drive after a crash.
+            // Until a mover has run, the lock of a killed one stays.
             if (!Layout.HasChanger)
                 Room.Drives[Stores.IndexOf(store)].Reset(losesPower: false);
             Bring(store, cartridge);
@@ -292,6 +294,19 @@ internal sealed partial class TapeAdministrator(World world)
         var recall = await RunAsync("recall ~");
         var missing = covered.Except(Volume.Files.Where(file => file.Offline == 0).Select(file => file.Content));
         Require(!missing.Any(), "the tapes do not rebuild a file", $"{missing.FirstOrDefault()}; {rebuild}; {recall}");
+    }
+
+    // Without reservations, no command removes the lock that another host has left.
+    private void ResetOrphanedDrives()
+    {
+        foreach (var drive in Room.Drives.Where(_ => Room.Has(Quirks.NoReservations)))
+        {
+            var users = drive.Handles.Where(one => one.Process.IsAlive).Select(one => one.Host);
+            if (!drive.Preventers.Except(users.DefaultIfEmpty(Node.Name)).Any())
+                continue;
+            world.Scheduler.Log("the operator resets", drive.Path);
+            drive.Reset(losesPower: false);
+        }
     }
 
     private bool BringAny(SimStore store, IEnumerable<string> barcodes)

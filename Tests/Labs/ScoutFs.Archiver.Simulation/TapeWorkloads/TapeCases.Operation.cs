@@ -26,6 +26,7 @@ internal sealed partial class TapeCases
         Case("08-drive/left-foreign", one => one.FindForeignInDriveAsync()),
         Case("08-drive/left-locked", one => one.FindLockedAsync(hasChanger: true)),
         Case("08-drive/left-locked-operator", one => one.FindLockedAsync(hasChanger: false)),
+        Case("08-drive/left-locked-unreserved", one => one.FindLockedWithoutReservationAsync()),
         .. from quirk in Enum.GetValues<Quirks>()[1..^1]
            select Case($"09-quirk/{quirk}", one => one.TolerateAsync(quirk)),
         Case("09-quirk/GarbledElements", one => one.GarbleElementsAsync()),
@@ -205,6 +206,18 @@ internal sealed partial class TapeCases
         if (hasChanger)
             SwitchNode();
         _ = await ExpectAsync(0, "recall ~large");
+    }
+
+    private async Task FindLockedWithoutReservationAsync()
+    {
+        await BeginAsync(null, Quirks.NoReservations);
+        _ = await StrikeAsync($"tape verify {First}", ScsiFault.Kill, Operation.Space);
+        SwitchNode();
+        var export = admin.Start($"tape export {First}");
+        await World.PassAsync(TimeSpan.FromMinutes(1));
+        Require(export.Job.ExitCode == 1 && Prints(export, "53/02"), "a foreign lock is not reported", export);
+        await admin.FollowAsync(export);
+        _ = await ExpectAsync(0, $"tape export {First}");
     }
 
     private async Task TolerateAsync(Quirks quirk)
