@@ -10,9 +10,9 @@ using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
 
 /// <summary>Positions, ends, read errors and labels.</summary>
-internal sealed partial class TapeCases
+internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
 {
-    private static IEnumerable<TapeCase> ListMedia() =>
+    public static IEnumerable<TapeCase> List() =>
     [
         Case("01-buffer/lost", one => one.LoseBufferAsync(ScsiFault.Reset, Operation.WriteFileMarks)),
         Case("01-buffer/deferred-error", one => one.LoseBufferAsync(ScsiFault.WriteError, Operation.Write)),
@@ -50,16 +50,10 @@ internal sealed partial class TapeCases
         Case("06-label/unmarked-cleaning", one => one.LabelCleanerAsync("X001L9")),
     ];
 
-    // The flush must use another cartridge.
-    private Task AvoidAsync(SimCartridge cartridge, int exitCode = 0) => UnchangedAsync(cartridge, async () =>
-    {
-        _ = await QueueAsync();
-        _ = await ExpectAsync(exitCode, "tape flush");
-        Require(IsOnTape($"new{_fileCount}"), "no other cartridge is written");
-    });
+    private static TapeCase Case(string name, Func<MediaCases, Task> run) => new(name, admin => run(new(admin)));
 
-    private void Scratch(string path) => admin.Guarantees.Damage(() => admin.Guarantees.MembersOf(Cache)
-        .First(member => member.Has(admin.Volume.Find(path)!.Content!)).Blocks[^1].IsUnreadable = true);
+    private void Scratch(string path) => Admin.Guarantees.Damage(() => Admin.Guarantees.MembersOf(Cache)
+        .First(member => member.Has(Admin.Volume.Find(path)!.Content!)).Blocks[^1].IsUnreadable = true);
 
     private async Task LoseBufferAsync(ScsiFault fault, Operation operation)
     {
@@ -67,7 +61,7 @@ internal sealed partial class TapeCases
         _ = await QueueAsync();
         _ = await ExpectAsync(1, "release ~new1", "not on tape");
         _ = await StrikeAsync("tape flush", fault, operation, 1);
-        _ = await admin.RunAsync("release ~");
+        _ = await Admin.RunAsync("release ~");
         await EndAsync();
     }
 
@@ -83,7 +77,7 @@ internal sealed partial class TapeCases
     private async Task RewindWhileIdleAsync()
     {
         await BeginAsync(null, Quirks.NoReadPosition);
-        _ = admin.Start("run");
+        _ = Admin.Start("run");
         _ = await ExpectAsync(0, "recall ~");
         Drive.Position = 0;
         _ = await QueueAsync();
@@ -113,11 +107,11 @@ internal sealed partial class TapeCases
         _ = await QueueAsync();
         await EvictAsync();
         World.RestoreBackup(backup);
-        admin.Guarantees.Covered.Clear();
-        await UnchangedAsync(Room[First], () => admin.RunAsync("tape flush"));
+        Admin.Guarantees.Covered.Clear();
+        await UnchangedAsync(Room[First], () => Admin.RunAsync("tape flush"));
         _ = await ExpectAsync(1, "status", $"tape scan {First}");
         _ = await ExpectAsync(0, $"tape scan {First}");
-        await admin.InsistAsync("run --once");
+        await Admin.InsistAsync("run --once");
         await EndAsync();
     }
 
@@ -126,7 +120,7 @@ internal sealed partial class TapeCases
         await BeginAsync();
         Room[First].Objects.AddRange(new TapeObject("backup"u8, 10_240), new TapeObject([], 0));
         await AvoidAsync(Room[First]);
-        await admin.FollowAsync(await ExpectAsync(1, "status", First));
+        await Admin.FollowAsync(await ExpectAsync(1, "status", First));
         await EndAsync();
     }
 
@@ -137,10 +131,10 @@ internal sealed partial class TapeCases
         _ = await QueueAsync();
         _ = await ExpectAsync(0, "tape flush");
         Drive.Reset(losesPower: false);
-        admin.Guarantees.Damage(() => Room[First].Truncate(length));
-        await UnchangedAsync(Room[First], () => admin.RunAsync("tape flush"));
-        _ = await admin.RunAsync("release ~");
-        await admin.FollowAsync(await ExpectAsync(1, "status", First));
+        Admin.Guarantees.Damage(() => Room[First].Truncate(length));
+        await UnchangedAsync(Room[First], () => Admin.RunAsync("tape flush"));
+        _ = await Admin.RunAsync("release ~");
+        await Admin.FollowAsync(await ExpectAsync(1, "status", First));
         _ = await ExpectAsync(0, $"tape repack {First}");
         await EndAsync();
     }
@@ -181,7 +175,7 @@ internal sealed partial class TapeCases
         var (backup, length) = (Cache.Copy(), Room[First].Objects.Count);
         _ = await ExpectAsync(0, "tape flush");
         World.RestoreBackup(backup);
-        admin.Guarantees.Damage(() => Room[First].Objects[length].IsUnreadable = true);
+        Admin.Guarantees.Damage(() => Room[First].Objects[length].IsUnreadable = true);
         await AvoidAsync(Room[First]);
         _ = await ExpectAsync(0, "recall ~");
     }
@@ -189,7 +183,7 @@ internal sealed partial class TapeCases
     private async Task MisreadAsBlankAsync()
     {
         await BeginAsync(null, Quirks.BlankLacksEndOfData);
-        admin.Buy(Cache).Objects.Add(new TapeObject("VOL1"u8, 80) { IsUnreadable = true });
+        Admin.Buy(Cache).Objects.Add(new TapeObject("VOL1"u8, 80) { IsUnreadable = true });
         _ = await ExpectAsync(1, "tape label P003L9", "cannot read");
         _ = await ExpectAsync(0, "tape label P003L9 --force");
     }
@@ -200,11 +194,11 @@ internal sealed partial class TapeCases
         var checkpoint = TapeFile.List(Room[First], World.Site).Last();
         _ = await QueueAsync();
         await EvictAsync();
-        admin.Guarantees.Damage(() => checkpoint.Blocks[0].IsUnreadable = true);
-        await admin.RecoverAsync(Cache, async () =>
+        Admin.Guarantees.Damage(() => checkpoint.Blocks[0].IsUnreadable = true);
+        await Admin.RecoverAsync(Cache, async () =>
         {
             _ = await ExpectAsync(1, "tape recover", "--partial");
-            _ = await admin.RunAsync("tape recover --partial");
+            _ = await Admin.RunAsync("tape recover --partial");
         });
         _ = await ExpectAsync(0, "recall ~");
     }
@@ -216,7 +210,7 @@ internal sealed partial class TapeCases
         await EvictAsync();
         Scratch("large");
         _ = await ExpectAsync(stores == "T" ? 1 : 0, "recall ~");
-        Require(admin.Volume.Find("new1")!.Offline == 0, "data after a read error is not recalled");
+        Require(Admin.Volume.Find("new1")!.Offline == 0, "data after a read error is not recalled");
         _ = await ExpectAsync(1, $"tape verify {First} --store primary", "unreadable");
         _ = await ExpectAsync(1, "status", First);
         _ = await ExpectAsync(1, $"tape reuse {First} --store primary");
@@ -226,12 +220,12 @@ internal sealed partial class TapeCases
     {
         await BeginAsync(new() { DriveCount = 2 });
         var broken = Room.Find(Room[First])!.Drive;
-        admin.Tapes.ChooseFault = call =>
+        Admin.Tapes.ChooseFault = call =>
             call.Unit == broken && call.Task.Operation == Operation.Read ? ScsiFault.ReadError : ScsiFault.None;
         _ = await ExpectAsync(0, "recall ~");
 
         // A label that one drive cannot read makes the cartridge suspect, but no copy may count as lost.
-        Require(!Prints(await admin.RunAsync("status"), "unreadable data"), "a drive's fault condemns data");
+        Require(!Prints(await Admin.RunAsync("status"), "unreadable data"), "a drive's fault condemns data");
         _ = await ExpectAsync(0, $"tape verify {First}", "No data is lost");
         _ = await ExpectAsync(0, "release ~");
     }
@@ -239,11 +233,11 @@ internal sealed partial class TapeCases
     private async Task RecoverCorruptMapAsync()
     {
         await BeginAsync();
-        var map = admin.Guarantees.MembersOf(Cache).First(member => member.Key.Split('.')[^1] == "map");
+        var map = Admin.Guarantees.MembersOf(Cache).First(member => member.Key.Split('.')[^1] == "map");
         var (objects, bytes) = (Room[First].Objects, new byte[map.Blocks[0].Length]);
         map.Blocks[0].CopyTo(bytes);
         bytes[bytes.AsSpan().IndexOf(map.Object.Stored)] ^= 1;
-        admin.Guarantees.Damage(() => objects[objects.IndexOf(map.Blocks[0])] = new TapeObject(bytes, bytes.Length));
+        Admin.Guarantees.Damage(() => objects[objects.IndexOf(map.Blocks[0])] = new TapeObject(bytes, bytes.Length));
         World.RestoreBackup(new(Cache.Name));
         _ = await ExpectAsync(1, "tape recover", "unreadable");
     }
@@ -251,19 +245,19 @@ internal sealed partial class TapeCases
     private async Task SwapBarcodesAsync()
     {
         await BeginAsync(new() { CartridgeCount = 3 });
-        var (used, blank) = (Room[First], admin.Buy(Cache));
+        var (used, blank) = (Room[First], Admin.Buy(Cache));
         (used.Barcode, blank.Barcode) = (blank.Barcode, used.Barcode);
         _ = await ExpectAsync(1, $"tape label {used.Barcode} --force", First);
         await UnchangedAsync(used, () => AvoidAsync(blank, 1));
         (used.Barcode, blank.Barcode) = (blank.Barcode, used.Barcode);
-        await admin.FollowAsync(await ExpectAsync(1, "status", First));
+        await Admin.FollowAsync(await ExpectAsync(1, "status", First));
         await EndAsync();
     }
 
     private async Task LabelForeignAsync(int length)
     {
-        await admin.InstallAsync(new() { CartridgeCount = 0 });
-        admin.Buy(Cache).Objects.AddRange(new TapeObject([], length), new TapeObject("data"u8, 512));
+        await Admin.InstallAsync(new() { CartridgeCount = 0 });
+        Admin.Buy(Cache).Objects.AddRange(new TapeObject([], length), new TapeObject("data"u8, 512));
         _ = await ExpectAsync(1, $"tape label {First}", "another program");
         _ = await ExpectAsync(0, $"tape label {First} --force");
     }
@@ -280,7 +274,7 @@ internal sealed partial class TapeCases
     private async Task DuplicateBarcodeAsync()
     {
         await BeginAsync();
-        var twin = admin.Buy(Cache, First);
+        var twin = Admin.Buy(Cache, First);
         await UnchangedAsync(twin, () => AvoidAsync(Room[First]));
         _ = await ExpectAsync(1, $"tape verify {First}", "Several cartridges");
         _ = Room.TryTakeOut(twin) && Room.Cartridges.Remove(twin);
@@ -295,11 +289,11 @@ internal sealed partial class TapeCases
         _ = await QueueAsync();
         await EvictAsync();
         _ = Room.TryTakeOut(Room[First]);
-        var twin = admin.Buy(Cache, First);
+        var twin = Admin.Buy(Cache, First);
         twin.Objects.AddRange(copied);
         await AvoidAsync(twin, 1);
         _ = Room.TryTakeOut(twin) && Room.Cartridges.Remove(twin);
-        await admin.FollowAsync(await ExpectAsync(1, "status", First));
+        await Admin.FollowAsync(await ExpectAsync(1, "status", First));
         await EndAsync();
     }
 
@@ -324,7 +318,7 @@ internal sealed partial class TapeCases
     private async Task ProtectAsync()
     {
         await BeginAsync();
-        Room[First].IsWriteProtected = admin.Buy(Cache).IsWriteProtected = true;
+        Room[First].IsWriteProtected = Admin.Buy(Cache).IsWriteProtected = true;
         _ = await ExpectAsync(1, "tape label P003L9", "write-protected");
         await AvoidAsync(Room[First]);
         await EndAsync();
@@ -332,15 +326,15 @@ internal sealed partial class TapeCases
 
     private async Task UseWormAsync()
     {
-        await admin.InstallAsync(new() { CartridgeCount = 0 });
-        admin.Buy(Cache).IsWorm = true;
+        await Admin.InstallAsync(new() { CartridgeCount = 0 });
+        Admin.Buy(Cache).IsWorm = true;
         _ = await StrikeAsync($"tape label {First}", ScsiFault.Kill, Operation.WriteFileMarks);
         _ = await ExpectAsync(0, $"tape label {First}");
         _ = await ExpectAsync(0, "tape list --json", "\"worm\":true");
         _ = await QueueAsync();
         _ = await StrikeAsync("tape flush", ScsiFault.Kill, Operation.Write, 1);
         _ = await ExpectAsync(0, "run --once");
-        await admin.InsistAsync($"tape repack {First}");
+        await Admin.InsistAsync($"tape repack {First}");
         _ = await ExpectAsync(1, $"tape reuse {First}", "WORM");
         await EndAsync();
     }
@@ -348,7 +342,7 @@ internal sealed partial class TapeCases
     private async Task LabelCleanerAsync(string barcode)
     {
         await BeginAsync();
-        admin.Buy(Cache, barcode).CleaningsLeft = 50;
+        Admin.Buy(Cache, barcode).CleaningsLeft = 50;
         _ = await ExpectAsync(1, $"tape label {barcode} --force", "cleaning cartridge");
         Require(Room[barcode].CleaningsLeft >= 48, "a drive is cleaned repeatedly", Room[barcode].CleaningsLeft);
         _ = await ExpectAsync(0, "recall ~");

@@ -11,9 +11,9 @@ using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
 
 /// <summary>Libraries, adapters, several movers, and the cache.</summary>
-internal sealed partial class TapeCases
+internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admin)
 {
-    private static IEnumerable<TapeCase> ListOperation() =>
+    public static IEnumerable<TapeCase> List() =>
     [
         Case("07-outside/library", one => one.ReadExportedAsync(hasChanger: true)),
         Case("07-outside/operator", one => one.ReadExportedAsync(hasChanger: false)),
@@ -58,24 +58,15 @@ internal sealed partial class TapeCases
         Case("alert/critical", one => one.RaiseAlertAsync()),
     ];
 
-    private async Task UntilAsync(double minutes, Func<bool> isDone, string rule) =>
-        Require(await admin.PassAsync(TimeSpan.FromMinutes(minutes), isDone), rule, World.Running.FirstOrDefault());
+    private static TapeCase Case(string name, Func<OperationCases, Task> run) => new(name, admin => run(new(admin)));
 
-    private async Task SucceedAsync(Invocation command)
-    {
-        await admin.WaitAsync(command);
-        Require(command.Job.ExitCode == 0, $"{command.Args[0]} fails", command);
-    }
+    private bool IsOnline(string path) => Admin.Volume.Find(path)!.Offline == 0;
 
-    private bool IsOnline(string path) => admin.Volume.Find(path)!.Offline == 0;
-
-    private bool IsOnTape(string path) => admin.Guarantees.Search(Cache, admin.Volume.Find(path)!.Content!) is not null;
-
-    private void BeginRead(string path) => admin.Volume.BeginWait(admin.Node.Mount, admin.Volume.Find(path)!);
+    private void BeginRead(string path) => Admin.Volume.BeginWait(Admin.Node.Mount, Admin.Volume.Find(path)!);
 
     private async Task<Invocation> StartServiceAsync()
     {
-        var service = admin.Start("run");
+        var service = Admin.Start("run");
         await World.PassAsync(TimeSpan.FromSeconds(3));
         return service;
     }
@@ -84,19 +75,10 @@ internal sealed partial class TapeCases
     private async Task FillSecondAsync()
     {
         _ = Room.TryTakeOut(Room[First]);
-        admin.Bring(Cache, Room[Second]);
+        Admin.Bring(Cache, Room[Second]);
         _ = await QueueAsync();
         await EvictAsync();
         Room.Changer?.OfType(SimChanger.ElementType.Slot).Last().Cartridge = Room[First];
-    }
-
-    private async Task<Invocation> AwaitRequestAsync()
-    {
-        admin.HasOperator = false;
-        var recall = admin.Start("recall ~");
-        await UntilAsync(1, () => Prints(recall, $"{First} is needed"), "recall does not name its cartridge");
-        _ = await ExpectAsync(1, "status", $"{First} is needed");
-        return recall;
     }
 
     private async Task ReadExportedAsync(bool hasChanger)
@@ -104,15 +86,15 @@ internal sealed partial class TapeCases
         await BeginAsync(new() { HasChanger = hasChanger, Delay = TimeSpan.FromHours(1) });
         _ = await ExpectAsync(0, $"tape export {First}");
         _ = Room.TryTakeOut(Room[First]);
-        admin.HasOperator = false;
+        Admin.HasOperator = false;
         var service = await StartServiceAsync();
         BeginRead("large");
-        admin.Bring(Cache, Room[Second]);
+        Admin.Bring(Cache, Room[Second]);
         await AvoidAsync(Room[First]);
         await World.PassAsync(TimeSpan.FromMinutes(12));
-        Require(admin.Volume.Waiting.Count == 1 && Prints(service, $"{First} is needed"), "no reader waits", service);
+        Require(Admin.Volume.Waiting.Count == 1 && Prints(service, $"{First} is needed"), "no reader waits", service);
         _ = await ExpectAsync(1, "status", $"{First} is needed");
-        admin.Bring(Cache, Room[First]);
+        Admin.Bring(Cache, Room[First]);
         await UntilAsync(0.5, () => IsOnline("large"), "a reader waits for a cartridge that is back");
     }
 
@@ -134,7 +116,7 @@ internal sealed partial class TapeCases
         _ = await ExpectAsync(0, "recall ~small");
         Room.Mechanics = Mechanics.Realistic;
         var service = await StartServiceAsync();
-        var label = admin.Start($"tape label {admin.Buy(Cache).Barcode}");
+        var label = Admin.Start($"tape label {Admin.Buy(Cache).Barcode}");
         await UntilAsync(2, () => Room.Drives.Exists(drive => drive.IsEjected), "no cartridge is unloaded");
         string path = Room.Drives.Find(drive => drive.IsEjected)!.Cartridge == Room[First] ? "large" : "new1";
         BeginRead(path);
@@ -153,26 +135,11 @@ internal sealed partial class TapeCases
         BeginRead("small");
         await World.PassAsync(TimeSpan.FromMinutes(1));
         Require(IsOnline("small"), "the mover does not serve another node");
-        admin.Tapes.Plan(ScsiFault.Kill, 0, call => call.Task.Operation == Operation.WriteFileMarks);
+        Admin.Tapes.Plan(ScsiFault.Kill, 0, call => call.Task.Operation == Operation.WriteFileMarks);
         _ = await QueueAsync();
-        await admin.WaitAsync(first);
+        await Admin.WaitAsync(first);
         BeginRead("large");
         await UntilAsync(1.2, () => IsOnline("large") && IsOnTape("new3"), "no mover takes over");
-        await EndAsync();
-    }
-
-    // The old mover's WRITE arrives when the new one has rewound the tape.
-    private async Task PauseMoverAsync(Quirks quirks)
-    {
-        await BeginAsync(null, quirks);
-        _ = await QueueAsync();
-        var paused = await StrikeAsync("tape flush", ScsiFault.Pause, Operation.Write, 1);
-        SwitchNode();
-        var successor = await StrikeAsync("tape flush", ScsiFault.Pause, Operation.Read);
-        paused.Job.IsPaused = false;
-        await World.PassAsync(TimeSpan.FromSeconds(2));
-        successor.Job.IsPaused = false;
-        await SucceedAsync(successor);
         await EndAsync();
     }
 
@@ -189,7 +156,7 @@ internal sealed partial class TapeCases
     private async Task FindForeignInDriveAsync()
     {
         await BeginAsync(null, Quirks.EjectFirst);
-        var foreign = admin.Buy(Cache, "X001L9");
+        var foreign = Admin.Buy(Cache, "X001L9");
         foreign.Objects.Add(new TapeObject("VOL1"u8, 80));
         _ = Room.TryTakeOut(Room[First]) && Room.TryTakeOut(foreign);
         Room.PutIn(foreign, SimChanger.ElementType.Drive);
@@ -213,10 +180,10 @@ internal sealed partial class TapeCases
         await BeginAsync(null, Quirks.NoReservations);
         _ = await StrikeAsync($"tape verify {First}", ScsiFault.Kill, Operation.Space);
         SwitchNode();
-        var export = admin.Start($"tape export {First}");
+        var export = Admin.Start($"tape export {First}");
         await World.PassAsync(TimeSpan.FromMinutes(1));
         Require(export.Job.ExitCode == 1 && Prints(export, "53/02"), "a foreign lock is not reported", export);
-        await admin.FollowAsync(export);
+        await Admin.FollowAsync(export);
         _ = await ExpectAsync(0, $"tape export {First}");
     }
 
@@ -241,7 +208,7 @@ internal sealed partial class TapeCases
         await BeginAsync(new() { DriveCount = 2 }, Quirks.NoSerials);
         var right = Cache.Tape!;
         Cache.Tape = right with { Drives = [.. right.Drives.Reverse()] };
-        _ = await ExpectAsync(1, $"tape label {admin.Buy(Cache).Barcode} --force", "order");
+        _ = await ExpectAsync(1, $"tape label {Admin.Buy(Cache).Barcode} --force", "order");
         Cache.Tape = right;
         await EndAsync();
     }
@@ -250,20 +217,20 @@ internal sealed partial class TapeCases
     {
         await BeginAsync();
         _ = await QueueAsync();
-        admin.Timeout = TimeSpan.FromHours(2);
+        Admin.Timeout = TimeSpan.FromHours(2);
         int count = 0;
         Observe(call => Drive.Spend(
             TimeSpan.FromMinutes(call.Task.Operation == operation && ++count == 2 ? minutes : 0)));
         _ = await ExpectAsync(0, "tape flush", "Still");
-        Require(admin.Tapes.TimeoutCount == timeoutCount, "a timeout is wrong", admin.Tapes.TimeoutCount);
+        Require(Admin.Tapes.TimeoutCount == timeoutCount, "a timeout is wrong", Admin.Tapes.TimeoutCount);
         await EndAsync();
     }
 
     private async Task InitializeAsync()
     {
-        await admin.InstallAsync(new() { CartridgeCount = 0 });
-        (Room.Mechanics, admin.Timeout) = (new() { Initialization = TimeSpan.FromHours(2) }, TimeSpan.FromHours(2.1));
-        _ = await ExpectAsync(0, $"tape label {admin.Buy(Cache).Barcode}", "Still");
+        await Admin.InstallAsync(new() { CartridgeCount = 0 });
+        (Room.Mechanics, Admin.Timeout) = (new() { Initialization = TimeSpan.FromHours(2) }, TimeSpan.FromHours(2.1));
+        _ = await ExpectAsync(0, $"tape label {Admin.Buy(Cache).Barcode}", "Still");
     }
 
     private async Task LimitAdapterAsync(int claimedBytes, Quirks quirks)
@@ -291,7 +258,7 @@ internal sealed partial class TapeCases
         await BeginAsync(new() { Delay = TimeSpan.FromSeconds(30) });
         Cache.CapacityBytes = Cache.UsedBytes + (4 * HugeBytes);
         var paths = Enumerable.Range(0, 5).Select(number => $"huge{number}").ToList();
-        paths.ForEach(path => admin.Files.Write(path, HugeBytes));
+        paths.ForEach(path => Admin.Files.Write(path, HugeBytes));
         _ = await StartServiceAsync();
         BeginRead("large");
         await UntilAsync(30, () => IsOnline("large") && paths.TrueForAll(IsOnTape), "a full cache does not drain");
@@ -305,7 +272,7 @@ internal sealed partial class TapeCases
         _ = await QueueAsync(20);
         await EvictAsync();
         Cache.CapacityBytes = Cache.UsedBytes + (3 << 19);
-        var recall = admin.Start("recall ~");
+        var recall = Admin.Start("recall ~");
         await UntilAsync(10, () => recall.Job.ExitCode == 0, "a recall needs all its data in the cache");
     }
 
@@ -314,10 +281,10 @@ internal sealed partial class TapeCases
     {
         await BeginAsync(new() { Stores = "TT" });
         _ = await QueueAsync(1);
-        admin.Node = admin.Node with { ReleasesEagerly = true };
-        admin.Files.Write("late", HugeBytes);
-        admin.Stores[1].CapacityBytes = admin.Stores[1].UsedBytes + (HugeBytes / 2);
-        Observe(_ => admin.Stores[1].CapacityBytes = null);
+        Admin.Node = Admin.Node with { ReleasesEagerly = true };
+        Admin.Files.Write("late", HugeBytes);
+        Admin.Stores[1].CapacityBytes = Admin.Stores[1].UsedBytes + (HugeBytes / 2);
+        Observe(_ => Admin.Stores[1].CapacityBytes = null);
         _ = await ExpectAsync(0, "run --once", "full");
     }
 
@@ -325,10 +292,10 @@ internal sealed partial class TapeCases
     {
         await BeginAsync(new() { IsEncrypted = true });
         _ = await QueueAsync();
-        await admin.RecoverAsync(Cache);
-        _ = await admin.RunAsync("release ~");
-        _ = await admin.RunAsync("verify");
-        await admin.InsistAsync("run --once");
+        await Admin.RecoverAsync(Cache);
+        _ = await Admin.RunAsync("release ~");
+        _ = await Admin.RunAsync("verify");
+        await Admin.InsistAsync("run --once");
         await EndAsync();
     }
 
@@ -338,19 +305,19 @@ internal sealed partial class TapeCases
         _ = await QueueAsync();
         if (line != "tape flush")
             _ = await ExpectAsync(0, "tape flush --evict");
-        string key = admin.Volume.Find("new1")!.Tag!.Copy!.Key, pointer = $"tape/pointers/{key}";
+        string key = Admin.Volume.Find("new1")!.Tag!.Copy!.Key, pointer = $"tape/pointers/{key}";
         var old = Cache[pointer];
         var mover = await StrikeAsync(line, ScsiFault.Pause, operation);
         if (isDeleted)
         {
-            admin.Files.Write("new1", Applications.LargeBytes);
+            Admin.Files.Write("new1", Applications.LargeBytes);
             _ = await ExpectAsync(0, "archive ~");
             await World.PassAsync(TimeSpan.FromSeconds(6));
             _ = await ExpectAsync(0, "clean --trust-clock");
         }
         else
         {
-            await RewriteAsync(key, admin.Volume.Find("new1")!.Content!.Bytes);
+            await RewriteAsync(key, Admin.Volume.Find("new1")!.Content!.Bytes);
         }
 
         var changed = Cache[pointer];
@@ -366,7 +333,7 @@ internal sealed partial class TapeCases
     // A repair replaces an object through the store's interface.
     private Task RewriteAsync(string key, byte[] bytes)
     {
-        var repair = new Invocation(World, admin.Node, 0, ["verify"]);
+        var repair = new Invocation(World, Admin.Node, 0, ["verify"]);
         repair.Job.Start(async end =>
         {
             UniqueIds.Source.Value = World.Choices.NextGuid;
@@ -383,11 +350,11 @@ internal sealed partial class TapeCases
     private async Task<List<string>> SpreadAsync(int count)
     {
         var paths = Enumerable.Range(0, count).Select(number => $"many{number}").ToList();
-        paths.ForEach(path => admin.Files.Write(path, Applications.LargeBytes));
+        paths.ForEach(path => Admin.Files.Write(path, Applications.LargeBytes));
         _ = await ExpectAsync(0, "run --once");
         await EvictAsync();
-        var keys = admin.Guarantees.MembersOf(Cache).Select(member => member.Key).ToList();
-        return [.. paths.OrderBy(path => keys.IndexOf(admin.Volume.Find(path)!.Tag!.Copy!.Key))];
+        var keys = Admin.Guarantees.MembersOf(Cache).Select(member => member.Key).ToList();
+        return [.. paths.OrderBy(path => keys.IndexOf(Admin.Volume.Find(path)!.Tag!.Copy!.Key))];
     }
 
     private async Task ReadManyCartridgesAsync()
@@ -398,15 +365,15 @@ internal sealed partial class TapeCases
         await World.PassAsync(TimeSpan.FromSeconds(15));
         Room.Mechanics = new() { Move = TimeSpan.FromSeconds(10) };
         paths.ForEach(BeginRead);
-        admin.Files.Write("late", Applications.LargeBytes);
+        Admin.Files.Write("late", Applications.LargeBytes);
         await UntilAsync(15, () => IsOnTape("late"), "nothing is written");
-        Require(admin.Volume.Waiting.Count >= 12, "reads of many cartridges starve writes", admin.Volume.Waiting.Count);
+        Require(Admin.Volume.Waiting.Count >= 12, "reads of many cartridges starve writes", Admin.Volume.Waiting.Count);
     }
 
     private async Task ScanRepairAsync()
     {
         await BeginAsync();
-        var (backup, file) = (Cache.Copy(), admin.Volume.Find("large")!);
+        var (backup, file) = (Cache.Copy(), Admin.Volume.Find("large")!);
         string pointer = $"tape/pointers/{file.Tag!.Copy!.Key}";
         await RewriteAsync(file.Tag.Copy.Key, file.Content!.Bytes);
         _ = await ExpectAsync(0, "tape flush");
@@ -431,9 +398,9 @@ internal sealed partial class TapeCases
     private async Task ReplaceLostCartridgeAsync()
     {
         await BeginAsync(new() { Stores = "TT" });
-        admin.Guarantees.Damage(() => _ = Room.TryTakeOut(Room[First]) && Room.Cartridges.Remove(Room[First]));
+        Admin.Guarantees.Damage(() => _ = Room.TryTakeOut(Room[First]) && Room.Cartridges.Remove(Room[First]));
         _ = await ExpectAsync(0, $"tape forget {First} --store primary");
-        _ = await admin.RunAsync("verify");
+        _ = await Admin.RunAsync("verify");
         await EndAsync();
     }
 
@@ -453,7 +420,7 @@ internal sealed partial class TapeCases
             if (round != 4)
                 continue;
             BeginRead("large");
-            admin.Files.Write("late", Applications.LargeBytes);
+            Admin.Files.Write("late", Applications.LargeBytes);
         }
     }
 
@@ -478,8 +445,8 @@ internal sealed partial class TapeCases
         _ = await ExpectAsync(0, "tape flush");
         _ = await ExpectAsync(1, "status", "needs cleaning");
         _ = await ExpectAsync(1, "tape clean", "cleaning cartridge");
-        admin.Buy(Cache, "CLN001L1").CleaningsLeft = 0;
-        admin.Buy(Cache, "CLN002L1").CleaningsLeft = 5;
+        Admin.Buy(Cache, "CLN001L1").CleaningsLeft = 0;
+        Admin.Buy(Cache, "CLN002L1").CleaningsLeft = 5;
         await World.PassAsync(TimeSpan.FromMinutes(3));
         Require(!Drive.NeedsCleaning && Room["CLN002L1"].CleaningsLeft == 4, "the drive is not cleaned once");
         _ = await ExpectAsync(0, "status");
