@@ -33,13 +33,12 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         return
         [
             Case("small/stream", one => one.StreamAsync(16 << 20, divisor: 32)),
-            Case("small/recall", one => one.RecallAsync(40, wrapCount: 1, maxShare: 0.3, byReaders: false)),
+            Case("small/recall", one => one.RecallAsync(40, wrapCount: 1, maxShare: 0.3)),
             Case("small/calls", one => one.CountCallsAsync(1000)),
             Case("full/stream-containers", one => one.StreamAsync(16 << 20, divisor: 1)),
             Case("full/stream-objects", one => one.StreamAsync(1 << 20, divisor: 1)),
-            Case("full/recall-command", one => one.RecallAsync(1000, wrapCount: 32, maxShare: 0.2, byReaders: false)),
-            Case("full/recall-readers", one => one.RecallAsync(1000, wrapCount: 32, maxShare: 0.2, byReaders: true)),
-            Case("full/recall-18TB", one => one.RecallAsync(1000, wrapCount: 280, maxShare: 0.5, byReaders: false)),
+            Case("full/recall-2TB", one => one.RecallAsync(1000, wrapCount: 32, maxShare: 0.2)),
+            Case("full/recall-18TB", one => one.RecallAsync(1000, wrapCount: 280, maxShare: 0.5)),
             Case("full/calls", one => one.CountCallsAsync(30_000)),
         ];
 
@@ -97,7 +96,7 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
     }
 
     // Each file is a bundle, and these are spread evenly over some wraps of 64 GB. A quarter of them is recalled.
-    private async Task RecallAsync(int count, int wrapCount, double maxShare, bool byReaders)
+    private async Task RecallAsync(int count, int wrapCount, double maxShare)
     {
         admin.Node = admin.Node with { UsesContainers = false, ReadsBack = false };
         await admin.InstallAsync(new()
@@ -114,7 +113,7 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         string paths = string.Join(' ', wanted.Select(file => $"~{file.Links[0].Name}"));
         _ = await RunAsync("run --once");
         _ = await RunAsync($"release {paths}");
-        _ = byReaders ? admin.Start("run") : null;
+        _ = admin.Start("run");
         _ = await RunAsync("tape flush --evict");
         var mounted = Room.Drives[0].Cartridge!;
         Require(Room.TryTakeOut(mounted), "an idle drive is locked");
@@ -123,11 +122,14 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         var wrap = Mechanics.TransferTime(real.WrapBlocks * (256L << 10));
         Room.Mechanics = real with { WrapBlocks = blocks, Gap = wrap / blocks };
         var (start, mounts) = (Now, -Room.Cartridges.Sum(cartridge => cartridge.MountCount));
-        foreach (var file in wanted.Where(_ => byReaders))
-            admin.Volume.BeginWait(0, admin.Volume.Inodes[file.Ino]);
-        await (byReaders
-            ? World.Scheduler.RunAsync(TimeSpan.FromDays(1), () => admin.Volume.Waiting.IsEmpty)
-            : (Task)RunAsync($"recall {paths}"));
+
+        // A command that waits polls for every file, which takes minutes to simulate. Its requests outlast it.
+        var requester = admin.Start($"recall {paths}");
+        _ = await World.Scheduler.RunAsync(TimeSpan.FromSeconds(30), () => false);
+        requester.Job.Kill();
+        while (Cache.List(TapeKeys.Requests).Any() && Now < start.AddDays(1))
+            _ = await World.Scheduler.RunAsync(TimeSpan.FromSeconds(5), () => false);
+        _ = await RunAsync($"recall {paths}");
         Require(admin.Volume.Files.All(file => file.Offline == 0), "a file is not recalled");
         mounts += Room.Cartridges.Sum(cartridge => cartridge.MountCount);
         var (time, unsorted) = (Now - start, ComputeArrivalOrder(wanted));

@@ -111,7 +111,8 @@ internal abstract class TapeHistory(TapeAdministrator admin)
         Require(command.Job.ExitCode == 0, $"{command.Args[0]} fails", command);
     }
 
-    protected bool IsOnTape(string path) => admin.Guarantees.Search(Cache, admin.Volume.Find(path)!.Content!) is not null;
+    protected bool IsOnTape(string path) =>
+        admin.Guarantees.Search(Cache, admin.Volume.Find(path)!.Content!) is not null;
 
     protected async Task<Invocation> AwaitRequestAsync()
     {
