@@ -22,7 +22,6 @@ internal sealed class BufferPool
     public const int MaxBuffers = 12;
 
     private const int ReservedForRecalls = 3;
-    private const int MaxIdle = 16;
     private const int MaxSmallBytes = 1 << 20;
 
     // Both guarded by _idle.
@@ -68,7 +67,7 @@ internal sealed class BufferPool
         lock (_idle)
         {
             _usedCount -= CountOf(bytes);
-            if (isReusable && array.Length == BufferBytes && _idle.Count < MaxIdle)
+            if (isReusable && array.Length == BufferBytes && _idle.Count < MaxBuffers)
                 _idle.Push(array);
         }
     }

@@ -141,7 +141,8 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor) : IDispos
         var (start, hasFailed) = (pool.Time.GetTimestamp(), false);
         while (sweep.First(sweep.Last) is { } member)
         {
-            if (pool.Time.GetElapsedTime(start) > MaxTurn)
+            // Other sweeps wait for the end of this pass, which saves mounts.
+            if (pool.Library.IsContended && pool.Time.GetElapsedTime(start) > MaxTurn)
                 return;
             if (await FindAsync(member.Entry, end) is not { } place
                 || (place.LabelId, place.Member) != (label.Id, member))

@@ -76,7 +76,7 @@ internal static class ResponseErrors
         (0x3b, 0x11 or 0x12) => "a magazine is open or missing",
         (0x44, _) => "internal failure",
         (0x50, _) => "the drive cannot append here",
-        (0x53, 0x02 or 0x03) => "a host has locked the cartridge in",
+        (0x53, 0x02 or 0x03) => "a host has locked the cartridge in (if that host has died, reset the drive)",
         (0x53, _) => "loading or ejecting has failed",
         (0x74, _) => "the drive lacks an encryption key",
         _ => null,

@@ -24,6 +24,8 @@ public sealed class TapeChanger(IScsiDevice device, TimeProvider time)
     private readonly CommandChannel _channel = new(device);
     private int? _robot;
 
+    private int BufferBytes => Math.Min(device.MaxTransferBytes, 60 << 10);
+
     /// <summary>All drives and usable slots, ordered by kind and address.</summary>
     public async Task<IReadOnlyList<ChangerElement>> ReadElementsAsync(CancellationToken cancellationToken)
     {
@@ -91,7 +93,9 @@ public sealed class TapeChanger(IScsiDevice device, TimeProvider time)
                 throw _channel.Malformed(ReadStatus);
             }
 
-            elements.AddRange(batch.Where(static one => one.IsUsable).Select(static one => one.Element));
+            // Without a residual, a serial number that was not requested may be truncated.
+            elements.AddRange(batch.Where(static one => one.IsUsable)
+                .Select(one => data?.Length == BufferBytes ? one.Element with { Serial = "" } : one.Element));
             next = batch[^1].Element.Address + 1;
             count -= batch.Count;
         }
@@ -118,7 +122,7 @@ public sealed class TapeChanger(IScsiDevice device, TimeProvider time)
 
     private async Task<byte[]?> TryReadAsync(Query query, CancellationToken cancellationToken)
     {
-        byte[] buffer = new byte[Math.Min(device.MaxTransferBytes, 60 << 10)];
+        byte[] buffer = new byte[BufferBytes];
         byte[] cdb =
         [
             0xb8, (byte)((query.HasBarcodes ? 0x10 : 0) | ElementStatus.TypeOf(query.Kind)), .. Word(query.First),
