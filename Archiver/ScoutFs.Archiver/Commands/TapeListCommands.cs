@@ -43,8 +43,14 @@ internal static class TapeListCommands
                 string type = isChanger ? "changer" : "drive";
                 Print(
                     parse.GetValue(json),
-                    new() { ["path"] = path,
-                        ["type"] = type, ["vendor"] = vendor, ["product"] = product, ["serial"] = serial },
+                    new()
+                    {
+                        ["path"] = path,
+                        ["type"] = type,
+                        ["vendor"] = vendor,
+                        ["product"] = product,
+                        ["serial"] = serial
+                    },
                     $"{type,-8}{serial,-16} {vendor} {product}  {path}");
             }
 
@@ -163,8 +169,14 @@ internal static class TapeListCommands
                     string at = status.LocationOf(barcode);
                     Print(
                         parse.GetValue(json),
-                        new() { ["store"] = name,
-                            ["barcode"] = barcode, ["location"] = at, ["files"] = files, ["bytes"] = bytes },
+                        new()
+                        {
+                            ["store"] = name,
+                            ["barcode"] = barcode,
+                            ["location"] = at,
+                            ["files"] = files,
+                            ["bytes"] = bytes
+                        },
                         $"{name}  {barcode,-10} {at,-11} {files} files ({ByteText.Of(bytes)})");
                 }
             }

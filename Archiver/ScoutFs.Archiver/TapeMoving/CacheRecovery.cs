@@ -62,8 +62,11 @@ internal sealed class CacheRecovery(TapePool pool)
             throw TapePool.Refusal("Another command is recovering another store into this cache.");
         var cartridge = await pool.UpdateAsync(
             barcode,
-            one => one.Label == label ? one with { State =
-                one.State == CartridgeState.Lost ? CartridgeState.Unscanned : one.State }
+            one => one.Label == label ? one with
+            {
+                State =
+                one.State == CartridgeState.Lost ? CartridgeState.Unscanned : one.State
+            }
                 : one.Label.Sequence < label.Sequence || one.State == CartridgeState.Lost
                     ? new(label, CartridgeState.Unscanned, []) { Sequence = label.Sequence, IsWorm = isWorm }
                     : throw TapePool.Refusal($"A newer cartridge of this store has the name {barcode}."),

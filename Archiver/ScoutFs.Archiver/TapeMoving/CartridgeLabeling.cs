@@ -106,7 +106,8 @@ internal sealed class CartridgeLabeling(TapePool pool)
             else
                 await tape.RelabelAsync(label, () => end.IsCancellationRequested ? "It was canceled." : whyNot(tape));
             var cartridge = new Cartridge(
-                label, CartridgeState.Open, []) { Sequence = label.Sequence, IsWorm = tape.Medium.IsWorm };
+                label, CartridgeState.Open, [])
+            { Sequence = label.Sequence, IsWorm = tape.Medium.IsWorm };
             _ = await pool.UpdateAsync(barcode, _ => cartridge, end);
         }, end);
         return "It is labeled, and ready for data.";

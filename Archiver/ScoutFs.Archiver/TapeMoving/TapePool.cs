@@ -204,7 +204,8 @@ internal sealed class TapePool(
         _ = await UpdateAsync(
             label.Barcode,
             one => one.Close(
-                CartridgeState.Closed, "It has had a read error.") with { IsDamaged = one.IsDamaged || isLoss },
+                CartridgeState.Closed, "It has had a read error.") with
+            { IsDamaged = one.IsDamaged || isLoss },
             end);
         if (!isLoss)
             return;
