@@ -112,7 +112,7 @@ internal sealed class WindowsScriptTests
         }
     }
 
-    // The reference is generated from the archiver's parser.
+    // The reference is generated from the archiver's parser. Options that commands share are in each synopsis.
     [Test]
     public void CommandLines_OfTheArchiver_AreInItsReference()
     {
@@ -123,7 +123,7 @@ internal sealed class WindowsScriptTests
         {
             string section = sections.Single(text => text.StartsWith(line[0] + "\n", StringComparison.Ordinal));
             foreach (string option in line.Where(word => word.StartsWith('-')))
-                Assert.That(section, Does.Match($"`{option}[ `]"));
+                Assert.That(section, Does.Match($@"[`\[]{option}[ `\]]"));
         }
     }
 
