@@ -34,7 +34,7 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
     public TimeProvider Time { get => field ?? store.Set.Time; init; }
 
     // A restore is requested again in case it has failed or expired. It takes hours, except from tape.
-    private TimeSpan RestoreInterval => store.Set.HasTape ? TimeSpan.FromSeconds(5) : TimeSpan.FromMinutes(30);
+    private TimeSpan RestoreInterval => store.IsTape ? TimeSpan.FromSeconds(5) : TimeSpan.FromMinutes(30);
 
     // A check may use a container that this object has read before.
     private bool CachesChecks { get; init; }

@@ -44,7 +44,9 @@ internal sealed class ArchiveStore : ArchiveView
         Reserve = new ReserveStore(new WatchedStore(store, _watchdog), settings.Reserve, _time);
         _unthrottled = new SegmentedStore(Reserve, _time);
         _background = limit is null ? _unthrottled : new ThrottledStore(set, _unthrottled, limit, isUrgent: false);
-        ForRecall = limit is null ? this : new ThrottledStore(set, _unthrottled, limit, isUrgent: true);
+        ForRecall = limit is null
+            ? this
+            : new ThrottledStore(set, _unthrottled, limit, isUrgent: true) { IsTape = IsTape };
     }
 
     /// <summary>Its name in the configuration, and the label that it must have.</summary>
@@ -58,9 +60,6 @@ internal sealed class ArchiveStore : ArchiveView
 
     /// <inheritdoc cref="StoreSettings.IsCold"/>
     public bool IsCold { get; }
-
-    /// <summary>It has removable media.</summary>
-    public bool IsTape { get; }
 
     /// <summary>The restores that releases wait for.</summary>
     public PendingRestores Restores { get; }

@@ -15,6 +15,9 @@ internal abstract class ArchiveView(StoreSet set) : ForwardingStore
     /// <summary>Its copies are cold, or a lifecycle rule may make them so.</summary>
     public bool MayBeCold { get; init; }
 
+    /// <summary>It is one store, whose file data is on tape.</summary>
+    public bool IsTape { get; init; }
+
     /// <summary>Its changes reach no store.</summary>
     public virtual bool IsDryRun => false;
 

@@ -131,8 +131,8 @@ internal sealed class CacheRecovery(TapePool pool)
         int file = source.Checkpoint?.File ?? (source.Verified is [[int first, _], ..] ? first : source.LastFile);
         await pool.UseAsync(source.Barcode, "reading the checkpoint on", async (tape, _) =>
         {
-            var bundle = (await tape.ReadIndexAsync(
-                file, end)).Bundle is { Members.Count: > 0 } found ? found : throw Unreadable();
+            if ((await tape.ReadIndexAsync(file, end)).Bundle is not { Members.Count: > 0 } bundle)
+                throw Unreadable();
             foreach (var member in bundle.Members.Where(member => member.Entry.Version == TapeKeys.Unversioned))
             {
                 if (!await pool.RestoreAsync(tape, member, end))
@@ -176,8 +176,8 @@ internal sealed class CacheRecovery(TapePool pool)
                 left.Add(await Cache.FindPlaceAsync(TapeKeys.VersionOfPart(part), end));
         }
 
-        foreach (var places in left.OfType<TapePlace>().ToLookup(
-            place => place.Barcode).Where(same => pool.Library.Has(same.Key)))
+        var byCartridge = left.OfType<TapePlace>().ToLookup(place => place.Barcode);
+        foreach (var places in byCartridge.Where(same => pool.Library.Has(same.Key)))
         {
             await pool.UseAsync(places.Key, "reading the catalogue on", async (tape, cartridge) =>
             {

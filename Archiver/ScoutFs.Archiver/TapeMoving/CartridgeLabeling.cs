@@ -93,9 +93,8 @@ internal sealed class CartridgeLabeling(TapePool pool)
 
     private async Task<string> WriteAsync(string barcode, Func<MountedTape, string?> whyNot, CancellationToken end)
     {
-        var label = new TapeLabel(
-            await pool.Cache.RequireStoreIdAsync(
-                end), pool.Name, barcode, $"{UniqueIds.New():n}", await pool.NextSequenceAsync(end));
+        string store = await pool.Cache.RequireStoreIdAsync(end), id = $"{UniqueIds.New():n}";
+        var label = new TapeLabel(store, pool.Name, barcode, id, await pool.NextSequenceAsync(end));
         await pool.Library.UseAsync(barcode, "labeling", async tape =>
         {
             // The label of an interrupted command stays, because a WORM cartridge takes no other.
@@ -105,9 +104,11 @@ internal sealed class CartridgeLabeling(TapePool pool)
                 label = own;
             else
                 await tape.RelabelAsync(label, () => end.IsCancellationRequested ? "It was canceled." : whyNot(tape));
-            var cartridge = new Cartridge(
-                label, CartridgeState.Open, [])
-            { Sequence = label.Sequence, IsWorm = tape.Medium.IsWorm };
+            var cartridge = new Cartridge(label, CartridgeState.Open, [])
+            {
+                Sequence = label.Sequence,
+                IsWorm = tape.Medium.IsWorm,
+            };
             _ = await pool.UpdateAsync(barcode, _ => cartridge, end);
         }, end);
         return "It is labeled, and ready for data.";

@@ -71,8 +71,7 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
                     continue;
                 }
 
-                if (await Cache.FindAsync(entry.Key, end) is null && !await Cache.IsDeadAsync(entry, end))
-                    _ = await Cache.PointAsync(entry, mayReplace: false, end);
+                await Cache.RepairPointerAsync(entry, end);
                 _ = await pool.RequeueAsync(entry, end);
                 (moved, queued) = (moved + entry.Bytes, queued + entry.Bytes);
             }

@@ -74,7 +74,6 @@ internal sealed class MoverTerm : IDisposable
     public void Dispose()
     {
         _writer.Dispose();
-        _recalls.Dispose();
         _publishing.Dispose();
     }
 

@@ -102,14 +102,22 @@ internal sealed class TapePool(
     /// <summary>Mounts a recorded cartridge for one turn. If it contradicts its record, the record says so afterwards.
     /// </summary>
     public async Task UseAsync(
-        string barcode, string activity, Func<MountedTape, Cartridge, Task> work, CancellationToken end)
+        string barcode,
+        string activity,
+        Func<MountedTape, Cartridge, Task> work,
+        CancellationToken end,
+        bool isRecall = false)
     {
         try
         {
-            await library.UseAsync(barcode, activity, TakeTurnAsync, end);
+            await library.UseAsync(barcode, activity, TakeTurnAsync, end, isRecall);
         }
-        catch (TapeException exception) when (exception.Fault is TapeFault.Truncated or TapeFault.Unrecorded
-            || (exception.Fault == TapeFault.WrongCartridge && library.HasChanger))
+        catch (TapeException exception) when (exception.Fault == TapeFault.WrongCartridge && !library.HasChanger)
+        {
+            throw new TapeException(exception.Fault, $"{exception.Message} Insert {barcode}.");
+        }
+        catch (TapeException exception)
+            when (exception.Fault is TapeFault.Truncated or TapeFault.Unrecorded or TapeFault.WrongCartridge)
         {
             var state = exception.Fault == TapeFault.Unrecorded ? CartridgeState.Unscanned : CartridgeState.Suspect;
             _ = await UpdateAsync(
@@ -203,9 +211,10 @@ internal sealed class TapePool(
             && !await RequeueAsync(member.Entry, end);
         _ = await UpdateAsync(
             label.Barcode,
-            one => one.Close(
-                CartridgeState.Closed, "It has had a read error.") with
-            { IsDamaged = one.IsDamaged || isLoss },
+            one => one.Close(CartridgeState.Closed, "It has had a read error.") with
+            {
+                IsDamaged = one.IsDamaged || isLoss,
+            },
             end);
         if (!isLoss)
             return;

@@ -14,7 +14,7 @@ using ScoutFs.Tape.Scsi;
 namespace ScoutFs.Archiver.TapeMoving;
 
 /// <summary>Serves the requests for evicted data: one task for each cartridge, in the order of the tape.</summary>
-internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor) : IDisposable
+internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
 {
     private const int MaxRequests = 100_000;
 
@@ -30,9 +30,6 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor) : IDispos
 
     private readonly ConcurrentDictionary<string, Sweep> _sweeps = new();
     private readonly ConcurrentDictionary<string, bool> _known = new();
-
-    // No more sweeps ask for a drive than there are drives, so the writer never waits behind many.
-    private readonly SemaphoreSlim _turns = new(pool.Settings.Drives.Count);
 
     /// <summary>The number of requests that wait.</summary>
     public int Count => _known.Count;
@@ -67,17 +64,14 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor) : IDispos
             _sweeps.GetOrAdd(place.Barcode, _ => new Sweep()).Add(place.Member);
         }
 
-        foreach (var (barcode, sweep) in _sweeps.Where(
-            one => one.Value.Serving.IsCompleted).OrderBy(one => one.Key, StringComparer.Ordinal))
+        var idle = _sweeps.Where(one => one.Value.Serving.IsCompleted);
+        foreach (var (barcode, sweep) in idle.OrderBy(one => one.Key, StringComparer.Ordinal))
             sweep.Serving = Task.Run(() => ServeAsync(barcode, sweep, end), CancellationToken.None);
     }
 
     /// <summary>Waits for the tasks after their cancellation.</summary>
     public async Task DrainAsync() => await Task.WhenAll(_sweeps.Values.Select(sweep => sweep.Serving))
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    /// <inheritdoc/>
-    public void Dispose() => _turns.Dispose();
 
     private static string SubjectOf(string barcode) => $"{barcode} cannot be read";
 
@@ -119,11 +113,10 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor) : IDispos
             else
             {
                 long began = pool.Time.GetTimestamp();
-                using var turn = await _turns.HoldAsync(end);
                 try
                 {
                     await pool.UseAsync(
-                        barcode, "reading", (tape, cartridge) => SweepAsync(tape, cartridge.Label, sweep, end), end);
+                        barcode, "reading", (tape, one) => SweepAsync(tape, one.Label, sweep, end), end, isRecall: true);
                     (since, backoff) = (began, Pause / 2);
                 }
                 finally
@@ -142,7 +135,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor) : IDispos
         while (sweep.First(sweep.Last) is { } member)
         {
             // Other sweeps wait for the end of this pass, which saves mounts.
-            if (pool.Library.IsContended && pool.Time.GetElapsedTime(start) > MaxTurn)
+            if (pool.Library.HasOtherWork && pool.Time.GetElapsedTime(start) > MaxTurn)
                 return;
             if (await FindAsync(member.Entry, end) is not { } place
                 || (place.LabelId, place.Member) != (label.Id, member))

@@ -25,7 +25,7 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromHours(1);
 
-    // After this time, a marker without a pointer is that of an interrupted write.
+    // After this time, a marker without a pointer or a place is that of an interrupted write.
     private static readonly TimeSpan MaxPublishTime = TimeSpan.FromDays(2);
 
     private readonly SemaphoreSlim _writing = new(1);
@@ -139,13 +139,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     // Returns the object of a marker, if it needs to be written and can be.
     private async Task<BundleEntry?> ExamineAsync(BundleEntry marker, CancellationToken end)
     {
-        if (await Cache.FindCurrentAsync(marker, end) is not { } entry)
-        {
-            if (pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) > MaxPublishTime
-                || await Cache.HasAsync(TapeKeys.TombstoneOf(marker.Version), end))
-                await Cache.DropAsync(marker, end);
+        if ((await Cache.FindCurrentAsync(marker, end) ?? await ResolveOrphanAsync(marker, end)) is not { } entry)
             return null;
-        }
 
         var found = await Cache.LocateAsync(entry.Version, end);
         if (found is { Cartridge.IsKept: true, Place: var place })
@@ -169,6 +164,24 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
 
         await Cache.DequeueAsync(entry, end);
         return null;
+    }
+
+    // No pointer names this version. If it has ever had a place, files may have been released on its account, and the
+    // cache may now have the only copy. Returns it if its pointer could be repaired.
+    private async Task<BundleEntry?> ResolveOrphanAsync(BundleEntry marker, CancellationToken end)
+    {
+        if (await Cache.FindPlaceAsync(marker.Version, end) is { } place)
+            await Cache.RepairPointerAsync(place.Member.Entry, end);
+
+        // The pointer of a recent write may be yet to come.
+        bool isFinal = pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) > MaxPublishTime
+            || await Cache.HasAsync(TapeKeys.TombstoneOf(marker.Version), end);
+        if (isFinal && (await Cache.IsDeadAsync(marker, end) || !await MayBePublishedAsync()))
+            await Cache.DropAsync(marker, end);
+        return await Cache.FindCurrentAsync(marker, end);
+
+        async Task<bool> MayBePublishedAsync() => await Cache.HasAsync(TapeKeys.Pointers + marker.Key, end)
+            || await Cache.HasAsync(TapeKeys.PlaceOf(marker.Version), end);
     }
 
     // Empties the list.

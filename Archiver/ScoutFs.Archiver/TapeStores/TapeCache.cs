@@ -115,6 +115,14 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
         return true;
     }
 
+    /// <summary>Replaces a missing or damaged pointer, given a version that was on tape, unless that was deleted.
+    /// </summary>
+    public async Task RepairPointerAsync(BundleEntry entry, CancellationToken end)
+    {
+        if (await FindAsync(entry.Key, end) is null && !await IsDeadAsync(entry, end))
+            _ = await PointAsync(entry, mayReplace: false, end);
+    }
+
     /// <summary>Writes the tombstone of a version, which takes effect once no pointer names it.</summary>
     public Task BuryAsync(BundleEntry entry, CancellationToken end) =>
         WriteAsync(TapeKeys.TombstoneOf(entry.Version), "", end);

@@ -118,7 +118,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     }
 
     /// <inheritdoc/>
-    /// <remarks>A reader calls this before it reads bad data again, so cached bytes are then checked anew.</remarks>
+    /// <remarks>A reader calls this before it rereads bad data, so cached bytes are then checked again.</remarks>
     public override Task RequireAvailableAsync(CancellationToken cancellationToken)
     {
         _checked.Clear();
@@ -148,10 +148,10 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             return [new(cartridge.Barcode, fault)];
         }
 
-        return await Cache.ExistsAsync(entry, cancellationToken)
-            ? [new(null, "It is not on tape yet. \"scoutfs-archiver tape flush\" writes it now.")]
-            : await Cache.FindPlaceAsync(entry.Version, cancellationToken) is { } lost ? [new(
-                lost.Barcode, $"It is lost on {lost.Barcode}.")] : [];
+        if (await Cache.ExistsAsync(entry, cancellationToken))
+            return [new(null, "It is not on tape yet. \"scoutfs-archiver tape flush\" writes it now.")];
+        var lost = await Cache.FindPlaceAsync(entry.Version, cancellationToken);
+        return lost is null ? [] : [new(lost.Barcode, $"It is lost on {lost.Barcode}.")];
     }
 
     /// <inheritdoc/>
@@ -230,7 +230,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         {
             _hash.AppendData(bytes.Span);
             _length += bytes.Length;
-            return new(ReportingFullAsync(() => _bytes.WriteAsync(bytes, cancellationToken).AsTask()));
+            return StoreAsync(bytes, cancellationToken);
         }
 
         public Task CompleteAsync(CancellationToken cancellationToken) =>
@@ -245,12 +245,13 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
             return _bytes.DisposeAsync();
         }
 
-        // Small writes may still succeed, so the mover would not notice that it must evict.
-        private async Task ReportingFullAsync(Func<Task> write)
+        // Writes bytes, or without any, completes them. The mover is told of a full medium, because its own small
+        // writes may still succeed.
+        private async ValueTask StoreAsync(ReadOnlyMemory<byte>? bytes, CancellationToken end)
         {
             try
             {
-                await write();
+                await (bytes is { } some ? _bytes.WriteAsync(some, end) : new(_bytes.CompleteAsync(end)));
             }
             catch (StoreException exception) when (exception.IsFull)
             {
@@ -264,7 +265,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         {
             var entry = started with { Bytes = _length, Sha256 = Convert.ToHexStringLower(_hash.GetHashAndReset()) };
             _ = await store.Cache.WriteAsync(TapeKeys.Queue + TapeKeys.NameOf(entry), "", end);
-            await ReportingFullAsync(() => _bytes.CompleteAsync(end));
+            await StoreAsync(null, end);
             await store.FlushAsync(end);
             if (await store.Cache.PointAsync(entry, mayReplace, end))
                 return true;

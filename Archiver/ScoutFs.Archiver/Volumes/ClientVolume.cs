@@ -618,8 +618,9 @@ internal sealed class ClientVolume : IArchiveVolume
     /// <inheritdoc/>
     public Task ExtendWaitsAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         // A node that is too old for the call must still get its recalls.
-        Attempt.CatchAsync(
-            () => _volume.ExtendWaitsAsync(timeout, cancellationToken), failure => failure is ScoutFsException);
+        RunAsync(Attempt.CatchAsync(
+            () => _volume.ExtendWaitsAsync(timeout, cancellationToken),
+            failure => failure is ScoutFsException { Error: ScoutFsError.NodeTooOld }));
 
     /// <inheritdoc/>
     public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken) =>

@@ -99,8 +99,8 @@ public static class BundleReader
             return null;
         long start = PaxHeader.SpaceOf(PaxHeader.TryReadLength(first.Span, Bundle.HeaderName)!.Value);
         if (start + PaxHeader.Bytes > first.Length
-            || PaxHeader.TryReadLength(
-                first.Span[(int)start..], Bundle.IndexName) is not (<= MaxIndexBytes and var bytes))
+            || PaxHeader.TryReadLength(first.Span[(int)start..], Bundle.IndexName) is not { } bytes
+            || bytes > MaxIndexBytes)
             return null;
 
         using var text = new MemoryStream();

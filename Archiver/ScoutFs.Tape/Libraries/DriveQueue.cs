@@ -8,6 +8,8 @@ namespace ScoutFs.Tape.Libraries;
 
 /// <summary>Grants drives in the order of the requests, and each cartridge to one task at a time. Thread-safe.
 /// </summary>
+/// <remarks>Two exceptions reorder the queue. Other work goes first after each recall, so that it never waits behind
+/// many cartridges. After other work, a recall of the same cartridge gets an extra turn, which saves a mount.</remarks>
 internal sealed class DriveQueue(IEnumerable<DriveBay> bays)
 {
     private readonly Lock _lock = new();
@@ -15,22 +17,20 @@ internal sealed class DriveQueue(IEnumerable<DriveBay> bays)
     // Guarded by _lock. The least recently used drive is first.
     private readonly List<DriveBay> _bays = [.. bays];
     private readonly List<Request> _waiting = [];
-    private readonly Dictionary<DriveBay, string> _granted = [];
+    private readonly Dictionary<DriveBay, Request> _granted = [];
 
-    /// <summary>A task waits.</summary>
-    public bool IsContended
+    /// <summary>Whether a task waits.</summary>
+    public bool HasWaiter(bool countsRecalls)
     {
-        get
-        {
-            lock (_lock)
-                return _waiting.Count > 0;
-        }
+        lock (_lock)
+            return _waiting.Exists(request => countsRecalls || !request.IsRecall);
     }
 
     /// <summary>Waits for a cartridge, and for a certain drive or any.</summary>
-    public async Task<DriveBay> TakeAsync(string barcode, DriveBay? only, string activity, CancellationToken end)
+    public async Task<DriveBay> TakeAsync(
+        string barcode, DriveBay? only, string activity, bool isRecall, CancellationToken end)
     {
-        var request = new Request(barcode, only, activity, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        var request = new Request(barcode, only, activity, isRecall);
         Change(() => _waiting.Add(request));
         await using var registration = end.Register(
             () => Change(() => _ = _waiting.Remove(request) && request.Grant.TrySetCanceled(end)));
@@ -40,6 +40,13 @@ internal sealed class DriveQueue(IEnumerable<DriveBay> bays)
     /// <summary>Returns a drive.</summary>
     public void Release(DriveBay bay) => Change(() =>
     {
+        var ended = _granted[bay];
+        var next = _waiting.FindAll(one => ended.IsRecall
+            ? !one.IsRecall && !ended.IsExtra
+            : one.IsRecall && one.Barcode == bay.Barcode);
+        next.ForEach(one => one.IsExtra = true);
+        _ = _waiting.RemoveAll(next.Contains);
+        _waiting.InsertRange(0, next);
         _ = _granted.Remove(bay) && _bays.Remove(bay);
         _bays.Add(bay);
         bay.Activity = null;
@@ -52,8 +59,8 @@ internal sealed class DriveQueue(IEnumerable<DriveBay> bays)
             change();
             foreach (var request in _waiting.ToList())
             {
-                if (_granted.ContainsValue(request.Barcode) || Choose(request) is not { } bay
-                    || !_granted.TryAdd(bay, request.Barcode))
+                if (_granted.Values.Any(other => other.Barcode == request.Barcode) || Choose(request) is not { } bay
+                    || !_granted.TryAdd(bay, request))
                     continue;
                 _ = _waiting.Remove(request);
                 bay.Activity = request.Activity;
@@ -69,6 +76,11 @@ internal sealed class DriveQueue(IEnumerable<DriveBay> bays)
             .Where(bay => !_granted.ContainsKey(bay))
             .MinBy(bay => (_waiting.Exists(other => other.Barcode == bay.Barcode), bay.Barcode is not null));
 
-    private sealed record Request(
-        string Barcode, DriveBay? Only, string Activity, TaskCompletionSource<DriveBay> Grant);
+    private sealed record Request(string Barcode, DriveBay? Only, string Activity, bool IsRecall)
+    {
+        public TaskCompletionSource<DriveBay> Grant { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // It was moved to the front.
+        public bool IsExtra { get; set; }
+    }
 }

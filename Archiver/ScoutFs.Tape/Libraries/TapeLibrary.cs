@@ -37,7 +37,10 @@ public sealed class TapeLibrary : IDisposable
     public bool HasChanger => _robot is not null;
 
     /// <summary>A task waits for a drive or a cartridge, so long work should end its turn.</summary>
-    public bool IsContended => _queue.IsContended;
+    public bool IsContended => _queue.HasWaiter(countsRecalls: true);
+
+    /// <summary>The same for a task that is not a recall.</summary>
+    public bool HasOtherWork => _queue.HasWaiter(countsRecalls: false);
 
     /// <summary>Why no drive works; null if one does.</summary>
     public string? Fault => _bays.TrueForAll(bay => bay.Fault is not null) ? _bays[0].Fault : null;
@@ -67,8 +70,8 @@ public sealed class TapeLibrary : IDisposable
 
         if (Fault is { } fault)
             throw new TapeException(TapeFault.Device, fault);
-        if (_bays.GroupBy(
-            bay => bay.Serial).FirstOrDefault(same => same.Key.Length > 0 && same.Count() > 1) is { } twice)
+        var bySerial = _bays.GroupBy(bay => bay.Serial);
+        if (bySerial.FirstOrDefault(same => same.Key.Length > 0 && same.Count() > 1) is { } twice)
             throw new TapeException(
                 TapeFault.Refused, $"tape.drives has two paths to the drive {twice.Key}. Keep one.");
         if (changer is not null)
@@ -97,7 +100,8 @@ public sealed class TapeLibrary : IDisposable
             end));
 
     /// <summary>Mounts a cartridge for one turn. Without a changer, the work gets whatever is in the drive.</summary>
-    public Task UseAsync(string barcode, string activity, Func<MountedTape, Task> work, CancellationToken end) =>
+    public Task UseAsync(
+        string barcode, string activity, Func<MountedTape, Task> work, CancellationToken end, bool isRecall = false) =>
         WithDriveAsync(
             barcode,
             null,
@@ -125,7 +129,19 @@ public sealed class TapeLibrary : IDisposable
                     _ = await bay.TryAsync(() => _robot.UnloadAsync(bay, end));
                 ExceptionDispatchInfo.Throw(failure);
             },
-            end);
+            end,
+            isRecall);
+
+    /// <summary>Returns a cartridge to a slot, if a changer has left it in one of these drives.</summary>
+    public Task UnloadAsync(string barcode, CancellationToken end) =>
+        _robot is not null && _bays.Find(bay => bay.Barcode == barcode) is { } holder
+            ? WithDriveAsync(
+                barcode,
+                holder,
+                $"unloading {barcode}",
+                bay => bay.Barcode == barcode ? _robot.UnloadAsync(bay, end) : Task.CompletedTask,
+                end)
+            : Task.CompletedTask;
 
     /// <summary>Moves a cartridge to a port, or ejects it.</summary>
     public Task ExportAsync(string barcode, CancellationToken end) => WithDriveAsync(
@@ -213,9 +229,14 @@ public sealed class TapeLibrary : IDisposable
     }
 
     private async Task WithDriveAsync(
-        string barcode, DriveBay? only, string activity, Func<DriveBay, Task> work, CancellationToken end)
+        string barcode,
+        DriveBay? only,
+        string activity,
+        Func<DriveBay, Task> work,
+        CancellationToken end,
+        bool isRecall = false)
     {
-        var bay = await _queue.TakeAsync(barcode, only, activity, end);
+        var bay = await _queue.TakeAsync(barcode, only, activity, isRecall, end);
         try
         {
             if (await bay.TryAsync(() => work(bay)) is { } failure)

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
+using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Workloads;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
@@ -24,6 +25,9 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Case("08-drive/paused-mover", one => one.PauseMoverAsync(Quirks.None)),
         Case("08-drive/lost-path", one => one.LosePathAsync()),
         Case("08-drive/left-foreign", one => one.FindForeignInDriveAsync()),
+        Case("08-drive/other-store-scans", one => one.LoadIntoOtherStoreAsync("scan")),
+        Case("08-drive/other-store-labels", one => one.LoadIntoOtherStoreAsync("label")),
+        Case("08-drive/wrong-cartridge", one => one.InsertWrongCartridgeAsync()),
         Case("08-drive/left-locked", one => one.FindLockedAsync(hasChanger: true)),
         Case("08-drive/left-locked-operator", one => one.FindLockedAsync(hasChanger: false)),
         Case("08-drive/left-locked-unreserved", one => one.FindLockedWithoutReservationAsync()),
@@ -51,6 +55,9 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
                one => one.ChangeKeyAsync(line, change == "deleted", operation)),
         Case("12-key/repaired-after-backup", one => one.ScanRepairAsync()),
         Case("12-key/cannot-be-opened", one => one.FailToOpenAsync()),
+        Case("12-key/pointer-missing", one => one.LosePointerAsync(null)),
+        Case("12-key/pointer-damaged", one => one.LosePointerAsync(new([0], 0))),
+        Case("fairness/mounted-first", one => one.ReadMountedFirstAsync()),
         Case("fairness/cartridges", one => one.ReadManyCartridgesAsync()),
         Case("fairness/reads", one => one.ReadWithoutEndAsync()),
         Case("fairness/writes", one => one.WriteWithoutEndAsync()),
@@ -162,6 +169,19 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Room.PutIn(foreign, SimChanger.ElementType.Drive);
         await AvoidAsync(foreign);
         await EndAsync();
+    }
+
+    private async Task LoadIntoOtherStoreAsync(string verb)
+    {
+        await BeginAsync(new() { Stores = "TT" });
+        _ = await ExpectAsync(1, $"tape {verb} {Second} --store {Admin.Stores[1].Name}", "primary");
+        _ = await ExpectAsync(0, $"tape verify {Second} --store primary");
+    }
+
+    private async Task InsertWrongCartridgeAsync()
+    {
+        await BeginAsync(new() { HasChanger = false });
+        _ = await ExpectAsync(1, $"tape verify {Second}", $"Insert {Second}.");
     }
 
     private async Task FindLockedAsync(bool hasChanger)
@@ -370,6 +390,27 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Require(Admin.Volume.Waiting.Count >= 12, "reads of many cartridges starve writes", Admin.Volume.Waiting.Count);
     }
 
+    // Requests for both cartridges arrive while the second is being written.
+    private async Task ReadMountedFirstAsync()
+    {
+        await BeginAsync(new() { Delay = TimeSpan.FromDays(1) });
+        await FillSecondAsync();
+        _ = await StartServiceAsync();
+        int mountCount = Room[Second].MountCount;
+        Observe(call => Drive.Spend(TimeSpan.FromSeconds(call.Task.Operation == Operation.Write ? 30 : 0)));
+        var flush = Admin.Start("tape flush");
+        foreach (string path in new[] { "large", "new1" })
+        {
+            await World.PassAsync(TimeSpan.FromSeconds(5));
+            BeginRead(path);
+        }
+
+        await UntilAsync(3, () => IsOnline("large") || IsOnline("new1"), "nothing is read");
+        Require(IsOnline("new1") && Room[Second].MountCount == mountCount, "a requested cartridge is unloaded");
+        await UntilAsync(3, () => IsOnline("large"), "the mounted cartridge starves another");
+        await SucceedAsync(flush);
+    }
+
     private async Task ScanRepairAsync()
     {
         await BeginAsync();
@@ -392,6 +433,19 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         _ = await ExpectAsync(1, "tape flush", "does not respond");
         Require(Enumerable.Range(1, 3).Count(number => IsOnTape($"new{number}")) == 2, "one object holds up others");
         Cache.FailingKey = null;
+        await EndAsync();
+    }
+
+    // The cache has the only copy of an old object when its pointer is lost.
+    private async Task LosePointerAsync(SimObject? damaged)
+    {
+        await BeginAsync();
+        _ = await ExpectAsync(0, "recall ~");
+        _ = await ExpectAsync(0, "release ~");
+        World.Scheduler.Now += TimeSpan.FromDays(3);
+        _ = await ExpectAsync(0, $"tape forget {First}");
+        Admin.Guarantees.Damage(() => _ = Room.TryTakeOut(Room[First]) && Room.Cartridges.Remove(Room[First]));
+        Cache.Replace($"tape/pointers/{Admin.Volume.Find("large")!.Tag!.Copy!.Key}", damaged);
         await EndAsync();
     }
 

@@ -57,6 +57,9 @@ internal sealed partial class TapeAdministrator(World world)
     [GeneratedRegex(@"scoutfs-archiver (tape (?:scan|verify) ([PS]\d{3}L9))""[^ ]")]
     private static partial Regex Advice { get; }
 
+    [GeneratedRegex(@"but is labeled \w+\. Insert")]
+    private static partial Regex WrongCartridge { get; }
+
     public static void Require(bool condition, string rule, object? detail = null)
     {
         if (!condition)
@@ -240,7 +243,8 @@ internal sealed partial class TapeAdministrator(World world)
             string? refusal = failed.Job.Output.FindLast(
                 line => line.Contains($"\"{store.Name}\" has no cartridge to write", StringComparison.Ordinal));
             refusal = refusal?.Split("to write")[1];
-            if (!BringAny(store, Barcodes.Matches(refusal ?? output).Select(one => one.Value)) && refusal is not null)
+            string request = refusal ?? WrongCartridge.Replace(output, "");
+            if (!BringAny(store, Barcodes.Matches(request).Select(one => one.Value)) && refusal is not null)
                 await LabelAsync(store, 1);
         }
     }
