@@ -33,7 +33,7 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         return
         [
             Case("small/stream", one => one.StreamAsync(16 << 20, divisor: 32)),
-            Case("small/recall", one => one.RecallAsync(40, wrapCount: 1, maxShare: 0.3)),
+            Case("small/recall", one => one.RecallAsync(40, wrapCount: 1, maxShare: 0.2)),
             Case("small/calls", one => one.CountCallsAsync(1000)),
             Case("full/stream-containers", one => one.StreamAsync(16 << 20, divisor: 1)),
             Case("full/stream-objects", one => one.StreamAsync(1 << 20, divisor: 1)),
@@ -98,7 +98,8 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
     // Each file is a bundle, and these are spread evenly over some wraps of 64 GB. A quarter of them is recalled.
     private async Task RecallAsync(int count, int wrapCount, double maxShare)
     {
-        admin.Node = admin.Node with { UsesContainers = false, ReadsBack = false };
+        // Without read-back, each file would have a note, and that a bundle of its own.
+        admin.Node = admin.Node with { UsesContainers = false, ReadsBack = true };
         await admin.InstallAsync(new()
         {
             CartridgeCount = CartridgeCount,
@@ -115,6 +116,8 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         _ = await RunAsync($"release {paths}");
         _ = admin.Start("run");
         _ = await RunAsync("tape flush --evict");
+        int deviation = Room.Cartridges.Max(one => Math.Abs(one.Objects.Count - (2 * count)));
+        Require(deviation < 20, "the cartridges do not have the stated fill", deviation);
         var mounted = Room.Drives[0].Cartridge!;
         Require(Room.TryTakeOut(mounted), "an idle drive is locked");
         Room.PutIn(mounted);
