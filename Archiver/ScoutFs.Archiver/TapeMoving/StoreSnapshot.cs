@@ -77,6 +77,10 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
         }
     }
 
+    /// <summary>Whether all its catalogue parts have reached a tape.</summary>
+    public ValueTask<bool> ArePartsOnTapeAsync(CancellationToken end) => Parts.Except(WrittenParts).ToAsyncEnumerable()
+        .AllAsync(async (part, token) => await cache.IsSettledAsync(TapeKeys.VersionOfPart(part), token), end);
+
     /// <summary>Changes with all that a recovery needs, but not with heartbeats.</summary>
     public string DigestWith(IEnumerable<Cartridge> cartridges) => HashOf(Encoding.UTF8.GetBytes(string.Concat(
         Root.Concat(State.Where(entry => FolderOf(entry.Key) is "head" or "heirs" or "quota" or "history" or "rebuilt"))

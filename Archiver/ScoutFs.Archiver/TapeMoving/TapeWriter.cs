@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Tape.Cartridges;
 using ScoutFs.Tape.Format;
 using ScoutFs.Tape.Scsi;
 
@@ -119,21 +120,45 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         }
 
         _skipped = skipped;
-        await WriteAsync(snapshot, batch, null, end);
-        if (snapshot.Failures.Values.FirstOrDefault(failure => !failure.IsLoss) is { } delay)
+        return await FinishAsync(snapshot, batch, isForced, end);
+    }
+
+    // Writes the last objects and the checkpoint. Returns false if the catalogue has changed too much for that.
+    private async Task<bool> FinishAsync(
+        StoreSnapshot snapshot, List<BundleEntry> batch, bool isForced, CancellationToken end)
+    {
+        await WriteAsync(snapshot, batch, null, end, AppendCheckpointAsync);
+        if (FindDelay() is { } delay)
             throw delay;
-        foreach (string part in snapshot.Parts)
+        if (!await snapshot.ArePartsOnTapeAsync(end))
+            return false;
+        if (await PlanAsync() is var (entries, digest))
+            await WriteAsync(snapshot, entries, digest, end);
+        return true;
+
+        // A turn of its own would cost another mount if recalls wait.
+        async Task AppendCheckpointAsync(MountedTape tape)
         {
-            if (!snapshot.WrittenParts.Contains(part) && !await Cache.IsSettledAsync(TapeKeys.VersionOfPart(part), end))
-                return false;
+            var cartridge = await pool.RequireAsync(tape.Label!.Barcode, end);
+            if (!IsWritable(cartridge) || FindDelay() is not null || !await snapshot.ArePartsOnTapeAsync(end)
+                || await PlanAsync() is not { } plan)
+                return;
+            var turn = new WriteTurn(pool, snapshot, plan.Digest);
+            await turn.RunAsync(tape, cartridge, plan.Entries, end);
+            isForced &= turn.Done.Count == 0;
         }
 
-        var cartridges = await Cache.ListCartridgesAsync(end);
-        string digest = snapshot.DigestWith(cartridges);
-        if (isForced || cartridges.MaxBy(one => one.Checkpoint?.Sequence) is not { IsKept: true } last
-            || last.Checkpoint?.Digest != digest)
-            await WriteAsync(snapshot, [.. snapshot.State, snapshot.Describe(cartridges)], digest, end);
-        return true;
+        StoreException? FindDelay() => snapshot.Failures.Values.FirstOrDefault(failure => !failure.IsLoss);
+
+        // Null: the last checkpoint is current.
+        async Task<(List<BundleEntry> Entries, string Digest)?> PlanAsync()
+        {
+            var cartridges = await Cache.ListCartridgesAsync(end);
+            var (last, current) = (cartridges.MaxBy(one => one.Checkpoint?.Sequence), snapshot.DigestWith(cartridges));
+            return !isForced && last is { IsKept: true } && last.Checkpoint?.Digest == current
+                ? null
+                : ([.. snapshot.State, snapshot.Describe(cartridges)], current);
+        }
     }
 
     // Returns the object of a marker, if it needs to be written and can be.
@@ -184,21 +209,26 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             || await Cache.HasAsync(TapeKeys.PlaceOf(marker.Version), end);
     }
 
-    // Empties the list.
+    // Empties the list. The turn that writes its last object goes on with the sequel.
     private async Task WriteAsync(
-        StoreSnapshot snapshot, List<BundleEntry> entries, string? digest, CancellationToken end)
+        StoreSnapshot snapshot,
+        List<BundleEntry> entries,
+        string? digest,
+        CancellationToken end,
+        Func<MountedTape, Task>? sequel = null)
     {
         for (int failures = 0; entries.Count > 0;)
         {
             var (barcode, turn) = (await ChooseAsync(end), new WriteTurn(pool, snapshot, digest));
             try
             {
-                await pool.UseAsync(
-                    barcode,
-                    "writing and checking",
-                    (tape, cartridge) =>
-                        IsWritable(cartridge) ? turn.RunAsync(tape, cartridge, entries, end) : Task.CompletedTask,
-                    end);
+                await pool.UseAsync(barcode, "writing and checking", async (tape, cartridge) =>
+                {
+                    if (IsWritable(cartridge))
+                        await turn.RunAsync(tape, cartridge, entries, end);
+                    if (sequel is not null && entries.TrueForAll(turn.Done.Contains))
+                        await sequel(tape);
+                }, end);
             }
             catch (TapeException exception)
             {
@@ -213,7 +243,6 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             }
 
             _ = entries.RemoveAll(turn.Done.Contains);
-            snapshot.WrittenParts.UnionWith(turn.Done.Select(entry => entry.Key).Where(TapeKeys.IsPart));
             await Parallel.ForEachAsync(
                 turn.Done.Where(entry => TapeKeys.IsVersioned(entry.Key)),
                 Concurrency.Of(WriteTurn.ParallelCount, end),

@@ -131,6 +131,7 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
             Concurrency.Of(ParallelCount, end),
             async (member, token) => await pool.Cache.WritePlaceAsync(TapePlace.Of(header, member), token));
         await pool.Cache.Medium.FlushAsync(end);
+        snapshot.WrittenParts.UnionWith(good.Select(member => member.Entry.Key).Where(TapeKeys.IsPart));
         if (isWhole || digest is null)
             Done.UnionWith(good.Skip(snapshot.Root.Count).Select(member => member.Entry));
     }

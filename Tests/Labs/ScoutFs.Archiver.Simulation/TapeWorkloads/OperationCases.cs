@@ -58,6 +58,7 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Case("12-key/pointer-missing", one => one.LosePointerAsync(null)),
         Case("12-key/pointer-damaged", one => one.LosePointerAsync(new([0], 0))),
         Case("fairness/mounted-first", one => one.ReadMountedFirstAsync()),
+        Case("fairness/flush-in-one-mount", one => one.FlushInOneMountAsync()),
         Case("fairness/cartridges", one => one.ReadManyCartridgesAsync()),
         Case("fairness/reads", one => one.ReadWithoutEndAsync()),
         Case("fairness/writes", one => one.WriteWithoutEndAsync()),
@@ -405,10 +406,23 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
             BeginRead(path);
         }
 
-        await UntilAsync(3, () => IsOnline("large") || IsOnline("new1"), "nothing is read");
-        Require(IsOnline("new1") && Room[Second].MountCount == mountCount, "a requested cartridge is unloaded");
-        await UntilAsync(3, () => IsOnline("large"), "the mounted cartridge starves another");
+        await UntilAsync(3, () => IsOnline("large") && IsOnline("new1"), "a file is not read");
+        Require(Room[Second].MountCount == mountCount, "a requested cartridge is unloaded");
         await SucceedAsync(flush);
+    }
+
+    private async Task FlushInOneMountAsync()
+    {
+        await BeginAsync();
+        await FillSecondAsync();
+        _ = await QueueAsync();
+        int mountCount = Room[Second].MountCount;
+        Observe(call => Drive.Spend(TimeSpan.FromSeconds(call.Task.Operation == Operation.Write ? 10 : 0)));
+        var flush = Admin.Start("tape flush");
+        await World.PassAsync(TimeSpan.FromSeconds(5));
+        _ = await ExpectAsync(0, "recall ~large");
+        await SucceedAsync(flush);
+        Require(Room[Second].MountCount == mountCount, "a checkpoint costs another mount");
     }
 
     private async Task ScanRepairAsync()
