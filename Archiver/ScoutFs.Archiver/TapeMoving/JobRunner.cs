@@ -69,7 +69,9 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
 
     private async Task<IReadOnlyList<string>> ListSubjectsAsync(TapeJob job, CancellationToken end)
     {
-        List<string> present = [.. pool.Library.Cartridges.Where(one => one.IsReachable).Select(one => one.Barcode)
+        // A recovery fails for a cartridge in a port. If that is the newest, no checkpoint would show it as missing.
+        List<string> present = [.. pool.Library.Cartridges
+            .Where(one => one.IsReachable || (job.Verb == "recover" && one.IsInPort())).Select(one => one.Barcode)
             .Where(barcode => TapeLabel.IsName(barcode) && !CartridgeLocation.IsCleaning(barcode)).Distinct()];
         switch (job)
         {

@@ -4,7 +4,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Cartridges;
@@ -93,6 +92,8 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
             await Task.Delay(backoff, pool.Time, end);
         }
 
+        Task ReadAsync(MountedTape tape, Cartridge cartridge) => SweepAsync(tape, cartridge.Label, sweep, end);
+
         async Task StepAsync(BundleMember first, bool isAbsent)
         {
             if (pool.Time.GetElapsedTime(since) > MaxWait)
@@ -115,8 +116,7 @@ internal sealed class TapeRecalls(TapePool pool, CacheEvictor evictor)
                 long began = pool.Time.GetTimestamp();
                 try
                 {
-                    await pool.UseAsync(
-                        barcode, "reading", (tape, one) => SweepAsync(tape, one.Label, sweep, end), end, isRecall: true);
+                    await pool.UseAsync(barcode, "reading", ReadAsync, end, isRecall: true);
                     (since, backoff) = (began, Pause / 2);
                 }
                 finally

@@ -47,6 +47,7 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Case("12-cache/smaller-than-recall", one => one.RecallMoreThanCacheAsync()),
         Case("12-cache/late-replication", one => one.ReplicateLateAsync()),
         Case("12-cache/lost", one => one.LoseCacheAsync()),
+        Case("12-cache/lost-with-newest-in-port", one => one.RecoverWithoutImportAsync()),
         .. from line in new[] { "tape flush", $"tape repack {First}" }
            from change in new[] { "deleted", "repaired" }
            from operation in new[] { Operation.ReadPosition, Operation.WriteFileMarks }
@@ -317,6 +318,20 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         _ = await Admin.RunAsync("release ~");
         _ = await Admin.RunAsync("verify");
         await Admin.InsistAsync("run --once");
+        await EndAsync();
+    }
+
+    private async Task RecoverWithoutImportAsync()
+    {
+        await BeginAsync(new() { CartridgeCount = 1 });
+        await Admin.LabelAsync(Cache, 1);
+        await FillSecondAsync();
+        await Admin.RecoverAsync(Cache, async () =>
+        {
+            _ = await ExpectAsync(0, $"tape export {Second}");
+            _ = await ExpectAsync(1, "tape recover", $"{Second} is in a port");
+            _ = await ExpectAsync(0, "tape import");
+        });
         await EndAsync();
     }
 
