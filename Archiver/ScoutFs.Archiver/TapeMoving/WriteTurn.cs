@@ -62,7 +62,7 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
         await tape.FlushAsync();
         var counts = new List<int>();
         foreach (var bundle in bundles)
-            counts.Add(await ReadBackAsync(tape, bundle, end));
+            counts.Add(await tape.ReadBackAsync(bundle, bytes => pool.Read.Add(bytes), end));
         foreach (var (bundle, count) in bundles.Zip(counts).Where(pair => pair.Second > 0))
             await RecordAsync(bundle, count, end);
 
@@ -97,19 +97,6 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
         }
 
         yield return members;
-    }
-
-    // Returns the number of leading members that are intact.
-    private async Task<int> ReadBackAsync(MountedTape tape, Bundle bundle, CancellationToken end)
-    {
-        var (_, found) = await tape.ReadIndexAsync(bundle.Header.File, end);
-        if (found is null || !found.Header.ToJson().SequenceEqual(bundle.Header.ToJson())
-            || !found.Members.SequenceEqual(bundle.Members))
-            return 0;
-        int count = 0;
-        while (count < bundle.Members.Count && await pool.VerifyAsync(tape, bundle.Members[count], end))
-            count++;
-        return count;
     }
 
     private async Task RecordAsync(Bundle bundle, int count, CancellationToken end)

@@ -41,6 +41,40 @@ public static class BundleReader
         return found;
     }
 
+    /// <summary>Compares all that tar needs of a bundle with what was written, including the members' headers.
+    /// </summary>
+    /// <returns>The number of leading members that are intact.</returns>
+    public static async Task<int> ReadBackAsync(
+        this MountedTape tape, Bundle bundle, Action<int> progress, CancellationToken cancellationToken)
+    {
+        var (count, offset) = (0, 0L);
+        foreach (var (name, text) in bundle.ListTexts())
+        {
+            if (!await HasAsync([.. bundle.TarHeaderOf(name, text.Length), .. text]))
+                return 0;
+            offset += PaxHeader.SpaceOf(text.Length);
+        }
+
+        foreach (var member in bundle.Members)
+        {
+            offset = member.Offset - PaxHeader.Bytes;
+            if (!await HasAsync(bundle.TarHeaderOf(member.Entry.Key, member.Entry.Bytes))
+                || !await tape.VerifyAsync(member, progress, cancellationToken))
+                break;
+            count++;
+        }
+
+        return count;
+
+        Task<bool> HasAsync(byte[] expected) => tape.TwiceAsync(async () =>
+        {
+            int equalBytes = 0;
+            await foreach (var piece in ReadAsync(tape, bundle.Header.File, offset, expected.Length))
+                equalBytes += piece.Span.CommonPrefixLength(expected.AsSpan(equalBytes));
+            return equalBytes == expected.Length;
+        });
+    }
+
     /// <summary>Whether a member has its length and checksum.</summary>
     public static Task<bool> VerifyAsync(
         this MountedTape tape, BundleMember member, Action<int> progress, CancellationToken cancellationToken) =>

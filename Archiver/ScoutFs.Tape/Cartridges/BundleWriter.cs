@@ -1,7 +1,6 @@
 using System;
 using System.Buffers;
 using System.IO;
-using System.Text;
 using System.Threading;
 using System.Threading.Channels;
 using System.Threading.Tasks;
@@ -73,13 +72,16 @@ public sealed class BundleWriter
     {
         try
         {
-            long mtime = bundle.Header.Sequence / 1000;
-            await AddTextAsync(Bundle.HeaderName, bundle.Header.ToJson(), mtime, end);
-            await AddTextAsync(Bundle.IndexName, Encoding.UTF8.GetBytes(bundle.Index), mtime, end);
+            foreach (var (name, text) in bundle.ListTexts())
+            {
+                using var source = new MemoryStream(text);
+                _ = await AddMemberAsync(bundle, name, text.Length, source, end);
+            }
+
             foreach (var (entry, _, _) in bundle.Members)
             {
                 await using var source = await open(entry);
-                if (!await AddMemberAsync(entry.Key, entry.Bytes, mtime, source, end))
+                if (!await AddMemberAsync(bundle, entry.Key, entry.Bytes, source, end))
                     break;
             }
 
@@ -94,15 +96,10 @@ public sealed class BundleWriter
         }
     }
 
-    private async Task AddTextAsync(string name, byte[] text, long mtime, CancellationToken end)
+    private async Task<bool> AddMemberAsync(
+        Bundle bundle, string name, long bytes, Stream source, CancellationToken end)
     {
-        using var source = new MemoryStream(text);
-        _ = await AddMemberAsync(name, text.Length, mtime, source, end);
-    }
-
-    private async Task<bool> AddMemberAsync(string name, long bytes, long mtime, Stream source, CancellationToken end)
-    {
-        await AddAsync(PaxHeader.Of(name, bytes, mtime), PaxHeader.Bytes, end);
+        await AddAsync(bundle.TarHeaderOf(name, bytes), PaxHeader.Bytes, end);
         bool isWhole = await CopyAsync(source, bytes, end);
         await AddAsync(Zeros, -_filled & (PaxHeader.RecordBytes - 1), end);
         return isWhole;

@@ -35,4 +35,11 @@ public sealed record Bundle(BundleHeader Header, IReadOnlyList<BundleMember> Mem
 
         return new Bundle(header, members);
     }
+
+    /// <summary>The tar members before the objects.</summary>
+    internal (string Name, byte[] Text)[] ListTexts() =>
+        [(HeaderName, Header.ToJson()), (IndexName, Encoding.UTF8.GetBytes(Index))];
+
+    /// <summary>The records before one of its tar members.</summary>
+    internal byte[] TarHeaderOf(string name, long bytes) => PaxHeader.Of(name, bytes, Header.Sequence / 1000);
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Simulation.Devices;
@@ -43,6 +44,8 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Case("11-adapter/truncating", one => one.LimitAdapterAsync(1 << 20, Quirks.None)),
         Case("11-adapter/silently-truncating", one => one.LimitAdapterAsync(1 << 20, Quirks.NoResiduals)),
         Case("11-adapter/small-blocks", one => one.LimitBlocksAsync()),
+        Case("11-adapter/corrupt-index-header", one => one.CorruptHeaderAsync("scoutfs-tape/index")),
+        Case("11-adapter/corrupt-member-header", one => one.CorruptHeaderAsync("volumes/")),
         Case("12-cache/full", one => one.FillCacheAsync()),
         Case("12-cache/smaller-than-recall", one => one.RecallMoreThanCacheAsync()),
         Case("12-cache/late-replication", one => one.ReplicateLateAsync()),
@@ -272,6 +275,26 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         await BeginAsync();
         Drive.MaxBlockBytes = 64 << 10;
         await UnchangedAsync(Room[First], () => ExpectAsync(1, "tape flush", "65536"));
+    }
+
+    // The mover does not need the ustar header of a member, but tar does.
+    private async Task CorruptHeaderAsync(string name)
+    {
+        await BeginAsync();
+        _ = await QueueAsync();
+        var (objects, at) = (Room[First].Objects, Room[First].Objects.Count);
+        Observe(call =>
+        {
+            if (call.Task.Operation != Operation.Space || objects.Count == at)
+                return;
+            byte[] block = new byte[objects[at].Length];
+            objects[at].CopyTo(block);
+            block[block.AsSpan().IndexOf(Encoding.ASCII.GetBytes($"\0{name}")) + 1] ^= 1;
+            objects[at] = new TapeObject(block, block.Length);
+            Admin.Tapes.Plan(ScsiFault.None);
+        });
+        _ = await ExpectAsync(0, "tape flush", "does not return what was just written");
+        await EndAsync();
     }
 
     // The medium is smaller than tape.cacheSize, and than the new files.
