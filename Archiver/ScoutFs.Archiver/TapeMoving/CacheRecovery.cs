@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Cartridges;
@@ -45,18 +46,14 @@ internal sealed class CacheRecovery(TapePool pool)
             await RequireLostAsync(end);
         id ??= await Cache.Medium.ReadTextAsync(TapeKeys.Recovering, end);
 
-        (TapeLabel? label, TapeContent content, bool isWorm) = (null, default, false);
-        await pool.Library.UseAsync(barcode, "identifying", IdentifyAsync, end);
-        if (label is null || (id is null ? !isNamed && label.StoreName != pool.Name : label.Store != id))
-        {
-            string text = label is null ? $"It is {$"{content}".ToLowerInvariant()}."
-                : $"It belongs to another store: \"{label.StoreName}\", with the ID {label.Store}.";
-            if (isRecovering && label?.StoreName == pool.Name)
-                throw TapePool.Refusal($"{text} To recover that one, empty the cache, and scan this cartridge first.");
-            return isNamed || content == TapeContent.Unreadable ? throw TapePool.Refusal(text) : text;
-        }
+        (TapeLabel? label, bool isWorm, bool isSkipped) = (null, false, false);
+        var skipped = await Attempt.CatchAsync(
+            () => pool.Library.UseAsync(barcode, "identifying", IdentifyAsync, end),
+            failure => isSkipped && failure is TapeException);
+        if (skipped is not null)
+            return skipped.Message;
 
-        if (label.Barcode != barcode)
+        if (label!.Barcode != barcode)
             throw TapePool.Refusal($"The cartridge is labeled {label.Barcode}, not {barcode}. Give it that barcode.");
         if (id is null && !await Cache.WriteAsync(TapeKeys.Recovering, label.Store, end, mayReplace: false))
             throw TapePool.Refusal("Another command is recovering another store into this cache.");
@@ -76,7 +73,16 @@ internal sealed class CacheRecovery(TapePool pool)
         async Task IdentifyAsync(MountedTape tape)
         {
             await tape.IdentifyAsync();
-            (label, content, isWorm) = (tape.Label, tape.Content, tape.Medium.IsWorm);
+            (label, isWorm) = (tape.Label, tape.Medium.IsWorm);
+            if (label is not null && (id is null ? isNamed || label.StoreName == pool.Name : label.Store == id))
+                return;
+            string text = label is null
+                ? $"It is {$"{tape.Content}".ToLowerInvariant()}."
+                : $"It belongs to another store: \"{label.StoreName}\", with the ID {label.Store}.";
+            if (isRecovering && label?.StoreName == pool.Name)
+                throw TapePool.Refusal($"{text} To recover that one, empty the cache, and scan this cartridge first.");
+            isSkipped = !isNamed && tape.Content != TapeContent.Unreadable;
+            throw TapePool.Refusal(text);
         }
     }
 

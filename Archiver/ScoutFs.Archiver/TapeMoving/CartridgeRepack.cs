@@ -1,7 +1,9 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Platform.Text;
 using ScoutFs.Tape.Cartridges;
@@ -24,6 +26,7 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
 
         // With an operator, the drive has either this cartridge or the one to write to.
         long moved = 0, queued = 0;
+        HashSet<int>? listed = null;
         if (cartridge.State != CartridgeState.Draining || pool.Library.Has(barcode))
         {
             await pool.UseAsync(
@@ -32,7 +35,7 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
                 async (_, _) => cartridge = await pool.UpdateAsync(
                     barcode, one => one with { State = CartridgeState.Draining }, end),
                 end);
-            _ = await pool.WalkAsync(barcode, "repacking", VisitAsync, FlushAsync, end);
+            listed = await WalkAsync(cartridge, "repacking", VisitAsync, FlushAsync, end);
         }
 
         // An object may be dead because its replacement is still queued, so the last flush follows the verdict.
@@ -48,6 +51,8 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
                 : "Insert it, and repeat the command."));
         }
 
+        if (listed is not null)
+            await RequireRestUnneededAsync(cartridge, listed, end);
         await writer.FlushAsync(isForced: true, end);
         _ = await pool.UpdateAsync(barcode, one => one with { State = CartridgeState.Empty, Note = null }, end);
         await writer.FlushAsync(isForced: false, end);
@@ -60,9 +65,9 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
             queued = 0;
         }
 
-        async Task<bool> VisitAsync(MountedTape tape, int file, Bundle? bundle)
+        async Task<bool> VisitAsync(MountedTape tape, List<BundleMember> unsettled)
         {
-            foreach (var member in await ListUnsettledAsync(cartridge, file, bundle, end))
+            foreach (var member in unsettled)
             {
                 var entry = member.Entry;
                 if (!await Cache.IsIntactAsync(entry, end) && !await pool.RestoreAsync(tape, member, end))
@@ -84,16 +89,16 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
     /// </summary>
     public async Task RequireUnneededAsync(Cartridge cartridge, CancellationToken end)
     {
-        _ = await pool.WalkAsync(cartridge.Barcode, "checking", VisitAsync, null, end);
+        await RequireRestUnneededAsync(cartridge, await WalkAsync(cartridge, "checking", VisitAsync, null, end), end);
         if ((await Cache.ListCartridgesAsync(end)).MaxBy(one => one.Checkpoint?.Sequence) is not { IsKept: true })
             throw TapePool.Refusal("No cartridge in use has the last checkpoint. Run \"scoutfs-archiver tape flush\".");
 
-        async Task<bool> VisitAsync(MountedTape tape, int file, Bundle? bundle)
+        async Task<bool> VisitAsync(MountedTape tape, List<BundleMember> unsettled)
         {
-            foreach (var member in await ListUnsettledAsync(cartridge, file, bundle, end))
+            foreach (var member in unsettled)
             {
                 // The missing members of a bundle that was cut short never counted.
-                if (cartridge.HasVerified(file) || await IsPlacedOnAsync(cartridge, member.Entry, end)
+                if (cartridge.HasVerified(member.File) || await IsPlacedOnAsync(cartridge, member.Entry, end)
                     || await pool.VerifyAsync(tape, member, end))
                     throw TapePool.Refusal($"No other cartridge has {member.Entry.Key}. Repack this one again.");
             }
@@ -130,18 +135,49 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         TapeKeys.IsVersioned(entry.Key)
             && !await Cache.IsSettledAsync(entry.Version, end) && !await Cache.IsDeadAsync(entry, end);
 
-    private async Task<List<BundleMember>> ListUnsettledAsync(
-        Cartridge cartridge, int file, Bundle? bundle, CancellationToken end)
+    // Visits the unsettled members of each file, and returns the files whose index the tape has delivered.
+    private async Task<HashSet<int>> WalkAsync(
+        Cartridge cartridge,
+        string activity,
+        Func<MountedTape, List<BundleMember>, Task<bool>> visit,
+        Func<Task>? betweenTurns,
+        CancellationToken end)
     {
-        if (bundle?.Header.Sequence > cartridge.Sequence)
-            throw new TapeException(TapeFault.Unrecorded, Cartridge.Unknown(cartridge.Barcode).FindProblem()!);
-        if (bundle is not null)
-            await Cache.WriteIndexAsync(bundle, end);
-        var members = bundle?.Members ?? await Cache.FindMembersAsync(cartridge.Label, file, end);
-        if (members is null && cartridge.HasVerified(file))
+        var listed = new HashSet<int>();
+        _ = await pool.WalkAsync(cartridge.Barcode, activity, VisitAsync, betweenTurns, end);
+        return listed;
+
+        async Task<bool> VisitAsync(MountedTape tape, int file, Bundle? bundle)
+        {
+            if (bundle?.Header.Sequence > cartridge.Sequence)
+                throw new TapeException(TapeFault.Unrecorded, Cartridge.Unknown(cartridge.Barcode).FindProblem()!);
+
+            // A file that ends within its index tells nothing.
+            var members = bundle?.Members;
+            if (members is [_, ..] && listed.Add(file))
+                await Cache.WriteIndexAsync(bundle!, end);
+            else
+                members = await Cache.FindMembersAsync(cartridge.Label, file, end) ?? [];
+            return await visit(tape, await members.ToAsyncEnumerable()
+                .Where(async (member, token) => await IsUnsettledAsync(member.Entry, token)).ToListAsync(end));
+        }
+    }
+
+    // A read error or an early end is no evidence that a file is unneeded. The cache's copy of its index must show it.
+    private async Task RequireRestUnneededAsync(Cartridge cartridge, HashSet<int> listed, CancellationToken end)
+    {
+        var files = Enumerable.Range(1, cartridge.LastFile).Where(cartridge.HasVerified)
+            .Concat(cartridge.UnknownFiles ?? [])
+            .Concat(await Cache.Medium.ListNumbersAsync<int>(TapeKeys.IndexesOf(cartridge.Label), end));
+        foreach (int file in files.Except(listed))
+        {
+            if (await Cache.FindIndexAsync(cartridge.Label, file, end) is { } entries
+                && !await entries.ToAsyncEnumerable()
+                    .AnyAsync(async (entry, token) => await IsUnsettledAsync(entry, token), end))
+                continue;
             throw TapePool.Refusal(
-                $"Neither the cache nor {cartridge.Barcode} tells what its file {file} has. Keep it.");
-        return await (members ?? []).ToAsyncEnumerable()
-            .Where(async (member, token) => await IsUnsettledAsync(member.Entry, token)).ToListAsync(end);
+                $"The file {file} of {cartridge.Barcode} is unreadable, and may have data that no other cartridge has. "
+                + "Clean the drives, and try again; or give the cartridge up with \"tape forget\".");
+        }
     }
 }

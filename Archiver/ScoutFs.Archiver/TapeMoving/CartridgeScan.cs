@@ -50,6 +50,12 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         // A recall may have met damage between two turns.
         int lostCount = pool.LossCounts.GetValueOrDefault(barcode) - lostBefore;
         _hasFaults |= lostCount > 0;
+        var unknown = _unknownFiles.FindAll(file => MayHaveData(file) || file > _found.LastFile);
+
+        // If the cache knew the whole cartridge, the other files are those of failed writes.
+        var unaccounted = unknown
+            .Where(file => cartridge.State == CartridgeState.Unscanned || cartridge.MayHaveData(file))
+            .Union(cartridge.UnknownFiles?.Where(file => file > last) ?? []).ToList();
         var state = cartridge.State switch
         {
             CartridgeState.Full or CartridgeState.Draining or CartridgeState.Empty => cartridge.State,
@@ -61,6 +67,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             one => _found with
             {
                 State = state,
+                UnknownFiles = unaccounted is [] ? null : unaccounted,
                 Sequence = Math.Max(one.Sequence, _found.Sequence),
                 IsDamaged = lostCount > 0 || (!isThorough && one.IsDamaged),
                 Note = _hasFaults ? "It has missing, foreign or unreadable files." : isThorough
@@ -68,8 +75,6 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             },
             end);
 
-        var unknown = _unknownFiles.FindAll(
-            file => _vouched.HasVerified(file) || cartridge.HasVerified(file) || file > _found.LastFile);
         string? fault = unknown.Count > 0
             ? $"From its file {unknown[0]} on, {barcode} has unreadable indexes, so some of its data is "
                 + "unknown. Clean the drive, and try again."
@@ -82,6 +87,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             : throw new TapeException(TapeFault.Medium, fault);
     }
 
+    private bool MayHaveData(int file) => _vouched.HasVerified(file) || cartridge.MayHaveData(file);
+
     private bool NoteHeader(Bundle? bundle)
     {
         _vouched = _vouched with { Verified = bundle?.Header.Verified ?? _vouched.Verified };
@@ -90,13 +97,15 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
 
     private async Task<bool> VisitAsync(MountedTape tape, int file, Bundle? bundle, CancellationToken end)
     {
-        if (bundle is not { Header: var header })
+        // A file that ends within its index is that of an interrupted write, unless it was intact once.
+        if (bundle is not { Header: var header } || (bundle.Members is [] && MayHaveData(file)))
         {
             await VisitWithoutIndexAsync(tape, file, end);
             return true;
         }
 
-        await Cache.WriteIndexAsync(bundle, end);
+        if (bundle.Members.Count > 0)
+            await Cache.WriteIndexAsync(bundle, end);
         bool isTrusted = _vouched.HasVerified(file) && !header.Checkpoint;
         var good = new List<BundleMember>();
         foreach (var member in bundle.Members)
@@ -138,7 +147,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
 
         // A file that the drive can read, and that is no bundle, has none of the store's data.
         if (members is null
-            && (_vouched.HasVerified(file) || !await tape.TwiceAsync(async () => !await tape.EndsBeforeAsync(file))))
+            && (MayHaveData(file) || !await tape.TwiceAsync(async () => !await tape.EndsBeforeAsync(file))))
             _unknownFiles.Add(file);
         foreach (var member in members ?? [])
         {
@@ -189,7 +198,11 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         bool isLater = current is not null && (await Cache.FindPlaceAsync(current.Version, end) is { } other
             ? (other.Sequence, other.Member.File).CompareTo((place.Sequence, place.Member.File)) < 0
             : string.CompareOrdinal(current.Version, entry.Version) < 0);
-        if (!await Cache.PointAsync(entry, isLater || current?.Version == entry.Version, end))
+
+        // A later version that is unreadable gets no tombstone, so that another scan can bring it back.
+        if (current is not null && !isLater && !await Cache.ExistsAsync(current, end))
+            _ = await Cache.WriteAsync(TapeKeys.Pointers + entry.Key, entry.ToLine(), end);
+        else if (!await Cache.PointAsync(entry, isLater || current?.Version == entry.Version, end))
             await Cache.BuryAsync(entry, end);
     }
 }

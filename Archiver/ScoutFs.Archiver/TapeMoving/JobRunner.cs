@@ -111,16 +111,7 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
         finally
         {
             _ = pool.Busy.TryRemove(subject, out _);
-            if (await Attempt.CatchAsync(() => ReturnForeignAsync(subject, end), TapePool.IsFailure) is { } failure)
-                pool.Report.Warn($"{subject} may still be in a drive: {failure.Message}");
         }
-    }
-
-    // Another store that shares the changer cannot take its cartridge out of these drives.
-    private async Task ReturnForeignAsync(string barcode, CancellationToken end)
-    {
-        if (pool.Library.Has(barcode) && await pool.Cache.FindCartridgeAsync(barcode, end) is null)
-            await pool.Library.UnloadAsync(barcode, end);
     }
 
     private async Task<string> VerifyAsync(string barcode, CancellationToken end)

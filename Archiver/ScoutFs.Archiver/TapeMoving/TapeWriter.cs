@@ -198,15 +198,25 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
         if (await Cache.FindPlaceAsync(marker.Version, end) is { } place)
             await Cache.RepairPointerAsync(place.Member.Entry, end);
 
-        // The pointer of a recent write may be yet to come.
-        bool isFinal = pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) > MaxPublishTime
-            || await Cache.HasAsync(TapeKeys.TombstoneOf(marker.Version), end);
-        if (isFinal && (await Cache.IsDeadAsync(marker, end) || !await MayBePublishedAsync()))
-            await Cache.DropAsync(marker, end);
-        return await Cache.FindCurrentAsync(marker, end);
-
-        async Task<bool> MayBePublishedAsync() => await Cache.HasAsync(TapeKeys.Pointers + marker.Key, end)
+        bool wasPublished = await Cache.HasAsync(TapeKeys.Pointers + marker.Key, end)
             || await Cache.HasAsync(TapeKeys.PlaceOf(marker.Version), end);
+        if (await Cache.FindCurrentAsync(marker, end) is { } entry)
+            return entry;
+
+        // The pointer of a recent write may be yet to come.
+        if (pool.Time.GetUtcNow() - TapeKeys.TimeOf(marker) <= MaxPublishTime
+            && !await Cache.HasAsync(TapeKeys.TombstoneOf(marker.Version), end))
+            return null;
+        if (!wasPublished || await Cache.IsDeadAsync(marker, end))
+        {
+            await Cache.DropAsync(marker, end);
+            return null;
+        }
+
+        pool.Report.Warn(
+            _omission = $"The records of {marker.Key} in {Cache.Medium.Name} are damaged. Run \"scoutfs-archiver "
+                + $"verify\". If this message remains, delete {TapeKeys.Queue}{TapeKeys.NameOf(marker)}.");
+        return null;
     }
 
     // Empties the list. The turn that writes its last object goes on with the sequel.

@@ -47,6 +47,9 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
     /// <summary>The reason for its state, if that is unusual.</summary>
     public string? Note { get; init; }
 
+    /// <summary>The files that may have needed data, and whose index no scan could read; null: none.</summary>
+    public IReadOnlyList<int>? UnknownFiles { get; init; }
+
     /// <summary>Its last intact checkpoint.</summary>
     public CheckpointPlace? Checkpoint { get; init; }
 
@@ -56,6 +59,9 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
     /// <summary>Whether a file was read back intact.</summary>
     public bool HasVerified(int file) =>
         Verified.Any(range => range is [int first, int last] && first <= file && file <= last);
+
+    /// <summary>Whether a file may have needed data even if the cache has no copy of its index.</summary>
+    public bool MayHaveData(int file) => HasVerified(file) || UnknownFiles?.Contains(file) == true;
 
     /// <summary>Adds a file, which follows all others, to <see cref="Verified"/>.</summary>
     public Cartridge WithVerified(int file) => this with

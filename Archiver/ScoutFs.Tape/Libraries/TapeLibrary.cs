@@ -124,24 +124,15 @@ public sealed class TapeLibrary : IDisposable
                 if (failure is null)
                     return;
 
-                // The next attempt can then use another drive.
-                if (_robot is not null && failure.Fault is not (TapeFault.Refused or TapeFault.Reset))
+                // The next attempt can then use another drive. A cartridge that the work refuses may be that of another
+                // store, which cannot take it out of this drive.
+                bool isOtherLoaded = failure.Fault == TapeFault.Refused && bay.Barcode != barcode;
+                if (_robot is not null && failure.Fault != TapeFault.Reset && !isOtherLoaded)
                     _ = await bay.TryAsync(() => _robot.UnloadAsync(bay, end));
                 ExceptionDispatchInfo.Throw(failure);
             },
             end,
             isRecall);
-
-    /// <summary>Returns a cartridge to a slot, if a changer has left it in one of these drives.</summary>
-    public Task UnloadAsync(string barcode, CancellationToken end) =>
-        _robot is not null && _bays.Find(bay => bay.Barcode == barcode) is { } holder
-            ? WithDriveAsync(
-                barcode,
-                holder,
-                $"unloading {barcode}",
-                bay => bay.Barcode == barcode ? _robot.UnloadAsync(bay, end) : Task.CompletedTask,
-                end)
-            : Task.CompletedTask;
 
     /// <summary>Moves a cartridge to a port, or ejects it.</summary>
     public Task ExportAsync(string barcode, CancellationToken end) => WithDriveAsync(

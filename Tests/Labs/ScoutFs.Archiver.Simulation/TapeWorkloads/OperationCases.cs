@@ -3,10 +3,8 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
-using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Workloads;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
@@ -59,8 +57,6 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
                one => one.ChangeKeyAsync(line, change == "deleted", operation)),
         Case("12-key/repaired-after-backup", one => one.ScanRepairAsync()),
         Case("12-key/cannot-be-opened", one => one.FailToOpenAsync()),
-        Case("12-key/pointer-missing", one => one.LosePointerAsync(null)),
-        Case("12-key/pointer-damaged", one => one.LosePointerAsync(new([0], 0))),
         Case("fairness/mounted-first", one => one.ReadMountedFirstAsync()),
         Case("fairness/flush-in-one-mount", one => one.FlushInOneMountAsync()),
         Case("fairness/cartridges", one => one.ReadManyCartridgesAsync()),
@@ -389,22 +385,6 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         await EndAsync();
     }
 
-    // A repair replaces an object through the store's interface.
-    private Task RewriteAsync(string key, byte[] bytes)
-    {
-        var repair = new Invocation(World, Admin.Node, 0, ["verify"]);
-        repair.Job.Start(async end =>
-        {
-            UniqueIds.Source.Value = World.Choices.NextGuid;
-            using var store = repair.OpenStore(repair.Settings.Store);
-            await using var writer = store.Create(key, bytes.Length);
-            await writer.WriteAsync(bytes, end);
-            await writer.CompleteAsync(end);
-            return 0;
-        });
-        return SucceedAsync(repair);
-    }
-
     // Returns new offline files, in the order in which they were written to tape.
     private async Task<List<string>> SpreadAsync(int count)
     {
@@ -485,19 +465,6 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         _ = await ExpectAsync(1, "tape flush", "does not respond");
         Require(Enumerable.Range(1, 3).Count(number => IsOnTape($"new{number}")) == 2, "one object holds up others");
         Cache.FailingKey = null;
-        await EndAsync();
-    }
-
-    // The cache has the only copy of an old object when its pointer is lost.
-    private async Task LosePointerAsync(SimObject? damaged)
-    {
-        await BeginAsync();
-        _ = await ExpectAsync(0, "recall ~");
-        _ = await ExpectAsync(0, "release ~");
-        World.Scheduler.Now += TimeSpan.FromDays(3);
-        _ = await ExpectAsync(0, $"tape forget {First}");
-        Admin.Guarantees.Damage(() => _ = Room.TryTakeOut(Room[First]) && Room.Cartridges.Remove(Room[First]));
-        Cache.Replace($"tape/pointers/{Admin.Volume.Find("large")!.Tag!.Copy!.Key}", damaged);
         await EndAsync();
     }
 

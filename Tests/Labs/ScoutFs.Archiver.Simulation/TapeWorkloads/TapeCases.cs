@@ -15,8 +15,11 @@ internal sealed class TapeCases(TapeAdministrator admin) : TapeHistory(admin)
 {
     /// <summary>All cases, but of the sweeps over commands only each Nth.</summary>
     public static IEnumerable<TapeCase> List(int every) =>
-        ListSweeps().Where((_, at) => at % every == 0).Concat(MediaCases.List()).Concat(OperationCases.List()).Concat(
+        ListSweeps().Where((_, at) => at % every == 0).Concat(
         [
+            .. MediaCases.List(),
+            .. OperationCases.List(),
+            .. EvidenceCases.List(),
             Planted("append-at-start", TapeGuarantees.Overwrite, one => one.PlantAppendAsync(_ => 0)),
             Planted("append-one-early", TapeGuarantees.Overwrite, one => one.PlantAppendAsync(end => end - 1)),
             Planted("no-read-back", TapeGuarantees.EarlyRelease, one => one.PlantUnreadAsync()),

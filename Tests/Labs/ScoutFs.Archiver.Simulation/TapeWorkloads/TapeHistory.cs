@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
@@ -121,6 +122,22 @@ internal abstract class TapeHistory(TapeAdministrator admin)
         await UntilAsync(1, () => Prints(recall, $"{First} is needed"), "recall does not name its cartridge");
         _ = await ExpectAsync(1, "status", $"{First} is needed");
         return recall;
+    }
+
+    // A repair replaces an object through the store's interface.
+    protected Task RewriteAsync(string key, byte[] bytes)
+    {
+        var repair = new Invocation(World, Admin.Node, 0, ["verify"]);
+        repair.Job.Start(async end =>
+        {
+            UniqueIds.Source.Value = World.Choices.NextGuid;
+            using var store = repair.OpenStore(repair.Settings.Store);
+            await using var writer = store.Create(key, bytes.Length);
+            await writer.WriteAsync(bytes, end);
+            await writer.CompleteAsync(end);
+            return 0;
+        });
+        return SucceedAsync(repair);
     }
 
     // The old mover's WRITE arrives when the new one has rewound the tape.

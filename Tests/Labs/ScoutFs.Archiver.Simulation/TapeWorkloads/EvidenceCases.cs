@@ -1,0 +1,104 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Simulation.Devices;
+using ScoutFs.Archiver.Simulation.Models;
+using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
+
+namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
+
+/// <summary>A record that is missing or unreadable is no evidence that its data is unneeded.</summary>
+internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin)
+{
+    private string Key => Admin.Volume.Find("large")!.Tag!.Copy!.Key;
+
+    public static IEnumerable<TapeCase> List() =>
+    [
+        Case("12-evidence/pointer-missing", one => one.LosePointerAsync(null)),
+        Case("12-evidence/pointer-damaged", one => one.LosePointerAsync(new([0], 0))),
+        Case("12-evidence/pointer-damaged-before-tape", one => one.DamageQueuedPointerAsync()),
+        Case("12-evidence/index-unknown", one => one.RepackUnknownFileAsync()),
+        Case("12-evidence/reuse-past-read-error", one => one.ReuseLastCopyAsync(endsEarly: false)),
+        Case("12-evidence/reuse-past-early-end", one => one.ReuseLastCopyAsync(endsEarly: true)),
+        Case("12-evidence/later-version-unreadable", one => one.ScanOlderVersionAsync()),
+    ];
+
+    private static TapeCase Case(string name, Func<EvidenceCases, Task> run) => new(name, admin => run(new(admin)));
+
+    private TapeObject FindBlock() => Admin.Guarantees.MembersOf(Cache).Last(member => member.Key == Key).Blocks[^1];
+
+    // The cache has the only copy of an old object when its pointer is lost.
+    private async Task LosePointerAsync(SimObject? damaged)
+    {
+        await BeginAsync();
+        _ = await ExpectAsync(0, "recall ~");
+        _ = await ExpectAsync(0, "release ~");
+        World.Scheduler.Now += TimeSpan.FromDays(3);
+        _ = await ExpectAsync(0, $"tape forget {First}");
+        Admin.Guarantees.Damage(() => _ = Room.TryTakeOut(Room[First]) && Room.Cartridges.Remove(Room[First]));
+        Cache.Replace($"tape/pointers/{Key}", damaged);
+        await EndAsync();
+    }
+
+    private async Task DamageQueuedPointerAsync()
+    {
+        await BeginAsync();
+        _ = await QueueAsync(1);
+        World.Scheduler.Now += TimeSpan.FromDays(3);
+        Admin.Guarantees.Damage(
+            () => Cache.Replace($"tape/pointers/{Admin.Volume.Find("new1")!.Tag!.Copy!.Key}", new([0], 0)));
+        _ = await ExpectAsync(1, "tape flush", "are damaged");
+        _ = await Admin.RunAsync("verify");
+        await Admin.InsistAsync("run --once");
+        await EndAsync();
+    }
+
+    private async Task RepackUnknownFileAsync()
+    {
+        await BeginAsync();
+        var block = FindBlock();
+        Admin.Guarantees.Damage(() => block.IsUnreadable = true);
+        await Admin.RecoverAsync(Cache, () => Admin.RunAsync("tape recover --partial"));
+        _ = await ExpectAsync(1, $"tape verify {First}", "unreadable indexes");
+        _ = await ExpectAsync(1, $"tape repack {First}", "may have data");
+        await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}"));
+        Admin.Guarantees.Damage(() => block.IsUnreadable = false);
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        _ = await ExpectAsync(0, "recall ~");
+    }
+
+    // The target of a repack is lost, and then the drive fails to list its source.
+    private async Task ReuseLastCopyAsync(bool endsEarly)
+    {
+        await BeginAsync(new() { CartridgeCount = 3 });
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        await EvictAsync();
+        _ = await ExpectAsync(0, $"tape forget {Second}");
+        _ = await ExpectAsync(0, "tape flush");
+        if (endsEarly)
+            Admin.Guarantees.Damage(() => Room[First].Truncate(2));
+        else
+            Admin.Guarantees.Damage(() => Room[First].Objects[2].IsUnreadable = true);
+        await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}", "may have data"));
+    }
+
+    private async Task ScanOlderVersionAsync()
+    {
+        await BeginAsync();
+        _ = Room.TryTakeOut(Room[First]);
+        await RewriteAsync(Key, Admin.Volume.Find("large")!.Content!.Bytes);
+        _ = await ExpectAsync(0, "tape flush");
+        var (pointer, block) = (Cache[$"tape/pointers/{Key}"]!.Stored, FindBlock());
+        World.RestoreBackup(new(Cache.Name));
+        _ = await ExpectAsync(0, "tape recover --partial");
+        Admin.Guarantees.Damage(() => block.IsUnreadable = true);
+        _ = await ExpectAsync(1, $"tape verify {Second}");
+        Admin.Bring(Cache, Room[First]);
+        _ = await ExpectAsync(0, $"tape scan {First}");
+        Admin.Guarantees.Damage(() => block.IsUnreadable = false);
+        _ = await ExpectAsync(0, $"tape verify {Second}");
+        Require(Cache[$"tape/pointers/{Key}"]!.Stored.SequenceEqual(pointer), "a read error has buried a version");
+    }
+}
