@@ -119,6 +119,9 @@ internal sealed class TapePool(
         catch (TapeException exception)
             when (exception.Fault is TapeFault.Truncated or TapeFault.Unrecorded or TapeFault.WrongCartridge)
         {
+            if (exception.Fault == TapeFault.WrongCartridge
+                && await cache.FindCartridgeAsync(barcode, end) is { State: CartridgeState.Empty })
+                throw Refusal($"{exception.Message} If \"scoutfs-archiver tape reuse\" was interrupted, repeat it.");
             var state = exception.Fault == TapeFault.Unrecorded ? CartridgeState.Unscanned : CartridgeState.Suspect;
             _ = await UpdateAsync(
                 barcode,

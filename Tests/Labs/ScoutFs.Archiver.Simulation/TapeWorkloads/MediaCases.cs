@@ -45,6 +45,7 @@ internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
         Case("06-label/unreadable-barcode", one => one.LoseBarcodeAsync()),
         Case("06-label/unreadable", one => one.LoseLabelAsync()),
         Case("06-label/write-protected", one => one.ProtectAsync()),
+        Case("06-label/interrupted-reuse", one => one.VerifyHalfReusedAsync()),
         Case("06-label/worm", one => one.UseWormAsync()),
         Case("06-label/cleaning", one => one.LabelCleanerAsync("CLN001L1")),
         Case("06-label/unmarked-cleaning", one => one.LabelCleanerAsync("X001L9")),
@@ -321,6 +322,17 @@ internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
         Room[First].IsWriteProtected = Admin.Buy(Cache).IsWriteProtected = true;
         _ = await ExpectAsync(1, "tape label P003L9", "write-protected");
         await AvoidAsync(Room[First]);
+        await EndAsync();
+    }
+
+    private async Task VerifyHalfReusedAsync()
+    {
+        await BeginAsync();
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        _ = await StrikeAsync($"tape reuse {First}", ScsiFault.Kill, Operation.WriteFileMarks);
+        _ = await ExpectAsync(1, $"tape verify {First}", "was interrupted");
+        _ = await ExpectAsync(0, "tape flush");
+        _ = await ExpectAsync(0, $"tape reuse {First}");
         await EndAsync();
     }
 
