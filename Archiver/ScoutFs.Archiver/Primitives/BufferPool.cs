@@ -24,8 +24,9 @@ internal sealed class BufferPool
     private const int ReservedForRecalls = 3;
     private const int MaxSmallBytes = 1 << 20;
 
-    // Both guarded by _idle.
-    private readonly Stack<byte[]> _idle = new();
+    // Both guarded by _idle. A full collection frees the idle buffers, so that they do not add to the memory of work
+    // that needs none, such as that on small files.
+    private readonly Stack<WeakReference<byte[]>> _idle = new();
     private int _usedCount;
 
     /// <summary>The pool of the process.</summary>
@@ -38,8 +39,12 @@ internal sealed class BufferPool
             return new Rental(this, ArrayPool<byte>.Shared.Rent(bytes), bytes);
         lock (_idle)
         {
-            if (bytes > BufferBytes || !_idle.TryPop(out byte[]? array))
-                array = GC.AllocateUninitializedArray<byte>(Math.Max(bytes, BufferBytes));
+            byte[]? array = null;
+            while (array is null && bytes <= BufferBytes && _idle.TryPop(out var idle))
+                _ = idle.TryGetTarget(out array);
+
+            // Pinned, because a compaction would need its memory twice.
+            array ??= GC.AllocateUninitializedArray<byte>(Math.Max(bytes, BufferBytes), pinned: true);
             _usedCount += CountOf(bytes);
             return new Rental(this, array, bytes);
         }
@@ -67,8 +72,8 @@ internal sealed class BufferPool
         lock (_idle)
         {
             _usedCount -= CountOf(bytes);
-            if (isReusable && array.Length == BufferBytes && _idle.Count < MaxBuffers)
-                _idle.Push(array);
+            if (isReusable && array.Length == BufferBytes)
+                _idle.Push(new(array));
         }
     }
 

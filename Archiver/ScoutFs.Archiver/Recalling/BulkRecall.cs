@@ -14,8 +14,9 @@ namespace ScoutFs.Archiver.Recalling;
 /// <summary>Recalls many whole files.</summary>
 internal sealed class BulkRecall(ContentsRecall recall)
 {
-    // Members are staged when this much has been read.
-    private const int StageBytes = 4 << 20;
+    // Members are staged when this much has been read. The call copies them twice, once into a buffer that its thread
+    // keeps, and whose size is a power of two.
+    private const int StageBytes = 448 << 10;
 
     /// <summary>Recalls whole files in the order of their copies. A failed file does not stop the others.</summary>
     /// <param name="files">Distinct files with offline blocks.</param>

@@ -26,6 +26,9 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     private readonly KeyedLock<(ulong Ino, ulong Window)> _windows = new();
     private readonly MapCache _maps = new();
 
+    // Interlocked: the calls of RecallAsync in progress.
+    private int _recallCount;
+
     /// <summary>Receives the bytes of each step of a file that is recalled by itself, for a progress line.</summary>
     public Action<ulong>? Staged { get; init; }
 
@@ -40,6 +43,10 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
 
     /// <summary>The stores that it reads.</summary>
     public RecallSources Sources { get; } = new(stores);
+
+    // Each file gets one buffer even beyond the pool's limit, so the first files must leave some for the others.
+    private int WindowLimit =>
+        Math.Clamp(BufferPool.MaxBuffers / Math.Max(1, Volatile.Read(ref _recallCount)), 1, ParallelWindows);
 
     /// <summary>Recalls the offline blocks in a range of a file.</summary>
     /// <param name="ino">The file.</param>
@@ -56,6 +63,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
         CopyRecord? twin = null;
         for (bool usesTwin = false; ;)
         {
+            _ = Interlocked.Increment(ref _recallCount);
             try
             {
                 if (await volume.DescribeAsync([ino], cancellationToken)
@@ -83,6 +91,10 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
             {
                 // A stalled mover has put back the tag of a bad copy, which the release had replaced.
                 usesTwin = true;
+            }
+            finally
+            {
+                _ = Interlocked.Decrement(ref _recallCount);
             }
         }
     }
@@ -175,7 +187,7 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
                     break;
                 running.Enqueue(last = MoveWindowAsync(last, held, buffer, parts));
                 held = null;
-                if (running.Count == ParallelWindows)
+                while (running.Count >= WindowLimit)
                     await running.Dequeue();
             }
 

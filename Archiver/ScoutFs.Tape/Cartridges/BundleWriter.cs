@@ -17,8 +17,11 @@ public sealed class BundleWriter
 
     private static readonly byte[] Zeros = new byte[2 * PaxHeader.RecordBytes];
 
+    // The shared pool would keep a chunk for each thread.
+    private static readonly ArrayPool<byte> Buffers = ArrayPool<byte>.Create(MaxChunkBytes, QueuedChunks + 2);
+
     private readonly Channel<ArraySegment<byte>> _chunks = Channel.CreateBounded<ArraySegment<byte>>(QueuedChunks);
-    private byte[] _chunk = ArrayPool<byte>.Shared.Rent(TapeDrive.BlockBytes);
+    private byte[] _chunk = Buffers.Rent(TapeDrive.BlockBytes);
     private int _filled;
 
     private BundleWriter()
@@ -52,7 +55,7 @@ public sealed class BundleWriter
                     progress(TapeDrive.BlockBytes);
                 }
 
-                ArrayPool<byte>.Shared.Return(chunk.Array!);
+                Buffers.Return(chunk.Array!);
                 if (tape.IsNearEnd)
                     break;
             }
@@ -119,7 +122,7 @@ public sealed class BundleWriter
             if (room == 0)
             {
                 await _chunks.Writer.WriteAsync(new ArraySegment<byte>(_chunk, 0, _filled), end);
-                (_chunk, _filled) = (ArrayPool<byte>.Shared.Rent(MaxChunkBytes), 0);
+                (_chunk, _filled) = (Buffers.Rent(MaxChunkBytes), 0);
                 continue;
             }
 

@@ -1,4 +1,6 @@
+using System;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using NUnit.Framework;
 using ScoutFs.Archiver.Primitives;
 
@@ -19,6 +21,25 @@ internal sealed class BufferPoolTests
         using var required = pool.Rent(Bytes);
         copies.ForEach(lease => lease.Dispose());
         Assert.That(pool.TryRent(Bytes), Is.Not.Null);
+    }
+
+    [Test]
+    public void IdleBuffer_AtAFullCollection_IsFreed()
+    {
+        var pool = new BufferPool();
+        var idle = RentAndReturn(pool);
+
+        GC.Collect();
+
+        Assert.That(idle.IsAlive, Is.False);
+        Assert.That(pool.Rent(Bytes).Array, Has.Length.EqualTo(Bytes));
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static WeakReference RentAndReturn(BufferPool pool)
+        {
+            using var rental = pool.Rent(Bytes);
+            return new(rental.Array);
+        }
     }
 
     [Test]
