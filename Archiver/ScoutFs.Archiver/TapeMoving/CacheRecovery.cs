@@ -164,12 +164,23 @@ internal sealed class CacheRecovery(TapePool pool)
             var state = old.State == CartridgeState.Full ? old.State : CartridgeState.Closed;
             if (now?.Label == old.Label && old.State != CartridgeState.Open)
                 _ = await pool.UpdateAsync(old.Barcode, one => one.Close(state, old.Note), end);
+
+            // Its scan has trusted the headers.
+            if (now?.Label == old.Label && old.HadReadError)
+                _ = await pool.UpdateAsync(old.Barcode, Distrust, end);
             if (old.State is not (CartridgeState.Empty or CartridgeState.Lost)
                 && (now is null || (now.Label == old.Label && now.LastFile < old.LastFile)))
                 missing.Add(old);
         }
 
         return missing;
+
+        static Cartridge Distrust(Cartridge one) => one with
+        {
+            State = CartridgeState.Suspect,
+            HadReadError = true,
+            Note = $"{one.Barcode} had read errors before the recovery.",
+        };
     }
 
     private async Task<string?> RestorePartsAsync(IEnumerable<string> parts, CancellationToken end)

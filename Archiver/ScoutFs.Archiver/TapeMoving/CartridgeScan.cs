@@ -67,6 +67,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             one => _found with
             {
                 State = state,
+                HadReadError = one.HadReadError || _found.HadReadError,
                 UnknownFiles = unaccounted is [] ? null : unaccounted,
                 Sequence = Math.Max(one.Sequence, _found.Sequence),
                 IsDamaged = lostCount > 0 || (!isThorough && one.IsDamaged),
@@ -80,7 +81,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
                 + "unknown. Clean the drive, and try again."
             : lostCount > 0
                 ? $"{lostCount} objects on {barcode} are unreadable. \"scoutfs-archiver verify\" names their files, "
-                    + "and replaces the copies if it can."
+                    + "and replaces the copies if it can. If they came from a cartridge that is not reused yet, repack "
+                    + "that one again."
                 : null;
         return fault is null
             ? $"It has {last} bundles with {ByteText.Of(_found.Bytes)}." + (isThorough ? " No data is lost." : "")
@@ -106,7 +108,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
 
         if (bundle.Members.Count > 0)
             await Cache.WriteIndexAsync(bundle, end);
-        bool isTrusted = _vouched.HasVerified(file) && !header.Checkpoint;
+        bool isTrusted = _vouched.HasVerified(file) && !header.Checkpoint && !cartridge.HadReadError;
         var good = new List<BundleMember>();
         foreach (var member in bundle.Members)
         {
@@ -131,6 +133,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         _found = (isWhole ? _found.WithVerified(file) : _found) with
         {
             LastFile = Math.Max(file, _found.LastFile),
+            HadReadError = _found.HadReadError || (!isWhole && MayHaveData(file)),
             Sequence = Math.Max(header.Sequence, _found.Sequence),
             Bytes = _found.Bytes + good.Sum(member => member.Entry.Bytes),
             Checkpoint = !isWhole || !header.Checkpoint ? _found.Checkpoint

@@ -86,7 +86,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
         Root.Concat(State.Where(entry => FolderOf(entry.Key) is "head" or "heirs" or "quota" or "history" or "rebuilt"))
             .Select(entry => entry.ToLine()).Concat(Parts)
             .Concat(cartridges.Where(one => one.State is not (CartridgeState.Empty or CartridgeState.Lost))
-                .Select(one => one.Label.Id)))));
+                .Select(one => one.HadReadError ? one.Label.Id + "!" : one.Label.Id)))));
 
     /// <summary>Makes the member that completes a checkpoint.</summary>
     public BundleEntry Describe(IReadOnlyList<Cartridge> cartridges)

@@ -217,6 +217,7 @@ internal sealed class TapePool(
             one => one.Close(CartridgeState.Closed, "It has had a read error.") with
             {
                 IsDamaged = one.IsDamaged || isLoss,
+                HadReadError = true,
             },
             end);
         if (!isLoss)

@@ -41,6 +41,10 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
     /// <summary>An object that is in use could not be read from it.</summary>
     public bool IsDamaged { get; init; }
 
+    /// <summary>Data that was intact has been unreadable at some time, so its headers no longer vouch for any.
+    /// </summary>
+    public bool HadReadError { get => field || IsDamaged; init; }
+
     /// <summary>When it was given up. Only a later check of the volume tells what that has cost.</summary>
     public DateTimeOffset? LostAt { get; init; }
 

@@ -45,6 +45,8 @@ internal static class TapeHealth
         if (!isRunning && await cache.ListAsync(TapeKeys.Requests, end)
             .AnyAsync(async (entry, token) => !await cache.IsCachedAsync(entry, token), end))
             problems.Add($"Data was requested from tape. {NoMover}");
+        if (bytes > 0 && !cartridges.Exists(one => one.State == CartridgeState.Open))
+            problems.Add("Data waits for tape, but no cartridge is open. Run \"scoutfs-archiver tape label BARCODE\".");
         if (isOverdue)
             problems.Add($"Data is overdue for tape. {(isRunning ? $"See the log on {status.Host}." : NoMover)}");
         return new MediaHealth(

@@ -193,7 +193,11 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
 
     private async Task ReadAsync(CancellationToken end)
     {
+        // Each kind of element takes a command, so a cartridge that another store is moving can appear twice.
         var elements = await _changer.ReadElementsAsync(end);
+        if (elements.Where(one => one is { IsFull: true, Barcode: not "" }).CountBy(one => one.Barcode)
+            .Any(same => same.Value > 1))
+            elements = await _changer.ReadElementsAsync(end);
         _elements = [.. elements.Select(one => one with { Barcode = one.Barcode.ToUpperInvariant() })];
         foreach (var bay in bays)
             bay.Barcode = FindElement(bay) is { IsFull: true } element ? element.Barcode : null;

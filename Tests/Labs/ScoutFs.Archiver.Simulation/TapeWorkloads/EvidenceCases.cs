@@ -21,6 +21,8 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/index-unknown", one => one.RepackUnknownFileAsync()),
         Case("12-evidence/reuse-past-read-error", one => one.ReuseLastCopyAsync(endsEarly: false)),
         Case("12-evidence/reuse-past-early-end", one => one.ReuseLastCopyAsync(endsEarly: true)),
+        Case("12-evidence/damage-outlasts-scan", one => one.ForgetDamageAsync(losesCache: false)),
+        Case("12-evidence/damage-outlasts-recovery", one => one.ForgetDamageAsync(losesCache: true)),
         Case("12-evidence/later-version-unreadable", one => one.ScanOlderVersionAsync()),
     ];
 
@@ -82,6 +84,35 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         else
             Admin.Guarantees.Damage(() => Room[First].Objects[2].IsUnreadable = true);
         await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}", "may have data"));
+    }
+
+    // The target of a repack is damaged, although a later header says that it was read back.
+    private async Task ForgetDamageAsync(bool losesCache)
+    {
+        await BeginAsync(new() { CartridgeCount = 3 });
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        await EvictAsync();
+        var (objects, block) = (Room[Second].Objects, FindBlock());
+        byte[] bytes = new byte[block.Length];
+        block.CopyTo(bytes);
+        bytes[bytes.AsSpan().IndexOf(Admin.Volume.Find("large")!.Content!.Bytes)] ^= 1;
+        Admin.Guarantees.Damage(() => objects[objects.IndexOf(block)] = new TapeObject(bytes, bytes.Length));
+        _ = await ExpectAsync(1, $"tape verify {Second}", "unreadable");
+        _ = await ExpectAsync(0, "tape flush");
+        if (losesCache)
+        {
+            await Admin.RecoverAsync(Cache);
+            _ = await ExpectAsync(1, "status", $"tape verify {Second}");
+        }
+        else
+        {
+            _ = await Admin.RunAsync($"tape scan {First} {Second}");
+        }
+
+        _ = await ExpectAsync(1, $"tape reuse {First}");
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        await EndAsync();
     }
 
     private async Task ScanOlderVersionAsync()

@@ -41,6 +41,8 @@ internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
            select Case($"06-label/foreign/{length}", one => one.LabelForeignAsync(length)),
         Case("06-label/other-store", one => one.LabelOtherStoreAsync()),
         Case("06-label/duplicate-barcode", one => one.DuplicateBarcodeAsync()),
+        Case("06-label/seen-twice", one => one.SeeTwiceAsync()),
+        Case("06-label/none-open", one => one.QueueWithoutCartridgeAsync()),
         Case("06-label/duplicate-label", one => one.DuplicateLabelAsync()),
         Case("06-label/unreadable-barcode", one => one.LoseBarcodeAsync()),
         Case("06-label/unreadable", one => one.LoseLabelAsync()),
@@ -280,6 +282,28 @@ internal sealed class MediaCases(TapeAdministrator admin) : TapeHistory(admin)
         _ = await ExpectAsync(1, $"tape verify {First}", "Several cartridges");
         _ = Room.TryTakeOut(twin) && Room.Cartridges.Remove(twin);
         await EndAsync();
+    }
+
+    // Every other inventory shows a cartridge at both ends of a move.
+    private async Task SeeTwiceAsync()
+    {
+        await BeginAsync();
+        var slot = Room.Changer!.OfType(SimChanger.ElementType.Slot).Last();
+        Observe(call =>
+        {
+            if (call.Unit == Room.Changer && call.Task.Operation == Operation.ModeSense)
+                slot.Cartridge = slot.Cartridge is null ? new SimCartridge(First) : null;
+        });
+        _ = await ExpectAsync(0, $"tape verify {First}");
+    }
+
+    private async Task QueueWithoutCartridgeAsync()
+    {
+        await BeginAsync(new() { CartridgeCount = 1, Delay = TimeSpan.FromDays(1) });
+        _ = await QueueAsync(1);
+        Room[First].IsWriteProtected = true;
+        _ = await ExpectAsync(1, "tape flush");
+        _ = await ExpectAsync(1, "status", "no cartridge is open");
     }
 
     // An older copy of the cartridge takes its place.
