@@ -11,6 +11,14 @@ namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
 /// <summary>A record that is missing or unreadable is no evidence that its data is unneeded.</summary>
 internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin)
 {
+    private static readonly string[] Steps =
+    [
+        "recover --partial",
+        .. from verb in new[] { "scan", "verify", "repack", "forget" }
+           from barcode in new[] { First, Second }
+           select $"{verb} {barcode}",
+    ];
+
     private string Key => Admin.Volume.Find("large")!.Tag!.Copy!.Key;
 
     public static IEnumerable<TapeCase> List() =>
@@ -24,6 +32,10 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/damage-outlasts-scan", one => one.ForgetDamageAsync(losesCache: false)),
         Case("12-evidence/damage-outlasts-recovery", one => one.ForgetDamageAsync(losesCache: true)),
         Case("12-evidence/later-version-unreadable", one => one.ScanOlderVersionAsync()),
+        .. from damage in new[] { "data", "index" }
+           from first in Steps
+           from next in Steps
+           select Case($"erase/{damage}/{first}/{next}", one => one.TryErasingAsync(damage == "index", first, next)),
     ];
 
     private static TapeCase Case(string name, Func<EvidenceCases, Task> run) => new(name, admin => run(new(admin)));
@@ -87,7 +99,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
     }
 
     // The target of a repack is damaged, although a later header says that it was read back.
-    private async Task ForgetDamageAsync(bool losesCache)
+    private async Task DamageTargetAsync(bool hitsIndex)
     {
         await BeginAsync(new() { CartridgeCount = 3 });
         _ = await ExpectAsync(0, $"tape repack {First}");
@@ -96,9 +108,27 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         byte[] bytes = new byte[block.Length];
         block.CopyTo(bytes);
         bytes[bytes.AsSpan().IndexOf(Admin.Volume.Find("large")!.Content!.Bytes)] ^= 1;
-        Admin.Guarantees.Damage(() => objects[objects.IndexOf(block)] = new TapeObject(bytes, bytes.Length));
+        var damaged = new TapeObject(bytes, bytes.Length) { IsUnreadable = hitsIndex };
+        Admin.Guarantees.Damage(() => objects[objects.IndexOf(block)] = damaged);
         _ = await ExpectAsync(1, $"tape verify {Second}", "unreadable");
         _ = await ExpectAsync(0, "tape flush");
+    }
+
+    // Each command may fail, but the guarantees must hold.
+    private async Task TryErasingAsync(bool hitsIndex, params string[] steps)
+    {
+        await DamageTargetAsync(hitsIndex);
+        foreach (string step in steps.Concat([$"reuse {First}", $"repack {First}", $"reuse {First}"]))
+        {
+            if (step == Steps[0])
+                World.RestoreBackup(new(Cache.Name));
+            _ = await Admin.RunAsync($"tape {step}");
+        }
+    }
+
+    private async Task ForgetDamageAsync(bool losesCache)
+    {
+        await DamageTargetAsync(hitsIndex: false);
         if (losesCache)
         {
             await Admin.RecoverAsync(Cache);
