@@ -84,8 +84,8 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
     {
         CartridgeState.Unscanned =>
             $"The cache does not know all that is on {Barcode}. Run \"scoutfs-archiver tape scan {Barcode}\".",
-        CartridgeState.Suspect => $"{Note} Check the cartridge, and run \"scoutfs-archiver tape verify {Barcode}\". If its data is "
-            + "gone, run \"tape forget\".",
+        CartridgeState.Suspect => $"{Note} Check the cartridge, and run \"scoutfs-archiver tape verify {Barcode}\"."
+            + " If its data is gone, run \"tape forget\".",
         not (CartridgeState.Empty or CartridgeState.Lost) when IsDamaged =>
             $"{Barcode} has unreadable data. Clean the drives, and run \"scoutfs-archiver tape verify {Barcode}\". If "
             + "that fails, \"verify\" replaces the copies, and \"tape repack\" moves the rest.",
