@@ -33,7 +33,7 @@ internal sealed class TapeFigures(TapeAdministrator admin, Action<string> print)
         return
         [
             Case("small/stream", one => one.StreamAsync(16 << 20, divisor: 32)),
-            Case("small/recall", one => one.RecallAsync(40, wrapCount: 1, maxShare: 0.2)),
+            Case("small/recall", one => one.RecallAsync(40, wrapCount: 1, maxShare: 0.3)),
             Case("small/calls", one => one.CountCallsAsync(1000)),
             Case("full/stream-containers", one => one.StreamAsync(16 << 20, divisor: 1)),
             Case("full/stream-objects", one => one.StreamAsync(1 << 20, divisor: 1)),
