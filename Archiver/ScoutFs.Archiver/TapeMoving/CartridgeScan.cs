@@ -156,8 +156,8 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         {
             if (!await pool.VerifyAsync(tape, member, end))
                 await CondemnAsync(member, end);
-            else if (await Cache.FindPlaceAsync(member.Entry.Version, end) is { IsBad: true } place)
-                await Cache.WritePlaceAsync(place with { IsBad = false }, end);
+            else if (await Cache.FindPlaceAsync(member.Entry.Version, end) is { } place)
+                await Cache.WritePlaceAsync(place with { IsBad = false, IsUnread = false }, end);
         }
     }
 
@@ -188,10 +188,11 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         bool isVersioned = TapeKeys.IsVersioned(entry.Key);
         if (isVersioned ? await IsBuriedAsync(entry, end) : !isRecovering)
             return;
-        if (await Cache.LocateAsync(entry.Version, end) is { Place: var known }
-            ? known.Sequence < place.Sequence
-            : wasRead || await Cache.FindPlaceAsync(entry.Version, end) != (place with { IsBad = true }))
-            await Cache.WritePlaceAsync(place, end);
+        var known = await Cache.FindPlaceAsync(entry.Version, end);
+        if (known?.LabelId == place.LabelId && known.Member == place.Member
+            ? wasRead && known != place
+            : known?.Sequence < place.Sequence || await Cache.LocateAsync(entry.Version, end) is null)
+            await Cache.WritePlaceAsync(place with { IsUnread = !wasRead }, end);
         if (!isVersioned)
             return;
 

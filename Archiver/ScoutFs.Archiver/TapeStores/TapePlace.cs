@@ -12,6 +12,10 @@ internal sealed record TapePlace(string Barcode, string LabelId, long Sequence, 
     /// <summary>The last attempts to read it have failed.</summary>
     public bool IsBad { get; init; }
 
+    /// <summary>Only a tape's header vouches for it. A lost cache may have known better, so it permits no erasure.
+    /// </summary>
+    public bool IsUnread { get; init; }
+
     /// <summary>The place of a member.</summary>
     public static TapePlace Of(BundleHeader header, BundleMember member) =>
         new(header.Label.Barcode, header.Label.Id, header.Sequence, member);

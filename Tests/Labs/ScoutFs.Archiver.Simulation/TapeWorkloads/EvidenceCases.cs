@@ -31,6 +31,8 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/reuse-past-early-end", one => one.ReuseLastCopyAsync(endsEarly: true)),
         Case("12-evidence/damage-outlasts-scan", one => one.ForgetDamageAsync(losesCache: false)),
         Case("12-evidence/damage-outlasts-recovery", one => one.ForgetDamageAsync(losesCache: true)),
+        Case("12-evidence/damage-lost-with-cache", one => one.ReuseAfterRecoveryAsync(isDamaged: true)),
+        Case("12-evidence/reuse-after-recovery", one => one.ReuseAfterRecoveryAsync(isDamaged: false)),
         Case("12-evidence/later-version-unreadable", one => one.ScanOlderVersionAsync()),
         .. from damage in new[] { "data", "index" }
            from first in Steps
@@ -86,9 +88,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
     // The target of a repack is lost, and then the drive fails to list its source.
     private async Task ReuseLastCopyAsync(bool endsEarly)
     {
-        await BeginAsync(new() { CartridgeCount = 3 });
-        _ = await ExpectAsync(0, $"tape repack {First}");
-        await EvictAsync();
+        await RepackAsync();
         _ = await ExpectAsync(0, $"tape forget {Second}");
         _ = await ExpectAsync(0, "tape flush");
         if (endsEarly)
@@ -101,17 +101,43 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
     // The target of a repack is damaged, although a later header says that it was read back.
     private async Task DamageTargetAsync(bool hitsIndex)
     {
+        await RepackAsync();
+        DamageTarget(hitsIndex);
+        _ = await ExpectAsync(1, $"tape verify {Second}", "unreadable");
+        _ = await ExpectAsync(0, "tape flush");
+    }
+
+    private async Task RepackAsync()
+    {
         await BeginAsync(new() { CartridgeCount = 3 });
         _ = await ExpectAsync(0, $"tape repack {First}");
         await EvictAsync();
+    }
+
+    private void DamageTarget(bool hitsIndex)
+    {
         var (objects, block) = (Room[Second].Objects, FindBlock());
         byte[] bytes = new byte[block.Length];
         block.CopyTo(bytes);
         bytes[bytes.AsSpan().IndexOf(Admin.Volume.Find("large")!.Content!.Bytes)] ^= 1;
         var damaged = new TapeObject(bytes, bytes.Length) { IsUnreadable = hitsIndex };
         Admin.Guarantees.Damage(() => objects[objects.IndexOf(block)] = damaged);
-        _ = await ExpectAsync(1, $"tape verify {Second}", "unreadable");
-        _ = await ExpectAsync(0, "tape flush");
+    }
+
+    // No checkpoint tells the new cache of the damage.
+    private async Task ReuseAfterRecoveryAsync(bool isDamaged)
+    {
+        await RepackAsync();
+        if (isDamaged)
+            DamageTarget(hitsIndex: false);
+        await Admin.RecoverAsync(Cache);
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}", $"tape verify {Second}"));
+        _ = await ExpectAsync(isDamaged ? 1 : 0, $"tape verify {Second}");
+        if (isDamaged)
+            _ = await ExpectAsync(0, $"tape repack {First}");
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        _ = await ExpectAsync(0, "recall ~");
     }
 
     // Each command may fail, but the guarantees must hold.
