@@ -92,10 +92,12 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         await RequireRestUnneededAsync(cartridge, await WalkAsync(cartridge, "checking", VisitAsync, null, end), end);
         if ((await Cache.ListCartridgesAsync(end)).MaxBy(one => one.Checkpoint?.Sequence) is not { IsKept: true })
             throw TapePool.Refusal("No cartridge in use has the last checkpoint. Run \"scoutfs-archiver tape flush\".");
+
+        // A copy that a concurrent verification finds bad stays unread.
         await foreach (var entry in Cache.ListEntriesAsync(cartridge.Label, end))
         {
             if (TapeKeys.IsVersioned(entry.Key)
-                && await Cache.LocateAsync(entry.Version, end) is { Place: { IsUnread: true, Barcode: var other } }
+                && await Cache.FindPlaceAsync(entry.Version, end) is { IsUnread: true, Barcode: var other }
                 && !await Cache.IsDeadAsync(entry, end))
             {
                 throw TapePool.Refusal(
