@@ -10,6 +10,9 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <content>Open files and their pages.</content>
 internal sealed partial class ClusterKernelCaches
 {
+    // Enough for the permission check of the creating open(2), which would otherwise send GETATTR.
+    private const uint CreatedValidNs = 2_000_000;
+
     // Interlocked.
     private ulong _openCount;
 
@@ -39,10 +42,12 @@ internal sealed partial class ClusterKernelCaches
     };
 
     /// <inheritdoc/>
-    public void OnCreated(ulong ino, SharedAccess access, bool isUnnamed, ulong grantCount)
+    /// <remarks>A handoff waits until the kernel knows the inode, but not for as long as a commit may take.</remarks>
+    public uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed, ulong grantCount)
     {
         _pages.Files.Open(ino, access).IsLinkable = isUnnamed;
         _notices.OnCreated(ino, grantCount);
+        return _kernel.InitializesInodesAtomically && _cachesUnderLocks && !_syncsNames ? CreatedValidNs : 0;
     }
 
     /// <inheritdoc/>

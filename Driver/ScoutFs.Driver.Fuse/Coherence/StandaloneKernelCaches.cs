@@ -119,9 +119,7 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public SharedAccess AccessOf(FuseRequest request) => SharedAccess.None;
 
     /// <inheritdoc/>
-    public void OnCreated(ulong ino, SharedAccess access, bool isUnnamed, ulong grantCount)
-    {
-    }
+    public uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed, ulong grantCount) => 0;
 
     /// <inheritdoc/>
     public ValueTask<FsError> OpenExistingAsync(ulong ino, SharedAccess access, CancellationToken interrupted) =>

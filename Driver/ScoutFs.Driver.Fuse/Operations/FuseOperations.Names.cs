@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Coherence;
@@ -102,7 +103,7 @@ internal sealed partial class FuseOperations
     private void BatchForget(FuseRequest request)
     {
         uint count = request.Arguments<FuseBatchForgetIn>().Count;
-        var forgets = System.Runtime.InteropServices.MemoryMarshal.Cast<byte, FuseForgetOne>(request.Payload.Span);
+        var forgets = MemoryMarshal.Cast<byte, FuseForgetOne>(request.Payload.Span);
         for (int i = 0; i < forgets.Length && i < count; i++)
             Close(forgets[i].Node, forgets[i].Lookups);
         request.ReplyNothing();
@@ -152,7 +153,8 @@ internal sealed partial class FuseOperations
             await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
             if (request.Errno != 0)
                 continue;
-            _kernelCaches.OnCreated(request.EntryNode, access, isUnnamed, grantCount);
+            MemoryMarshal.AsRef<FuseEntryOut>(request.GetBuffer(EntryBytes).Span).AttrValidNsec =
+                _kernelCaches.OnCreated(request.EntryNode, access, isUnnamed, grantCount);
             AddOpenOut(request, access);
         }
         while (request.Errno == ErrnoMap.Exists && (wanted.Flags & FuseCreateIn.Exclusive) == 0
@@ -219,7 +221,7 @@ internal sealed partial class FuseOperations
         int entryBytes = request.ReplyBytes;
         int bytes = entryBytes + System.Runtime.CompilerServices.Unsafe.SizeOf<FuseOpenOut>();
         var opened = _kernelCaches.NewOpenFile(access);
-        System.Runtime.InteropServices.MemoryMarshal.Write(request.GetBuffer(bytes).Span[entryBytes..bytes], opened);
+        MemoryMarshal.Write(request.GetBuffer(bytes).Span[entryBytes..bytes], opened);
         request.ReplyBuffered(bytes);
     }
 

@@ -25,6 +25,10 @@ internal readonly record struct FuseKernel(uint Minor, FuseFlags Flags)
     /// in flight. No flag announces that, so the first version that is known to do it stands in.</summary>
     public bool CountsEvictions => Minor >= 44;
 
+    /// <summary>An invalidation that finds a new inode follows the attributes of the reply that introduced it. That is
+    /// so since Linux 7.1 (commit aff12041b4b2), again without a flag.</summary>
+    public bool InitializesInodesAtomically => Minor >= 46;
+
     /// <summary>A notification can expire a dentry without detaching the mounts below it.</summary>
     public bool ExpiresDentries => (Flags & FuseFlags.HasExpireOnly) != 0;
 

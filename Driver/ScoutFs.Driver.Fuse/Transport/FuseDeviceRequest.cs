@@ -62,7 +62,7 @@ internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseReque
     {
         int payloadBytes = Errno == 0 ? ReplyBytes : 0;
         var header = new FuseOutHeader { Error = -Errno, Unique = Header.Unique };
-        int headerBytes = Marshal.SizeOf<FuseOutHeader>();
+        int headerBytes = sizeof(FuseOutHeader);
         header.Length = (uint)(headerBytes + payloadBytes);
         var buffer = _largeReply.IsEmpty ? _smallReply : _largeReply;
         var reply = buffer.Span.Slice(FuseTransferBuffers.HeadBytes - headerBytes, (int)header.Length);

@@ -74,6 +74,21 @@ internal sealed class FuseOperationsTests : MountedFixture
         Assert.That(_request.Read<FuseEntryOut>().EntryValidSec, Is.Positive);
     }
 
+    [TestCase(46U, "", true)]
+    [TestCase(46U, "dirsync", false)]
+    [TestCase(45U, "", false)]
+    public async Task Create_OnASharedVolume_CachesAttributesOnlyOfANewInode(uint minor, string options, bool caches)
+    {
+        await InitializeSharedAsync(minor, options);
+        var create = new FuseCreateIn { Flags = FuseCreateIn.WriteOnly, Mode = FileMode.Regular | 0x1b6 };
+        foreach (bool isNew in new[] { true, false })
+        {
+            Assert.That(await AskAsync(FuseOpcode.Create, Root, create, "file\0"u8), Is.Zero);
+            var entry = _request.Read<FuseEntryOut>();
+            Assert.That((entry.AttrValidSec, entry.AttrValidNsec > 0), Is.EqualTo((0UL, caches && isNew)));
+        }
+    }
+
     [Test]
     public async Task Create_OfAFileThatAnotherNodeJustCreated_OpensAndTruncatesIt()
     {
