@@ -85,6 +85,7 @@ string[] fusePeers = ["ntfs3g", "bindfs", .. clusterPeers];
     ("folder_3", "3 nodes create in one folder"),
     ("watched", "write a stream that another node stats, MiB/s"),
     ("watched.stat", "that node, calls/s"),
+    ("opened", "write a stream that another node has open, MiB/s"),
     ("growing", "write a stream that another node reads, MiB/s"),
     ("growing.reader", "that reader"),
     ("growing_paced", "the same writer at 100 MiB/s"),

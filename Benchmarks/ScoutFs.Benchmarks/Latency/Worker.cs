@@ -123,6 +123,14 @@ internal sealed unsafe class Worker : IDisposable
         }
     }
 
+    /// <summary>Keeps a file open for reading.</summary>
+    public void KeepOpen(string path)
+    {
+        using var file = _files.Open(path, OpenKind.Read);
+        while (!_isStopped)
+            Thread.Sleep(WatchInterval);
+    }
+
     /// <summary>Reads a file sequentially.</summary>
     public void ReadStream(string path, OpenKind kind, long bytes)
     {

@@ -16,6 +16,9 @@ internal enum Companion
 
     /// <summary>It reads the attributes of the line's file on another node.</summary>
     Stat,
+
+    /// <summary>It has the line's file open on another node, and does not read it.</summary>
+    Opener,
 }
 
 /// <summary>One line of the report.</summary>
@@ -66,6 +69,7 @@ internal sealed record Workload(string Name, int Threads, int Bytes, Action<Work
         Creator("folder_2", 2, long.MaxValue, syncs: false) with { IsDistributed = true },
         Creator("folder_3", 3, long.MaxValue, syncs: false) with { IsDistributed = true },
         Recorder("watched", bytes, Companion.Stat),
+        Recorder("opened", bytes, Companion.Opener),
         Recorder("growing", bytes, Companion.Reader),
         Recorder("growing_paced", bytes, Companion.Reader, TimeSpan.FromMilliseconds(10)),
     ];

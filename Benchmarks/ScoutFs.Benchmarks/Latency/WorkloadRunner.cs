@@ -151,6 +151,7 @@ internal sealed class WorkloadRunner(IReadOnlyList<IMeasuredFiles> nodes, Lock? 
             Companion.Loop => one => one.CreateFiles($"{pass}/{workload.Name}-", long.MaxValue, syncs: true),
             Companion.Reader => one => one.Follow(PathOf(pass, workload, 0)),
             Companion.Stat => one => one.Watch(PathOf(pass, workload, 0)),
+            Companion.Opener => one => one.KeepOpen(PathOf(pass, workload, 0)),
             _ => static one => one.Stop(),
         });
         await Task.WhenAll(workers.Select(

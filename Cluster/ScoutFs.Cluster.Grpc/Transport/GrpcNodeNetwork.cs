@@ -223,7 +223,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             return FsError.Io;
         }
 
-        if (leader == _own && _dialer.LacksOwnAddress())
+        if (leader == _own)
             return ConnectInProcess(mount, leader, address);
 
         // Register the link first, so that closing the network also aborts the attempt.
@@ -525,17 +525,20 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private static bool IsRefusal(Exception exception) =>
         exception is RpcException { StatusCode: StatusCode.Unavailable, Status.Detail: PeersService.NotLeading };
 
-    // Otherwise a leader whose link is down would fence its own mount as well as the other nodes.
+    // Faster than gRPC, and a leader whose link is down does not fence its own mount.
     private FsError ConnectInProcess(LeaderChannel mount, QuorumSlot own, string address)
     {
         if (Accept(PeerAddresses.ToVolume(PeerAddresses.AddressOf(own), own.Port)) is not { } endpoint)
             return FsError.Io;
-        var link = InProcessLink.Connect(mount, endpoint);
+        var link = InProcessLink.Connect(mount, endpoint, Features);
         if (!TryAdd(link.MountEnd))
             link.Close();
-        _errorLog.Log.OwnAddressLost(address);
+        _hasHadSession = true;
+        _errorLog.Log.LeaderConnected(address);
+        if (_dialer.LacksOwnAddress())
+            _errorLog.Log.OwnAddressLost(address);
         _ = CarryAsync(link, address);
-        return FsError.None;
+        return link.IsAccepted ? FsError.None : FsError.Io;
     }
 
     private async Task CarryAsync(InProcessLink link, string address)

@@ -22,10 +22,10 @@ public sealed class InProcessLink
     private readonly End _leader;
     private volatile bool _isClosed;
 
-    private InProcessLink(IFrameEndpoint mount, IFrameEndpoint leader)
+    private InProcessLink(IFrameEndpoint mount, IFrameEndpoint leader, LinkFeatures features)
     {
-        _mount = new End(this, mount);
-        _leader = new End(this, leader);
+        _mount = new End(this, mount, features);
+        _leader = new End(this, leader, features);
     }
 
     /// <summary>
@@ -33,17 +33,22 @@ public sealed class InProcessLink
     /// </summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
 
+    /// <summary>False if the mount has refused the link, and closed it.</summary>
+    public bool IsAccepted { get; private set; }
+
     /// <summary>The link as the mount sees it.</summary>
     public IFrameLink MountEnd => _mount;
 
     /// <summary>Connects a mount to a leader and starts its greeting.</summary>
     /// <param name="mount">The mount's end.</param>
     /// <param name="leader">The result of <see cref="SessionTable.Accept"/> for this connection.</param>
-    public static InProcessLink Connect(LeaderChannel mount, IFrameEndpoint leader)
+    /// <param name="features">The features that the node offers.</param>
+    public static InProcessLink Connect(
+        LeaderChannel mount, IFrameEndpoint leader, LinkFeatures features = LinkFeatures.All)
     {
-        var link = new InProcessLink(mount, leader);
+        var link = new InProcessLink(mount, leader, features);
         link.Completion = link.RunAsync();
-        mount.Connect(link._mount);
+        link.IsAccepted = mount.Connect(link._mount);
         return link;
     }
 
@@ -96,8 +101,10 @@ public sealed class InProcessLink
     }
 
     /// <summary>The link as one end sees it.</summary>
-    private sealed class End(InProcessLink link, IFrameEndpoint endpoint) : IFrameLink
+    private sealed class End(InProcessLink link, IFrameEndpoint endpoint, LinkFeatures features) : IFrameLink
     {
+        public LinkFeatures Features => features;
+
         public IFrameEndpoint Endpoint { get; } = endpoint;
 
         public Signal Ready { get; } = new();

@@ -60,14 +60,15 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
     public async Task RaiseSizeAsync(ulong ino, ulong sizeBytes)
     {
         int thread = 0;
-        var told = _threads.RunAsync(() =>
+        Task told = _threads.RunAsync(() =>
         {
             Volatile.Write(ref thread, Libc.CurrentThread());
             return Notify(FuseStore.Kind, new FuseStore { Node = ino, Offset = sizeBytes - 1, Length = 1 }, 1);
         });
-        while (await Task.WhenAny(told, Task.Delay(1)) != told)
+        while (!told.IsCompleted)
         {
-            if (Volatile.Read(ref thread) is not 0 and var id && FuseNative.IsWaitingForPage(id))
+            await told.WaitAsync(TimeSpan.FromMilliseconds(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!told.IsCompleted && Volatile.Read(ref thread) is not 0 and var id && FuseNative.IsWaitingForPage(id))
                 return;
         }
     }

@@ -48,7 +48,7 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
                 var worker = _idle[^1];
                 _idle.RemoveAt(_idle.Count - 1);
                 worker.Next = next;
-                _ = worker.Wake.Release();
+                worker.Wake.Set();
                 return;
             }
         }
@@ -84,6 +84,7 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
         {
             do
             {
+                worker.Wake.Reset();
                 worker.Next();
                 lock (_mutex)
                     _idle.Add(worker);
@@ -109,7 +110,8 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
 
     private sealed class Worker
     {
-        public SemaphoreSlim Wake { get; } = new(0);
+        // A spinning worker would take the CPU from the continuation of its last call.
+        public ManualResetEventSlim Wake { get; } = new(initialState: false, spinCount: 0);
 
         public required Action Next { get; set; }
     }
