@@ -80,7 +80,8 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
                 break;
             var file = new RevalidateFileOperation(next.Ino, null);
             var error = prefetcher.TryRun(next.Ino, ref file);
-            ulong end = error == FsError.None && !file.IsOffline ? Math.Min(file.State.Size, headBytes) : 0;
+            bool isOnline = error == FsError.None && file.State.OfflineBlocks == 0;
+            ulong end = isOnline ? Math.Min(file.State.Size, headBytes) : 0;
             if (error == FsError.WouldBlock || prefetcher.Add(ref batch, file.State, 0, end) < end)
                 break;
             if (end > 0)

@@ -20,9 +20,6 @@ public struct RevalidateFileOperation(ulong ino, Timespec? accessed) : IOperatio
     /// <summary>The history of the file's lock, or null.</summary>
     internal LockContention? Contention { get; private set; }
 
-    /// <summary>Whether the file has offline blocks.</summary>
-    public bool IsOffline { get; private set; }
-
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
     {
@@ -31,7 +28,6 @@ public struct RevalidateFileOperation(ulong ino, Timespec? accessed) : IOperatio
         Error = error != FsError.None ? error : InodeAccess.CheckRegular(inode.Item);
         State = ContentState.Of(ino, inode.Item, inode.Lock.RefreshGeneration);
         Contention = inode.Lock.Contention;
-        IsOffline = inode.Item.OfflineBlocks != 0UL;
         if (Error == FsError.None && accessed is { } now)
             context.AccessTimes.Note(ino, inode.Item, now);
         return true;

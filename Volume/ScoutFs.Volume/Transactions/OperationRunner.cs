@@ -334,10 +334,10 @@ public sealed class OperationRunner
         LeafReader reader, ItemBatch batch, ClusterLock clusterLock, ItemKey key, CancellationToken cancellationToken)
     {
         int? expectedLookups = null;
-        lock (Gate)
+        if (key is { Zone: KeyZone.Fs, Type: KeyType.Dirent } && clusterLock.Contention is { } contention)
         {
-            if (key is { Zone: KeyZone.Fs, Type: KeyType.Dirent } && clusterLock.Contention is { IsAlternating: true })
-                expectedLookups = clusterLock.Contention.OnLookup();
+            lock (Gate)
+                expectedLookups = contention.IsAlternating ? contention.OnLookup() : null;
         }
 
         var stale = default(StaleCheck);
