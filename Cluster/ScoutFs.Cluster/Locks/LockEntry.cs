@@ -28,6 +28,9 @@ internal sealed class LockEntry
     /// <summary>The requested or held mode.</summary>
     public LockMode Mode;
 
+    /// <summary>Whether the mount accepts write mode for a read request.</summary>
+    public bool IsPromotable;
+
     /// <summary>The mode after the invalidation in flight completes.</summary>
     public LockMode Target;
 

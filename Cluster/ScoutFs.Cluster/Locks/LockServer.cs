@@ -119,8 +119,9 @@ public sealed class LockServer
     /// <param name="rid">The mount.</param>
     /// <param name="requestId">Frame ID of the request, echoed in the grant.</param>
     /// <param name="request">Only the key and the new mode are used.</param>
+    /// <param name="isPromotable">Whether the mount accepts write mode for a read request.</param>
     /// <returns>None; Invalid for an unknown mode, or if the mount already has a request for this lock.</returns>
-    public FsError OnRequest(ulong rid, ulong requestId, in WireLock request)
+    public FsError OnRequest(ulong rid, ulong requestId, in WireLock request, bool isPromotable = false)
     {
         if (!IsMode(request.NewMode))
             return FsError.Invalid;
@@ -128,6 +129,7 @@ public sealed class LockServer
         if (served.Requested.Find(rid) is not null)
             return FsError.Invalid;
         AddEntry(served, LockStage.Requested, rid, requestId, (LockMode)request.NewMode);
+        served.Requested.Last!.IsPromotable = isPromotable;
         Process(served);
         return FsError.None;
     }
@@ -147,6 +149,15 @@ public sealed class LockServer
         var mode = (LockMode)answer.NewMode;
         if (mode != LockMode.Null && mode != entry.Target)
             return FsError.Invalid;
+
+        // A single reader between two writers shares the lock with no one. With write mode, the create that follows
+        // its lookup need not wait for all writers again.
+        if (entry.Mode == LockMode.Write
+            && served.Requested.First is { IsPromotable: true, Mode: LockMode.Read, Next.Mode: LockMode.Write } reader)
+        {
+            reader.Mode = LockMode.Write;
+        }
+
         if (mode == LockMode.Null)
         {
             Free(entry);

@@ -46,15 +46,18 @@ public enum LinkFeatures : ulong
     /// <summary>The command for changes of a running cluster.</summary>
     Admin = 64,
 
+    /// <summary>The leader may grant write mode for a read request.</summary>
+    Promotions = 128,
+
     /// <summary>All extensions that this release supports.</summary>
-    All = ShareModes | Notices | FileLocks | Checkpoints | Admin,
+    All = ShareModes | Notices | FileLocks | Checkpoints | Admin | Promotions,
 }
 
 /// <summary>A connection as one of its ends sees it.</summary>
 /// <remarks>Thread-safe. Calls never block or call back, so the caller may hold any lock.</remarks>
 public interface IFrameLink
 {
-    /// <summary>The features that both ends support; all of them within one process.</summary>
+    /// <summary>The features that both ends support.</summary>
     LinkFeatures Features => LinkFeatures.All;
 
     /// <summary>Signals that the endpoint may have frames to send.</summary>

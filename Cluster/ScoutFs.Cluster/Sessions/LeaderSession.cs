@@ -303,7 +303,7 @@ internal sealed class LeaderSession
             switch (command)
             {
                 case WireCommand.Lock when IsExactly<WireLock>(received):
-                    return _table.OnLockRequest(Rid, id, Disk.Ref<WireLock>(payload));
+                    return _table.OnLockRequest(Rid, id, Disk.Ref<WireLock>(payload), Features);
                 case WireCommand.GetLogTrees when payload.IsEmpty:
                     _ = AnswerAsync(command, id, _table.GetLogTreesAsync(Rid));
                     return true;

@@ -270,10 +270,11 @@ public sealed class SessionTable
     }
 
     /// <summary>Handles a lock request; false: close the connection.</summary>
-    internal bool OnLockRequest(ulong rid, ulong requestId, in WireLock request)
+    internal bool OnLockRequest(ulong rid, ulong requestId, in WireLock request, LinkFeatures? features = null)
     {
+        bool isPromotable = features?.HasFlag(LinkFeatures.Promotions) == true && request.Key.Zone == KeyZone.Fs;
         lock (_mutex)
-            return IsServed(rid) && _locks.OnRequest(rid, requestId, request) == FsError.None;
+            return IsServed(rid) && _locks.OnRequest(rid, requestId, request, isPromotable) == FsError.None;
     }
 
     /// <summary>Handles an invalidation response; false: close the connection.</summary>

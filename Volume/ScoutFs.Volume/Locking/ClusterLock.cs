@@ -29,13 +29,16 @@ public sealed class ClusterLock
     /// <summary>Whether a request to the leader is outstanding.</summary>
     internal bool IsRequested;
 
+    /// <summary>The mode of the last request. The leader may promote read to write.</summary>
+    internal LockMode RequestedMode;
+
     /// <summary>Whether an invalidation is in progress.</summary>
     internal bool IsInvalidating;
 
     /// <summary>Whether the lock is being retained for local operations although another mount wants it.</summary>
     internal bool IsKept;
 
-    /// <summary>Null until the lock is first invalidated. May be read without the mount lock.</summary>
+    /// <summary>Null until the lock is first invalidated or promoted. May be read without the mount lock.</summary>
     internal LockContention? Contention;
 
     /// <summary>The number of file data blocks that may still be relocated under this grant to avoid a

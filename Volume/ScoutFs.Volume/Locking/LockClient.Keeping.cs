@@ -26,7 +26,10 @@ public sealed partial class LockClient
 
     private void StartHoldTime(ClusterLock clusterLock)
     {
-        clusterLock.Contention?.OnGrant(clusterLock.Mode, MayHaveLinux());
+        bool isPromoted = clusterLock is { RequestedMode: LockMode.Read, Mode: LockMode.Write };
+        if (isPromoted)
+            clusterLock.Contention ??= new LockContention(clusterLock.Range.Start, _time);
+        clusterLock.Contention?.OnGrant(clusterLock.RequestedMode, isPromoted, MayHaveLinux());
         clusterLock.MovableBlocks = clusterLock.Contention is { IsAlternating: true } ? BlocksToMove : 0;
     }
 

@@ -288,7 +288,7 @@ public sealed partial class LockClient : ILockMessages
             return true;
         }
 
-        clusterLock.Contention!.OnUse();
+        clusterLock.Contention!.OnUse(mode);
         return clusterLock.IsKept || IsBlockedByLease(clusterLock);
     }
 
@@ -465,6 +465,7 @@ public sealed partial class LockClient : ILockMessages
         clusterLock.Contention?.OnRequest();
         if (mode == LockMode.Read && clusterLock.Contention is { ExpectsWrite: true })
             mode = LockMode.Write;
+        clusterLock.RequestedMode = mode;
         if (BackoffOf(clusterLock) > TimeSpan.Zero)
             _ = RequestLaterAsync(clusterLock, mode);
         else

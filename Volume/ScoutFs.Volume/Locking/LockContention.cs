@@ -44,7 +44,6 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     private long _grantedAt;
     private long _busyAt;
     private TimeSpan _lastRelease;
-    private TimeSpan _lastAbsence;
     private TimeSpan? _lastWriteRelease;
     private bool _hasYieldedToReaders;
 
@@ -54,6 +53,7 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     private TimeSpan _maxPause;
     private bool _isShort = true;
     private bool _wasRecent;
+    private bool _isReadersTurn;
     private int _missCount;
     private long _changeCount;
     private int _lookupCount;
@@ -91,9 +91,16 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     public void OnRequest() => IsMissed &= IsRecent;
 
     /// <summary>Computes the hold time of a grant.</summary>
-    public void OnGrant(LockMode mode, bool mayHaveLinux)
+    /// <param name="mode">The requested mode.</param>
+    /// <param name="isPromoted">Whether a reader got write mode, because it is queued between writers.</param>
+    /// <param name="mayHaveLinux">Whether kernel-module nodes may share the volume.</param>
+    public void OnGrant(LockMode mode, bool isPromoted, bool mayHaveLinux)
     {
         var absence = _lostAt is { } lostAt ? time.GetElapsedTime(lostAt) : TimeSpan.Zero;
+        if (isPromoted && !IsRecent)
+            absence = MaxWriterTurn / 2;
+        IsMissed |= isPromoted;
+        _isReadersTurn = mode == LockMode.Read;
         _isShort = mayHaveLinux || key.Zone != KeyZone.Fs;
         _wasRecent = IsRecent;
         _missCount = IsMissed ? Math.Min(_missCount + 1, 2) : 0;
@@ -145,7 +152,17 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     }
 
     /// <summary>Records that an operation needs the mode that another mount is waiting for.</summary>
-    public void OnUse() => _isUsed = true;
+    public void OnUse(LockMode mode)
+    {
+        _isUsed = true;
+        if (mode != LockMode.Write || !_isReadersTurn || _isShort)
+            return;
+
+        // A promoted reader has become a writer. Its first create may have to wait for inode numbers.
+        (_isReadersTurn, _expectsMore) = (false, true);
+        _holdTime = Clamp(_holdTime, default, MaxWriterTurn - MaxShortHold);
+        _anyUseTime = _maxPause = _holdTime / 4;
+    }
 
     /// <summary>Records an operation that has used the lock for writing.</summary>
     public void OnChange()
@@ -183,7 +200,7 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
         _hasYieldedToReaders = to == LockMode.Read;
         _releasedAt = time.GetTimestamp();
         _lastRelease = time.GetElapsedTime(_releaseBeganAt);
-        if (from == LockMode.Write)
+        if (from == LockMode.Write && !_isReadersTurn)
             _lastWriteRelease = _lastRelease;
     }
 
@@ -191,10 +208,6 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     {
         var release = Clamp(_lastWriteRelease ?? absence, PollInterval, MaxWriterTurn);
         var limit = Clamp(MaxWriterTurn - release, release, MaxReleasesPerHold * release);
-
-        // The next node has waited through the same delay, such as a log merge or the arrival of another writer.
-        limit -= Clamp(absence - _lastAbsence - release, default, limit / 2);
-        _lastAbsence = absence;
         _holdTime = IsMissed ? Clamp(absence, PollInterval, Clamp(limit, PollInterval, MaxWriterTurn)) : default;
         _anyUseTime = _holdTime / 4;
 

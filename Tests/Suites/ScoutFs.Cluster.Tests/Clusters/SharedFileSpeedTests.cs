@@ -40,6 +40,22 @@ internal sealed class SharedFileSpeedTests
         });
 
     [Test]
+    public void FirstCreate_BesideTwoWriters_QueuesOnce([Range(1000, 1240, 80)] int startMs) =>
+        Run(async (cluster, nodes) =>
+    {
+        var writers = Task.WhenAll(nodes.Skip(1).Select((node, nr) => RepeatAsync(
+            cluster, async i => await node.CreateAsync($"frame-{nr}-{i}"), pauseMs: 1)));
+        await DelayAsync(cluster, startMs);
+        long start = cluster.Time.GetTimestamp();
+
+        Assert.That(await nodes[0].LookUpAsync("late"), Is.Zero);
+        _ = await nodes[0].CreateAsync("late");
+
+        Assert.That(cluster.Time.GetElapsedTime(start).TotalMilliseconds, Is.LessThan(360), "two turns and one create");
+        _ = await writers;
+    });
+
+    [Test]
     public void Creates_OfTheSameNamesOnTwoNodes_SucceedOnce() => Run(async (cluster, nodes) =>
     {
         List<int> created = [];

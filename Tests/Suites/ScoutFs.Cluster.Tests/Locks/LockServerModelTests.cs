@@ -163,7 +163,7 @@ internal sealed class LockServerModelTests
                 return;
             var error = message.Kind switch
             {
-                MessageKind.Request => _server.OnRequest(mount.Rid, message.Id, message.Locks[0]),
+                MessageKind.Request => _server.OnRequest(mount.Rid, message.Id, message.Locks[0], mount.IsPromotable),
                 MessageKind.Invalidate => _server.OnInvalidationAck(mount.Rid, message.Locks[0]),
                 _ => _server.OnRecoverReply(mount.Rid, message.Locks),
             };
@@ -206,6 +206,8 @@ internal sealed class LockServerModelTests
             private ulong _lastId;
 
             public ulong Rid { get; } = rid;
+
+            public bool IsPromotable => Rid % 2 == 0;
 
             public bool HasGreeted { get; set; }
 
@@ -256,7 +258,9 @@ internal sealed class LockServerModelTests
                     case MessageKind.Grant:
                         Assert.That(_pending[key]?.Id, Is.EqualTo(message.Id));
                         Assert.That((LockMode)message.Locks[0].OldMode, Is.EqualTo(_modes[key]));
-                        Assert.That(message.Locks[0].NewMode, Is.EqualTo(_pending[key]!.Locks[0].NewMode));
+                        var wanted = (LockMode)_pending[key]!.Locks[0].NewMode;
+                        var promoted = IsPromotable && wanted == LockMode.Read ? LockMode.Write : wanted;
+                        Assert.That((LockMode)message.Locks[0].NewMode, Is.AnyOf(wanted, promoted));
                         _pending[key] = null;
                         _modes[key] = (LockMode)message.Locks[0].NewMode;
                         _seqs[key] = message.Locks[0].WriteSeq;

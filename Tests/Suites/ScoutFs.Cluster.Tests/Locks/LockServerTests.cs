@@ -66,6 +66,20 @@ internal sealed class LockServerTests
         Assert.That(_port.Take(), Is.EqualTo(new[] { "invalidate 1 16.0 Read>Null" }));
     }
 
+    [TestCase(true, LockMode.Write, "invalidate 1 16.0 Read>Null")]
+    [TestCase(true, LockMode.Read, "grant 2 #1 16.0 Null>Read seq 0")]
+    [TestCase(false, LockMode.Write, "grant 2 #1 16.0 Null>Read seq 0")]
+    public void Request_ReadAfterAWriter_IsPromotedOnlyBeforeAnother(bool isPromotable, LockMode next, string sent)
+    {
+        Request(1, 1, LockMode.Write);
+        var read = new WireLock { Key = new ItemKey(KeyZone.Fs, 0, 0), NewMode = (byte)LockMode.Read };
+        Assert.That(_server.OnRequest(2, 1, read, isPromotable), Is.EqualTo(FsError.None));
+        Request(3, 1, next);
+        _port.Take();
+        Answer(1, LockMode.Read);
+        Assert.That(_port.Take()[0], Is.EqualTo(sent));
+    }
+
     [Test]
     public void Request_ReadOverWriteOnlySharers_InvalidatesTheRequesterToo()
     {
