@@ -269,8 +269,8 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     /// <summary>Calls <see cref="WritebackWindow.Admit"/>.</summary>
-    internal PendingEvent? AdmitStream(int bytes, ref long ticket) =>
-        _window.Admit(_chunks.Count, bytes, !_isStopped && (_writing is not null || _syncing is not null), ref ticket);
+    internal PendingEvent? AdmitStream(int bytes, ref long ticket, bool isShared) => _window.Admit(
+        _chunks.Count, bytes, !_isStopped && (_writing is not null || _syncing is not null), ref ticket, isShared);
 
     /// <summary>Starts background writeback if enough is dirty.</summary>
     public void Kick()

@@ -179,7 +179,8 @@ public struct WriteOperation : IOperation
 
         // Small files and small writes never queue behind streams.
         if (Offset >= MaxBytes && _bytes.Length >= MinDeferredBytes
-            && _data.Buffers.AdmitStream(_bytes.Length, ref _ticket) is { } written)
+            && _data.Buffers.AdmitStream(_bytes.Length, ref _ticket, inode.Lock.Contention is { IsAlternating: true })
+                is { } written)
         {
             context.Need(written, releasesLocks: false);
             return false;

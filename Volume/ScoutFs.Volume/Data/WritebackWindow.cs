@@ -48,10 +48,11 @@ internal sealed class WritebackWindow(TimeProvider time)
     /// <param name="bytes">The size of the write.</param>
     /// <param name="isWriting">Whether writeback or a sync runs, which will call <see cref="WakeStreams"/>.</param>
     /// <param name="ticket">The write's place in the queue; 0 in its first attempt.</param>
-    public PendingEvent? Admit(int chunks, int bytes, bool isWriting, ref long ticket)
+    /// <param name="isShared">Whether the stream takes turns with another node, each of which ends with a sync.</param>
+    public PendingEvent? Admit(int chunks, int bytes, bool isWriting, ref long ticket, bool isShared)
     {
         bool isSynced = _wasSyncFrequent && IsWithin(MaxSyncInterval, _lastSyncAt);
-        if (isSynced || IsEager)
+        if (isSynced || isShared || IsEager)
             _eagerSince = _lastSyncAt;
         int max = isSynced ? ChunksIn(SyncedBacklog, MinSyncedChunks) : ChunksIn(StreamingBacklog, MinStreamingChunks);
         if (chunks < max || !isWriting || (ticket != 0 && _writtenBytes >= ticket))
