@@ -50,6 +50,7 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     // Of the last grant.
     private TimeSpan _holdTime;
     private TimeSpan _anyUseTime;
+    private TimeSpan _minPause;
     private TimeSpan _maxPause;
     private bool _isShort = true;
     private bool _wasRecent;
@@ -87,8 +88,10 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
 
     private bool IsRecent => _releasedAt is { } at && time.GetElapsedTime(at) < RecentWindow;
 
-    /// <summary>Records a request for the lock. After a long pause, the last release was not too early.</summary>
-    public void OnRequest() => IsMissed &= IsRecent;
+    /// <summary>Records a request for the lock. After a long pause, the last release was not too early. A reader's
+    /// release is over at once, so it was too early if the request follows closely.</summary>
+    public void OnRequest() => IsMissed = IsRecent && (IsMissed
+        || (_isReadersTurn && time.GetElapsedTime(_releasedAt!.Value) < Clamp(_maxPause / 4, default, MinBackoff)));
 
     /// <summary>Computes the hold time of a grant.</summary>
     /// <param name="mode">The requested mode.</param>
@@ -104,6 +107,9 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
         _isShort = mayHaveLinux || key.Zone != KeyZone.Fs;
         _wasRecent = IsRecent;
         _missCount = IsMissed ? Math.Min(_missCount + 1, 2) : 0;
+
+        // One call of an application takes several operations, and must not queue again between them.
+        _minPause = IsMissed && !_isShort ? Clamp(absence / 8, default, MaxShortHold / 2) : default;
         if (_isShort)
         {
             _holdTime = _anyUseTime = IsMissed ? Clamp(_lastRelease, PollInterval, MaxShortHold) : default;
@@ -112,7 +118,8 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
         else if (mode == LockMode.Read)
         {
             _holdTime = IsMissed || _wasRecent ? Clamp(2 * absence, PollInterval, MaxReaderTurn) : default;
-            _anyUseTime = _maxPause = _holdTime / 8;
+            _maxPause = _holdTime / 8;
+            _anyUseTime = isPromoted ? MaxWriterTurn / 2 : _maxPause;
         }
         else
         {
@@ -145,7 +152,7 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
         _isUsed = _hasProgress = false;
         if (isBusy)
             _busyAt = time.GetTimestamp();
-        else if (!_expectsMore || time.GetElapsedTime(_busyAt) >= _maxPause)
+        else if (time.GetElapsedTime(_busyAt) >= (_expectsMore ? _maxPause : _minPause))
             return false;
         IsMissed |= held >= _holdTime && _changeCount >= MinStreak;
         return held < _holdTime;

@@ -49,6 +49,7 @@ internal sealed class SharedFileSpeedTests
         long start = cluster.Time.GetTimestamp();
 
         Assert.That(await nodes[0].LookUpAsync("late"), Is.Zero);
+        await DelayAsync(cluster, 5);
         _ = await nodes[0].CreateAsync("late");
 
         Assert.That(cluster.Time.GetElapsedTime(start).TotalMilliseconds, Is.LessThan(360), "two turns and one create");
