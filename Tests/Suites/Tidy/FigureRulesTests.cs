@@ -18,8 +18,8 @@ public sealed class FigureRulesTests
 
     private static readonly FigureSource[] Sources =
     [
-        new("Creating files", Benchmarks, "create, files/s", "scoutfs"),
-        new("Creating files", Benchmarks, "create, files/s", "ext4"),
+        new("Unpacking small files", Benchmarks, "untar small files", "scoutfs"),
+        new("Unpacking small files", Benchmarks, "untar small files", "ext4"),
         new("Finding 1,000 changed files among 10 million", Benchmarks, "finding the 1000 changes, ms", "10⁷"),
         new("An uncached lookup", Sizing, "lookup or unlink | in use", "10⁶"),
         new("An uncached lookup", Sizing, "lookup or unlink | in use", "10¹²"),
