@@ -72,13 +72,10 @@ internal sealed class CartridgeLabeling(TapePool pool)
             await tape.IdentifyAsync();
             isOld = tape.Label == old.Label;
         }, end);
+        long withdrawals = pool.Withdrawals;
         if (isOld)
             await repack.RequireUnneededAsync(old, end);
-        string result = await WriteAsync(
-            barcode,
-            tape => (isOld ? tape.Label == old.Label : tape.Content == TapeContent.Blank) ? null
-                : $"The cartridge lacks the label that {barcode} had when it was repacked. Nothing was written.",
-            end);
+        string result = await WriteAsync(barcode, WhyNot, end);
 
         await foreach (var entry in pool.Cache.ListEntriesAsync(old.Label, end))
         {
@@ -89,6 +86,13 @@ internal sealed class CartridgeLabeling(TapePool pool)
         foreach (string name in await pool.Cache.Medium.ListNamesAsync(TapeKeys.IndexesOf(old.Label), end))
             await pool.Cache.DeleteAsync(TapeKeys.IndexesOf(old.Label) + name, end);
         return result;
+
+        string? WhyNot(MountedTape tape) =>
+            (isOld ? tape.Label != old.Label : tape.Content != TapeContent.Blank)
+                ? $"The cartridge lacks the label that {barcode} had when it was repacked. Nothing was written."
+            : pool.Withdrawals != withdrawals
+                ? "Another cartridge failed or left use during the check. Nothing was written. Repeat the command."
+            : null;
     }
 
     private async Task<string> WriteAsync(string barcode, Func<MountedTape, string?> whyNot, CancellationToken end)

@@ -93,7 +93,6 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         if ((await Cache.ListCartridgesAsync(end)).MaxBy(one => one.Checkpoint?.Sequence) is not { IsKept: true })
             throw TapePool.Refusal("No cartridge in use has the last checkpoint. Run \"scoutfs-archiver tape flush\".");
 
-        // A copy that a concurrent verification finds bad stays unread.
         await foreach (var entry in Cache.ListEntriesAsync(cartridge.Label, end))
         {
             if (TapeKeys.IsVersioned(entry.Key)

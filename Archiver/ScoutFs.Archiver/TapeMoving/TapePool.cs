@@ -24,6 +24,7 @@ internal sealed class TapePool(
     private static readonly TimeSpan WalkTurn = TimeSpan.FromMinutes(10);
 
     private readonly KeyedLock<string> _updating = new();
+    private long _withdrawals;
 
     /// <summary>The store's name.</summary>
     public string Name => store.Name;
@@ -51,6 +52,10 @@ internal sealed class TapePool(
 
     /// <summary>By cartridge, how often an object in use was found lost.</summary>
     public ConcurrentDictionary<string, int> LossCounts { get; } = new();
+
+    /// <summary>Increases after a copy or a cartridge has stopped counting. An erasure needs a check since then.
+    /// </summary>
+    public long Withdrawals => Volatile.Read(ref _withdrawals);
 
     /// <summary>Bytes that were read from tape.</summary>
     public Metric Read { get; } = report.Counter("tape_read_bytes", "Bytes read from tape, including read-back.");
@@ -92,9 +97,12 @@ internal sealed class TapePool(
     public async Task<Cartridge> UpdateAsync(string barcode, Func<Cartridge, Cartridge> change, CancellationToken end)
     {
         using var held = await _updating.EnterAsync(barcode, end);
-        var changed = change(await cache.FindCartridgeAsync(barcode, end) ?? Cartridge.Unknown(barcode));
+        var old = await cache.FindCartridgeAsync(barcode, end) ?? Cartridge.Unknown(barcode);
+        var changed = change(old);
         await cache.Medium.FlushAsync(end);
         await cache.WriteAsync(TapeKeys.Cartridges + barcode, changed, TapeJson.Default.Cartridge, end);
+        if (old.IsKept && !changed.IsKept)
+            _ = Interlocked.Increment(ref _withdrawals);
         await cache.Medium.FlushAsync(end);
         return changed;
     }
@@ -210,6 +218,7 @@ internal sealed class TapePool(
             || place.Member != member)
             return;
         await cache.WritePlaceAsync(place with { IsBad = true }, end);
+        _ = Interlocked.Increment(ref _withdrawals);
         bool isLoss = await cache.FindCurrentAsync(member.Entry, end) is not null
             && !await RequeueAsync(member.Entry, end);
         _ = await UpdateAsync(

@@ -33,6 +33,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/damage-outlasts-recovery", one => one.ForgetDamageAsync(losesCache: true)),
         Case("12-evidence/damage-lost-with-cache", one => one.ReuseAfterRecoveryAsync(isDamaged: true)),
         Case("12-evidence/reuse-after-recovery", one => one.ReuseAfterRecoveryAsync(isDamaged: false)),
+        Case("12-evidence/verify-during-reuse", one => one.InterruptReuseAsync()),
         Case("12-evidence/later-version-unreadable", one => one.ScanOlderVersionAsync()),
         .. from damage in new[] { "data", "index" }
            from first in Steps
@@ -137,6 +138,24 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         if (isDamaged)
             _ = await ExpectAsync(0, $"tape repack {First}");
         _ = await ExpectAsync(0, $"tape reuse {First}");
+        _ = await ExpectAsync(0, "recall ~");
+    }
+
+    // The two commands take turns at the drive, so the damage is found between the check and the erasure.
+    private async Task InterruptReuseAsync()
+    {
+        await RepackAsync();
+        DamageTarget(hitsIndex: false);
+        Room.Mechanics = new() { Move = TimeSpan.FromSeconds(10) };
+        await UnchangedAsync(Room[First], async () =>
+        {
+            var reuse = Admin.Start($"tape reuse {First}");
+            await World.PassAsync(TimeSpan.FromSeconds(5));
+            _ = await ExpectAsync(1, $"tape verify {Second}", "unreadable");
+            await Admin.WaitAsync(reuse);
+            Require(Prints(reuse, "during the check"), "reuse ignores a concurrent loss", reuse);
+        });
+        _ = await ExpectAsync(0, $"tape repack {First}");
         _ = await ExpectAsync(0, "recall ~");
     }
 
