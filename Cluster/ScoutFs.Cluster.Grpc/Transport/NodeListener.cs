@@ -11,7 +11,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using ScoutFs.Cluster.Grpc.KernelPeers;
 using ScoutFs.Cluster.Grpc.Security;
@@ -92,8 +91,6 @@ internal sealed class NodeListener : IAsyncDisposable
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton(service);
         builder.Services.AddGrpc(options => options.MaxReceiveMessageSize = NetworkTiming.MaxMessageBytes);
-        // Saves thread switches for each message. Calls still run on the thread pool.
-        builder.Services.Configure<SocketTransportOptions>(options => options.UnsafePreferInlineScheduling = true);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(options =>
         {
             options.AddServerHeader = false;
