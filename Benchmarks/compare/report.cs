@@ -142,9 +142,9 @@ bool IsCluster(string peer) => peer == Cluster || peer.EndsWith(ClusterSuffix, S
 // The median as the tables show it. Ratios are computed from these values, so that they agree with the cells.
 double? Shown(string figure, string peer) => measured.Median(figure, peer) is { } value ? Rounded(value) : null;
 
-// Rounded to two decimals, like its text. Null if a cell is missing or the divisor is zero.
+// Not rounded, so that 0.498 misses a target of 0.5. Null if a cell is missing or the divisor is zero.
 double? Quotient(double? dividend, double? divisor)
-    => dividend is { } above && divisor is > 0 and { } below ? Math.Round(above / below, 2) : null;
+    => dividend is { } above && divisor is > 0 and { } below ? above / below : null;
 
 // The speedup of a subject over a peer, for both durations and rates.
 double? Ratio(string figure, string subject, string peer) => measured.IsLowerBetter(figure)
@@ -308,9 +308,6 @@ string[] DelayedTables(bool isBrief)
 
     string Value(string figure, string peer) => Number(measured.Median(figure, peer));
 
-    string WithSpread(string figure, string peer)
-        => Value(figure, peer) + (measured.Spread(figure, peer) is { } spread ? $"±{spread:F0}%" : "");
-
     // The lines and peers that have a figure with this suffix. A second heading is that of the lines' titles.
     string[] PeerTable(string[] heads, string suffix, Func<string, string, string> cell)
     {
@@ -327,6 +324,9 @@ string[] DelayedTables(bool isBrief)
     }
 }
 
+string WithSpread(string figure, string peer)
+    => Number(measured.Median(figure, peer)) + (measured.Spread(figure, peer) is { } spread ? $"±{spread:F0}%" : "");
+
 string[] MedianTable()
 {
     string[] all = [Ours, Cluster, .. earlier, .. others];
@@ -335,7 +335,7 @@ string[] MedianTable()
         ["", .. peers],
         from one in figures
         where peers.Any(peer => measured.Has(one.Name, peer))
-        select (string[])[one.Title, .. peers.Select(peer => Number(measured.Median(one.Name, peer)))]);
+        select (string[])[one.Title, .. peers.Select(peer => WithSpread(one.Name, peer))]);
 }
 
 IEnumerable<string> SpeedTable(string subject, string[] candidates)
@@ -407,7 +407,7 @@ JsonObject Json() => new()
         {
             ["median"] = measured.Median(name, peer),
             ["spread_percent"] = measured.Spread(name, peer),
-            ["ratio"] = Ratio(name, Ours, peer),
+            ["ratio"] = Ratio(name, Ours, peer) is { } ratio ? Math.Round(ratio, 2) : null,
             ["cpu_us"] = measured.Median(Measurements.CpuOf(name), peer),
             ["rounds"] = new JsonArray([.. measured.Rounds(name, peer).Select(value => JsonValue.Create(value))]),
         }))))),
