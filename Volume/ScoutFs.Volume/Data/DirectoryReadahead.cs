@@ -49,7 +49,7 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
         lock (_mutex)
         {
             long now = time.GetTimestamp();
-            scan = Find(link.Parent, now);
+            scan = Find(link.Parent, link.Pos, now);
             if (scan is null || !scan.Step(ino, link.Pos, bytes, now) || scan.IsPlanning)
                 return;
 
@@ -73,13 +73,16 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
     {
         Prefetcher.Batch? batch = null;
         ulong pos = scan.PlannedPos;
+        bool isAtEnd = false;
         while (scan.Ahead.Count < files)
         {
             var next = new NextFileOperation(directory, pos);
-            if (prefetcher.TryRun(directory, ref next) != FsError.None)
+            var error = prefetcher.TryRun(directory, ref next);
+            isAtEnd = error == FsError.NotFound;
+            if (error != FsError.None)
                 break;
             var file = new RevalidateFileOperation(next.Ino, null);
-            var error = prefetcher.TryRun(next.Ino, ref file);
+            error = prefetcher.TryRun(next.Ino, ref file);
             bool isOnline = error == FsError.None && file.State.OfflineBlocks == 0;
             ulong end = isOnline ? Math.Min(file.State.Size, headBytes) : 0;
             if (error == FsError.WouldBlock || prefetcher.Add(ref batch, file.State, 0, end) < end)
@@ -93,6 +96,7 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
         lock (_mutex)
         {
             scan.PlannedPos = pos;
+            scan.IsFinished = isAtEnd && scan.Ahead.Count == 0;
             scan.IsPlanning = false;
         }
     }
@@ -110,15 +114,26 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
     }
 
     private bool IsActive(Scan scan, long now) =>
-        scan.StepCount >= MinSteps && now - scan.UsedAt < time.TimestampFrequency;
+        scan is { StepCount: >= MinSteps, IsFinished: false } && IsRecent(scan, now);
+
+    private bool IsRecent(Scan scan, long now) => now - scan.UsedAt < time.TimestampFrequency;
 
     // Returns null if all scans are active, and in other directories.
-    private Scan? Find(ulong directory, long now)
+    private Scan? Find(ulong directory, ulong pos, long now)
     {
         foreach (var scan in _scans)
         {
             if (scan.Directory == directory)
                 return scan;
+        }
+
+        // A reader that has just finished one directory and begins another walks a tree, and keeps its window.
+        foreach (var scan in _scans)
+        {
+            if (pos > MaxGap || !scan.IsFinished || !IsRecent(scan, now))
+                continue;
+            scan.ContinueIn(directory);
+            return scan;
         }
 
         if (_scans.Count < MaxScans)
@@ -162,10 +177,15 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
 
         public bool IsPlanning { get; set; }
 
+        // The reader has reached the last file, so another directory may have the slot and the budget.
+        public bool IsFinished { get; set; }
+
         // The positions of the files that were read ahead, and the last of them.
         public Queue<ulong> Ahead { get; } = new();
 
         public ulong PlannedPos { get; set; }
+
+        public void ContinueIn(ulong directory) => (Directory, _pos, _isRestarted) = (directory, 0, true);
 
         // Returns whether the file continues an established scan.
         public bool Step(ulong ino, ulong pos, ulong bytes, long now)
@@ -178,7 +198,7 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
             StepCount = isNext ? Math.Min(StepCount + 1, MaxFiles) : 0;
             HeadBytes = isNext ? Math.Min(MaxHeadBytes, Math.Max(ReadEnd, HeadBytes - (HeadBytes / 8))) : 0;
             _isRestarted |= !isNext;
-            (Ino, _pos, ReadEnd, UsedAt) = (ino, pos, bytes, now);
+            (Ino, _pos, ReadEnd, UsedAt, IsFinished) = (ino, pos, bytes, now, false);
             return StepCount >= MinSteps;
         }
 

@@ -44,6 +44,10 @@ public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
     /// <summary>Whether waiting for the device costs more than a thread switch or an extra copy.</summary>
     public bool IsSlow => Volatile.Read(ref _ticks) >= threshold.Ticks;
 
+    /// <summary>Whether it costs more than a small file's share of a batched read, for which the copy is cheap.
+    /// </summary>
+    public bool IsSlowForSmallFiles => Volatile.Read(ref _ticks) >= threshold.Ticks / 25;
+
     /// <summary>The timestamp for a request that starts now.</summary>
     public long Now => time.GetTimestamp();
 

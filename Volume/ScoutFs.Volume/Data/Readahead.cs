@@ -29,7 +29,8 @@ internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, ISha
     {
         // On a fast device the extra copy costs more than the wait. Readahead that has started continues.
         bool isSlow = latency.IsSlow;
-        if (bytes == 0 || (!isSlow && source is ReadSource.Cached or ReadSource.Device))
+        bool isWorthIt = isSlow || (state.Size <= FileCache.PieceBytes && latency.IsSlowForSmallFiles);
+        if (bytes == 0 || (!isWorthIt && source is ReadSource.Cached or ReadSource.Device))
             return;
 
         // Readers of cached files must not contend for the table of streams.

@@ -437,6 +437,36 @@ internal sealed class ReadaheadTests : MountedFixture
     }
 
     [Test]
+    public async Task SmallFiles_InManyDirectories_AreReadInBatches([Values(50, 2000)] int latencyUs)
+    {
+        const int directoryCount = 100;
+        var inos = new List<ulong>();
+        for (int i = 0; i < directoryCount; i++)
+        {
+            ulong directory = await MakeDirectoryAsync($"d{i}");
+            for (int nr = 0; nr < 12; nr++)
+            {
+                inos.Add(await CreateAsync($"f{nr}", directory));
+                await WriteAsync(inos[^1], 0, Contents[(inos.Count - 1)..(inos.Count + 4095)]);
+            }
+        }
+
+        await RunAsync(Standalone, async () =>
+        {
+            Device.Latency = TimeSpan.FromMicroseconds(latencyUs);
+            for (int i = 0; i < inos.Count; i++)
+            {
+                var directory = await Fs.LookupAsync(Root, Name($"d{i / 12}"), None);
+                _ = await Fs.LookupAsync(directory.Ino, Name($"f{i % 12}"), None);
+                Assert.That((await ReadAsync(inos[i], 0, 4096)).AsSpan().SequenceEqual(Contents.AsSpan(i, 4096)));
+            }
+
+            Assert.That(Device.ReadBytes, Is.EqualTo(inos.Count * 4096));
+            Assert.That(Device.ReadCount, Is.LessThan(3 * directoryCount));
+        });
+    }
+
+    [Test]
     public async Task Headers_ReadInDirectoryOrder_DoNotReadWholeFiles()
     {
         var files = await MakeFilesAsync(40, 8 * Chunk);
