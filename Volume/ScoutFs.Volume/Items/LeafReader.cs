@@ -22,6 +22,7 @@ public sealed class LeafReader
     private const int MaxTreesAhead = 32;
     private const int KeysPerLookup = 2;
     private const int LeavesPerLookup = 4;
+    private const int MaxNewEntryLeaves = 8;
 
     private readonly BlockCache _cache;
     private readonly ScanDetector _scans;
@@ -50,6 +51,8 @@ public sealed class LeafReader
     /// <param name="key">Key to read around.</param>
     /// <param name="expectedLookups">Null to read whole leaves. Otherwise the key is a directory entry's, and the lock
     /// will be released after about this many lookups, so the neighbors are not worth caching.</param>
+    /// <param name="expectsNewEntries">The key is a directory position, after which other nodes may just have added
+    /// entries. A Windows node reads them all before it creates a name.</param>
     /// <param name="items">Receives the newest version of each item that exists in the returned range.</param>
     /// <param name="cancellationToken">Cancels the wait for blocks.</param>
     /// <returns>None and the range; Stale when newer roots are needed; Corrupt, Io, NoBuffers, Cancelled.</returns>
@@ -58,6 +61,7 @@ public sealed class LeafReader
         LockRange range,
         ItemKey key,
         int? expectedLookups,
+        bool expectsNewEntries,
         ItemBatch items,
         CancellationToken cancellationToken)
     {
@@ -76,6 +80,8 @@ public sealed class LeafReader
                     _trees.Add(_logs[i].ItemRoot);
             }
 
+            if (expectsNewEntries)
+                PrefetchEntriesFrom(key);
             for (int i = 0; i < _trees.Count && error == FsError.None; i++)
                 error = await AddLeafAsync(i, key, expectedLookups ?? 0, cancellationToken);
             if (error != FsError.None)
@@ -187,6 +193,13 @@ public sealed class LeafReader
             key,
             (Keys.Dirent(key.First, 0, 0), Keys.Dirent(key.First, ulong.MaxValue, ulong.MaxValue)),
             Math.Min(LeavesPerLookup * expectedLookups, MaxBlocksAhead));
+
+    private void PrefetchEntriesFrom(in ItemKey key)
+    {
+        int maxBlocks = Math.Min(MaxNewEntryLeaves, MaxBlocksAhead / _trees.Count);
+        foreach (var root in _trees)
+            BtreeDescent.PrefetchSiblings(_cache, root, key, (key, Keys.Readdir(key.First, ulong.MaxValue)), maxBlocks);
+    }
 
     private async ValueTask<FsError> AddLeafAsync(
         int index, ItemKey key, int expectedLookups, CancellationToken cancellationToken)

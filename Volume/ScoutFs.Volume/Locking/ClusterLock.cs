@@ -32,6 +32,9 @@ public sealed class ClusterLock
     /// <summary>The mode of the last request. The leader may promote read to write.</summary>
     internal LockMode RequestedMode;
 
+    /// <summary>The timestamp of that request.</summary>
+    internal long RequestedAt;
+
     /// <summary>Whether an invalidation is in progress.</summary>
     internal bool IsInvalidating;
 

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
@@ -11,6 +12,9 @@ public sealed partial class LockClient
     // The relocation budget for each grant of a lock that was recently invalidated. It limits file fragmentation.
     private const int BlocksToMove = 64;
 
+    // A grant that takes this long has waited for another mount's commit.
+    private static readonly TimeSpan MinQueueTime = TimeSpan.FromMilliseconds(10);
+
     // Keeps the history of locks that were released and freed. Direct-mapped: a colliding lock replaces the entry.
     private readonly LockContention?[] _contentions = new LockContention?[256];
 
@@ -22,14 +26,20 @@ public sealed partial class LockClient
     public bool IsReadable(in LockRange range) =>
         _locks.TryGetValue(range.Start, out var held) && IsReadable(held.Mode);
 
+    /// <summary>The write sequence of a lock that is held for writing, or 0. Does not count as a use.</summary>
+    public ulong WriteGrantOf(in LockRange range) =>
+        _locks.GetValueOrDefault(range.Start) is { Mode: LockMode.Write } held
+        && (held.InvalidationCount == 0 || held.IsKept || IsBlockedByLease(held)) ? held.WriteSeq : 0;
+
     private static bool HasUsers(ClusterLock clusterLock) => clusterLock.CountUsers + clusterLock.PromisedCount > 0;
 
     private void StartHoldTime(ClusterLock clusterLock)
     {
         bool isPromoted = clusterLock is { RequestedMode: LockMode.Read, Mode: LockMode.Write };
-        if (isPromoted)
+        bool hasQueued = isPromoted || _time.GetElapsedTime(clusterLock.RequestedAt) >= MinQueueTime;
+        if (hasQueued)
             clusterLock.Contention ??= new LockContention(clusterLock.Range.Start, _time);
-        clusterLock.Contention?.OnGrant(clusterLock.RequestedMode, isPromoted, MayHaveLinux());
+        clusterLock.Contention?.OnGrant(clusterLock.RequestedMode, hasQueued, isPromoted, MayHaveLinux());
         clusterLock.MovableBlocks = clusterLock.Contention is { IsAlternating: true } ? BlocksToMove : 0;
     }
 

@@ -465,7 +465,7 @@ public sealed partial class LockClient : ILockMessages
         clusterLock.Contention?.OnRequest();
         if (mode == LockMode.Read && clusterLock.Contention is { ExpectsWrite: true })
             mode = LockMode.Write;
-        clusterLock.RequestedMode = mode;
+        (clusterLock.RequestedMode, clusterLock.RequestedAt) = (mode, _time.GetTimestamp());
         if (BackoffOf(clusterLock) > TimeSpan.Zero)
             _ = RequestLaterAsync(clusterLock, mode);
         else

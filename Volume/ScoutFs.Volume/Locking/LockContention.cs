@@ -86,6 +86,9 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     /// <summary>The time between calls of <see cref="ContinueHold"/>. Each takes CPU time from the holder.</summary>
     public TimeSpan PollDelay => _expectsMore ? Clamp(_maxPause / 4, PollInterval, 4 * PollInterval) : PollInterval;
 
+    // A reader that waits for write mode can request it only after the release.
+    private TimeSpan AllowedPause => _expectsMore ? _maxPause : IsMissed ? default : _minPause;
+
     private bool IsRecent => _releasedAt is { } at && time.GetElapsedTime(at) < RecentWindow;
 
     /// <summary>Records a request for the lock. After a long pause, the last release was not too early. A reader's
@@ -95,17 +98,19 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
 
     /// <summary>Computes the hold time of a grant.</summary>
     /// <param name="mode">The requested mode.</param>
+    /// <param name="hasQueued">Whether the request has waited for another mount.</param>
     /// <param name="isPromoted">Whether a reader got write mode, because it is queued between writers.</param>
     /// <param name="mayHaveLinux">Whether kernel-module nodes may share the volume.</param>
-    public void OnGrant(LockMode mode, bool isPromoted, bool mayHaveLinux)
+    public void OnGrant(LockMode mode, bool hasQueued, bool isPromoted, bool mayHaveLinux)
     {
-        var absence = _lostAt is { } lostAt ? time.GetElapsedTime(lostAt) : TimeSpan.Zero;
-        if (isPromoted && !IsRecent)
-            absence = MaxWriterTurn / 2;
-        IsMissed |= isPromoted;
         _isReadersTurn = mode == LockMode.Read;
         _isShort = mayHaveLinux || key.Zone != KeyZone.Fs;
         _wasRecent = IsRecent;
+
+        // A newcomer has no history, and starts with half a turn.
+        bool isNewcomer = hasQueued && !IsMissed && !_wasRecent && !_isShort;
+        var absence = isNewcomer ? MaxWriterTurn / 2 : _lostAt is { } lostAt ? time.GetElapsedTime(lostAt) : default;
+        IsMissed |= isNewcomer || isPromoted;
         _missCount = IsMissed ? Math.Min(_missCount + 1, 2) : 0;
 
         // One call of an application takes several operations, and must not queue again between them.
@@ -117,9 +122,7 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
         }
         else if (mode == LockMode.Read)
         {
-            _holdTime = IsMissed || _wasRecent ? Clamp(2 * absence, PollInterval, MaxReaderTurn) : default;
-            _maxPause = _holdTime / 8;
-            _anyUseTime = isPromoted ? MaxWriterTurn / 2 : _maxPause;
+            SetReaderTimes(absence, isPromoted);
         }
         else
         {
@@ -152,7 +155,7 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
         _isUsed = _hasProgress = false;
         if (isBusy)
             _busyAt = time.GetTimestamp();
-        else if (time.GetElapsedTime(_busyAt) >= (_expectsMore ? _maxPause : _minPause))
+        else if (time.GetElapsedTime(_busyAt) >= AllowedPause)
             return false;
         IsMissed |= held >= _holdTime && _changeCount >= MinStreak;
         return held < _holdTime;
@@ -211,9 +214,17 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
             _lastWriteRelease = _lastRelease;
     }
 
+    private void SetReaderTimes(TimeSpan absence, bool isPromoted)
+    {
+        _holdTime = IsMissed || _wasRecent ? Clamp(2 * absence, PollInterval, MaxReaderTurn) : default;
+        _maxPause = _holdTime / 8;
+        _anyUseTime = isPromoted ? MaxWriterTurn / 2 : _maxPause;
+    }
+
     private void SetWriterTimes(TimeSpan absence)
     {
-        var release = Clamp(_lastWriteRelease ?? absence, PollInterval, MaxWriterTurn);
+        var release = Clamp(
+            _lastWriteRelease ?? Clamp(absence, default, MaxWriterTurn / 4), PollInterval, MaxWriterTurn);
         var limit = Clamp(MaxWriterTurn - release, release, MaxReleasesPerHold * release);
         _holdTime = IsMissed ? Clamp(absence, PollInterval, Clamp(limit, PollInterval, MaxWriterTurn)) : default;
         _anyUseTime = _holdTime / 4;

@@ -200,7 +200,7 @@ public sealed partial class FileSystem
     public ulong WriteGrantOf(ulong ino)
     {
         lock (_runner.Gate)
-            return _mount.Locks.TryFind(LockRange.InodeGroup(ino), LockMode.Write, out var held) ? held.WriteSeq : 0;
+            return _mount.Locks.WriteGrantOf(LockRange.InodeGroup(ino));
     }
 
     /// <summary>Signals that the lease holder has finished or abandoned its read.</summary>

@@ -334,10 +334,14 @@ public sealed class OperationRunner
         LeafReader reader, ItemBatch batch, ClusterLock clusterLock, ItemKey key, CancellationToken cancellationToken)
     {
         int? expectedLookups = null;
-        if (key is { Zone: KeyZone.Fs, Type: KeyType.Dirent } && clusterLock.Contention is { } contention)
+        bool expectsNewEntries = false;
+        if (key.Zone == KeyZone.Fs && clusterLock.Contention is { } contention)
         {
             lock (Gate)
-                expectedLookups = contention.IsAlternating ? contention.OnLookup() : null;
+            {
+                expectedLookups = key.Type == KeyType.Dirent && contention.IsAlternating ? contention.OnLookup() : null;
+                expectsNewEntries = key.Type == KeyType.Readdir && contention.IsAlternating;
+            }
         }
 
         var stale = default(StaleCheck);
@@ -351,7 +355,7 @@ public sealed class OperationRunner
             if (error != FsError.None)
                 return error;
             (error, var start, var end) = await reader.ReadAsync(
-                roots, clusterLock.Range, key, expectedLookups, batch, cancellationToken);
+                roots, clusterLock.Range, key, expectedLookups, expectsNewEntries, batch, cancellationToken);
             if (error == FsError.Stale)
             {
                 if (stale.IsDamage(roots.FsRoot.Ref, roots.LogsRoot.Ref))

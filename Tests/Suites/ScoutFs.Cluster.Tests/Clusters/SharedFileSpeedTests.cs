@@ -57,6 +57,21 @@ internal sealed class SharedFileSpeedTests
     });
 
     [Test]
+    public void FirstLookups_BesideAWriter_ShareOneGrant() => Run(async (cluster, nodes) =>
+    {
+        var writer = RepeatAsync(cluster, async i => await nodes[1].CreateAsync($"frame-{i}"), pauseMs: 1);
+        await DelayAsync(cluster, 1000);
+        Assert.That(await nodes[0].LookUpAsync("late"), Is.Zero);
+        await DelayAsync(cluster, 5);
+        long start = cluster.Time.GetTimestamp();
+
+        Assert.That(await nodes[0].LookUpAsync("late"), Is.Zero);
+
+        Assert.That(cluster.Time.GetElapsedTime(start), Is.EqualTo(TimeSpan.Zero));
+        _ = await writer;
+    });
+
+    [Test]
     public void Creates_OfTheSameNamesOnTwoNodes_SucceedOnce() => Run(async (cluster, nodes) =>
     {
         List<int> created = [];
