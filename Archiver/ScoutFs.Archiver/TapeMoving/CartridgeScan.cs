@@ -157,7 +157,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             if (!await pool.VerifyAsync(tape, member, end))
                 await CondemnAsync(member, end);
             else if (await Cache.FindPlaceAsync(member.Entry.Version, end) is { } place
-                && (place.IsBad || place.IsUnread))
+                && place.LabelId == cartridge.Label.Id && (place.IsBad || place.IsUnread))
                 await Cache.WritePlaceAsync(place with { IsBad = false, IsUnread = false }, end);
         }
     }

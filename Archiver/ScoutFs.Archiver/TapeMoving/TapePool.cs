@@ -53,8 +53,8 @@ internal sealed class TapePool(
     /// <summary>By cartridge, how often an object in use was found lost.</summary>
     public ConcurrentDictionary<string, int> LossCounts { get; } = new();
 
-    /// <summary>Increases after a copy or a cartridge has stopped counting. An erasure needs a check since then.
-    /// </summary>
+    /// <summary>Increases after a copy, a checkpoint or a cartridge has stopped counting. An erasure needs a check
+    /// since then.</summary>
     public long Withdrawals => Volatile.Read(ref _withdrawals);
 
     /// <summary>Bytes that were read from tape.</summary>
@@ -101,7 +101,7 @@ internal sealed class TapePool(
         var changed = change(old);
         await cache.Medium.FlushAsync(end);
         await cache.WriteAsync(TapeKeys.Cartridges + barcode, changed, TapeJson.Default.Cartridge, end);
-        if (old.IsKept && !changed.IsKept)
+        if (old.IsKept && (!changed.IsKept || old.Checkpoint?.Sequence > (changed.Checkpoint?.Sequence ?? 0)))
             _ = Interlocked.Increment(ref _withdrawals);
         await cache.Medium.FlushAsync(end);
         return changed;
