@@ -103,14 +103,15 @@ internal sealed class LockContention(ItemKey key, TimeProvider time)
     /// <param name="mayHaveLinux">Whether kernel-module nodes may share the volume.</param>
     public void OnGrant(LockMode mode, bool hasQueued, bool isPromoted, bool mayHaveLinux)
     {
+        var absence = _lostAt is { } lostAt ? time.GetElapsedTime(lostAt) : TimeSpan.Zero;
         _isReadersTurn = mode == LockMode.Read;
         _isShort = mayHaveLinux || key.Zone != KeyZone.Fs;
         _wasRecent = IsRecent;
 
-        // A newcomer has no history, and starts with half a turn.
-        bool isNewcomer = hasQueued && !IsMissed && !_wasRecent && !_isShort;
-        var absence = isNewcomer ? MaxWriterTurn / 2 : _lostAt is { } lostAt ? time.GetElapsedTime(lostAt) : default;
-        IsMissed |= isNewcomer || isPromoted;
+        // A newcomer has no recent history, and counts as having missed the lock for half a turn.
+        if (hasQueued && !IsMissed && !_wasRecent && !_isShort)
+            (absence, IsMissed, _missCount, _hasYieldedToReaders) = (MaxWriterTurn / 2, true, 0, false);
+        IsMissed |= isPromoted;
         _missCount = IsMissed ? Math.Min(_missCount + 1, 2) : 0;
 
         // One call of an application takes several operations, and must not queue again between them.
