@@ -11,9 +11,11 @@ namespace ScoutFs.Volume.Data;
 /// <remarks>It reads as much of each file as the reader has read of the last ones, so a scan of headers stays cheap.
 /// Thread-safe; call without the mount-wide lock.</remarks>
 /// <param name="prefetcher">Reads the data.</param>
+/// <param name="latency">The latency of the data device.</param>
 /// <param name="shares">The cluster's share modes; null in standalone mode.</param>
 /// <param name="time">Clock.</param>
-internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? shares, TimeProvider time)
+internal sealed class DirectoryReadahead(
+    Prefetcher prefetcher, ReadLatency latency, IShareModes? shares, TimeProvider time)
 {
     private const int MaxScans = 32;
     private const int MinSteps = 3;
@@ -84,7 +86,7 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
             var file = new RevalidateFileOperation(next.Ino, null);
             error = prefetcher.TryRun(next.Ino, ref file);
             bool isOnline = error == FsError.None && file.State.OfflineBlocks == 0;
-            ulong end = isOnline ? Math.Min(file.State.Size, headBytes) : 0;
+            ulong end = isOnline && latency.IsSlowFor(file.State.Size) ? Math.Min(file.State.Size, headBytes) : 0;
             if (error == FsError.WouldBlock || prefetcher.Add(ref batch, file.State, 0, end) < end)
                 break;
             if (end > 0)
@@ -185,7 +187,9 @@ internal sealed class DirectoryReadahead(Prefetcher prefetcher, IShareModes? sha
 
         public ulong PlannedPos { get; set; }
 
-        public void ContinueIn(ulong directory) => (Directory, _pos, _isRestarted) = (directory, 0, true);
+        // The reader may be another one, so large heads must be earned again.
+        public void ContinueIn(ulong directory) =>
+            (Directory, _pos, _isRestarted, HeadBytes, ReadEnd) = (directory, 0, true, 0, FileCache.PieceBytes);
 
         // Returns whether the file continues an established scan.
         public bool Step(ulong ino, ulong pos, ulong bytes, long now)

@@ -14,6 +14,7 @@ namespace ScoutFs.Volume.Data;
 public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
 {
     private const int MaxSmallBytes = 128 << 10;
+    private const int SmallFileFactor = 25;
 
     // 800 MB/s. The transfer time of a small read must not count as latency.
     private const int BytesPerTick = 80;
@@ -44,12 +45,13 @@ public sealed class ReadLatency(TimeProvider time, TimeSpan threshold)
     /// <summary>Whether waiting for the device costs more than a thread switch or an extra copy.</summary>
     public bool IsSlow => Volatile.Read(ref _ticks) >= threshold.Ticks;
 
-    /// <summary>Whether it costs more than a small file's share of a batched read, for which the copy is cheap.
-    /// </summary>
-    public bool IsSlowForSmallFiles => Volatile.Read(ref _ticks) >= threshold.Ticks / 25;
-
     /// <summary>The timestamp for a request that starts now.</summary>
     public long Now => time.GetTimestamp();
+
+    /// <summary>Whether to read a file of this size ahead. Small files share a request, and are cheap to copy.
+    /// </summary>
+    public bool IsSlowFor(ulong fileBytes) =>
+        Volatile.Read(ref _ticks) >= threshold.Ticks / (fileBytes <= FileCache.PieceBytes ? SmallFileFactor : 1);
 
     /// <summary>Starts a read. Call <see cref="End"/> after it.</summary>
     /// <returns>True if no other read is in progress.</returns>

@@ -14,7 +14,7 @@ internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, ISha
     : IDisposable
 {
     private readonly StreamReadahead _streams = new(prefetcher, time);
-    private readonly DirectoryReadahead _directories = new(prefetcher, shares, time);
+    private readonly DirectoryReadahead _directories = new(prefetcher, latency, shares, time);
 
     // By hash of the inode: until when its cached reads may be part of a stream that needs the device.
     private readonly long[] _streamingUntil = new long[251];
@@ -28,9 +28,7 @@ internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, ISha
     public void OnRead(in ContentState state, ulong offset, int bytes, ReadSource source, bool osReadsAhead)
     {
         // On a fast device the extra copy costs more than the wait. Readahead that has started continues.
-        bool isSlow = latency.IsSlow;
-        bool isWorthIt = isSlow || (state.Size <= FileCache.PieceBytes && latency.IsSlowForSmallFiles);
-        if (bytes == 0 || (!isWorthIt && source is ReadSource.Cached or ReadSource.Device))
+        if (bytes == 0 || (!latency.IsSlowFor(state.Size) && source is ReadSource.Cached or ReadSource.Device))
             return;
 
         // Readers of cached files must not contend for the table of streams.
@@ -39,7 +37,7 @@ internal sealed class Readahead(Prefetcher prefetcher, ReadLatency latency, ISha
             until = time.GetTimestamp() + time.TimestampFrequency;
         else if (time.GetTimestamp() >= until)
             return;
-        _streams.OnRead(state, offset, (ulong)bytes, source, mayStart: isSlow, osReadsAhead);
+        _streams.OnRead(state, offset, (ulong)bytes, source, mayStart: latency.IsSlow, osReadsAhead);
         if (source != ReadSource.Cached)
             _directories.OnRead(state.Ino, offset, (ulong)bytes);
     }

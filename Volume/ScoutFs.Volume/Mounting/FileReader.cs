@@ -46,7 +46,7 @@ internal sealed class FileReader : IDisposable
         CancellationToken cancellationToken)
     {
         pinned?.Release();
-        bool mayReadAhead = offset == 0 ? _latency.IsSlowForSmallFiles : _latency.IsSlow;
+        bool mayReadAhead = offset == 0 ? _latency.IsSlowFor(fileBytes: 0) : _latency.IsSlow;
         return _mount.Files is { } cache && (_mount.Options.KeepsReadData || mayReadAhead || cache.MemoryBytes > 0)
             ? ReadCachedAsync(ino, offset, target, waitsForStaging, accessed, osReadsAhead, pinned, cancellationToken)
             : ReadOnceAsync(ino, offset, target, waitsForStaging, accessed, null, cancellationToken);

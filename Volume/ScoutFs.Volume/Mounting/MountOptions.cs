@@ -55,7 +55,7 @@ public sealed partial record MountOptions
     /// <summary>Whether file data stays cached after it was read. If false, the cache holds only readahead.</summary>
     public bool KeepsReadData { get; init; } = true;
 
-    /// <summary>The latency of the data device from which the mount reads ahead; zero: always.</summary>
+    /// <summary>The latency of the data device from which the mount reads large files ahead; zero: always.</summary>
     public TimeSpan ReadaheadLatency { get; init; } = TimeSpan.FromMicroseconds(250);
 
     /// <summary>Which reads update atime.</summary>
