@@ -7,25 +7,24 @@ using NUnit.Framework;
 
 namespace ScoutFs.Tidy;
 
-/// <summary>The manual stays short, describes the current release, and lists all environment variables.</summary>
+/// <summary>The manual has short pages, describes the current release, and lists all environment variables.</summary>
 public sealed partial class ManualTests
 {
-    private const string Advice = "words: remove repetition, and cases that the product's messages explain";
+    private const int MaxWords = 1500;
 
     private static IEnumerable<SourceFile> Pages => SourceTree.Texts
         .Where(file => file.IsBelow("docs/") && file.Path.EndsWith(".md", StringComparison.Ordinal));
 
-    [Test]
-    public void Words_AllPages_AreWithinTheLimit() =>
-        Assert.That(Pages.Sum(CountWords), Is.Positive.And.AtMost(125_000), Advice);
-
-    [Test]
-    public void Words_OutsideGeneratedPagesAndSpecifications_AreWithinTheLimit()
+    [TestCase("docs/tutorials/")]
+    [TestCase("docs/how-to/")]
+    [TestCase("docs/concepts/")]
+    public void Words_EachPage_AreWithinTheLimit(string folder)
     {
-        IEnumerable<SourceFile> prose = Pages.Where(
-            page => page.Path is not ("docs/internals/format.md" or "docs/internals/protocol.md")
-                && !page.Text.Contains("<!-- generated ", StringComparison.Ordinal));
-        Assert.That(prose.Sum(CountWords), Is.Positive.And.AtMost(68_000), Advice);
+        Assert.That(Pages.Where(page => page.IsBelow(folder)), Is.Not.Empty);
+        Report.None(
+            from page in Pages
+            where page.IsBelow(folder) && CountWords(page) > MaxWords
+            select page.At(1, $"has {CountWords(page)} words: divide it into pages of at most {MaxWords}"));
     }
 
     [Test]

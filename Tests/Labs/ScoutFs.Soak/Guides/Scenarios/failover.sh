@@ -16,10 +16,10 @@ on node1 "sync /mnt/archive"
 
 power_off node2 node3
 await_status node1 '.leader == ""'
-manual how-to/troubleshooting "Confirm the cause"
-manual how-to/troubleshooting "Continue on one host"
+manual how-to/recover-a-cluster "Confirm the cause"
+manual how-to/recover-a-cluster "Continue on one host"
 on node1 "printf 'hello\nagain\n' | cmp - /mnt/archive/greeting"
-manual how-to/troubleshooting "Return to cluster mode"
+manual how-to/recover-a-cluster "Return to cluster mode"
 boot node2 node3
 manual how-to/manage-nodes "Stop and start the cluster" 2
 await_mounts node1 node2 node3

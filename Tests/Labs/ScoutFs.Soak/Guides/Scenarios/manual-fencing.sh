@@ -16,13 +16,13 @@ elect_node1
 mount_id=$(status node1 rid)
 on node1 "ip link set eth0 down"
 await node2 "scoutfs fence /mnt/archive | grep $mount_id"
-manual how-to/troubleshooting "The cluster is waiting"
+manual how-to/recover-a-cluster "The cluster is waiting"
 manual how-to/configure-fencing "Fence manually"
 on node2 "echo resumed >/mnt/archive/file"
 on node1 "ip link set eth0 up"
 await_status node1 '.state == "isolated"'
-manual how-to/troubleshooting "A node is isolated"
-manual how-to/troubleshooting "Find the cause"
+manual how-to/recover-a-cluster "A node is isolated"
+manual how-to/recover-a-cluster "Find the cause"
 
 await_exits node1
 manual how-to/set-up-tls "Create certificates manually" 3

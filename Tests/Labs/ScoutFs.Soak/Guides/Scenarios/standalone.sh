@@ -36,5 +36,5 @@ manual how-to/tune-performance "Tune performance"
 on node1 "echo synced >/mnt/archive/last; sync /mnt/archive"
 power_off node1
 on node2 "mkdir /mnt/archive"
-manual how-to/troubleshooting "Take over a volume"
+manual how-to/recover-after-a-crash "Take over a volume"
 on node2 "grep -qx synced /mnt/archive/last; scoutfs umount /mnt/archive; scoutfs check /dev/sdb /dev/sdc" >/dev/null
