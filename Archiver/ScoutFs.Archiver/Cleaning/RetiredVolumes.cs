@@ -99,12 +99,16 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
     private async Task CollectAsync(ulong number, UsedCopies used, ArchiveView? replica, CancellationToken end)
     {
         // The catalogue goes after the data, so that the next cleaning continues an interrupted one.
-        string[] folders = [StoreKeys.Contents, "manifests", "forwards", "indexes", "receipts", "catalogue", "deleted"];
+        ObjectKind[] kinds =
+        [
+            ObjectKind.Data, ObjectKind.Manifest, ObjectKind.Forward, ObjectKind.Index, ObjectKind.Receipt,
+            ObjectKind.Part, ObjectKind.Deleted,
+        ];
         var view = replica ?? store;
-        foreach (string folder in folders)
+        foreach (var kind in kinds)
         {
-            var plan = view.ListAsync($"{StoreKeys.OfVolume(number)}{folder}/", end)
-                .Select((StoredObject found, CancellationToken _) => PlanAsync(folder, found)).OfType<Deletion>();
+            var plan = view.ListAsync(kind.PrefixOf(number), end)
+                .Select((StoredObject found, CancellationToken _) => PlanAsync(kind, found)).OfType<Deletion>();
             await foreach (var entries in plan.Chunk(10_000))
             {
                 if (!await expiry.Executor.RunAsync(entries, end, replica))
@@ -112,7 +116,7 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
             }
         }
 
-        async ValueTask<Deletion?> PlanAsync(string folder, StoredObject found)
+        async ValueTask<Deletion?> PlanAsync(ObjectKind kind, StoredObject found)
         {
             if (!ArchiveKeys.IsArchivedData(found.Key))
             {
@@ -120,10 +124,10 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
                 return null;
             }
 
-            string key = found.Key.Replace("/manifests/", $"/{StoreKeys.Contents}/", StringComparison.Ordinal);
-            if (folder == "catalogue" ? !Tombstones.IsPart(key) : await used.MayNeedAsync(view, key, end))
+            string key = kind == ObjectKind.Manifest ? ObjectKind.Data.KeyFor(found.Key) : found.Key;
+            if (kind == ObjectKind.Part ? !Tombstones.IsPart(key) : await used.MayNeedAsync(view, key, end))
                 return null;
-            bool isCopy = StoreKeys.IsOfContents(key) && !key.EndsWith(".map", StringComparison.Ordinal);
+            bool isCopy = StoreKeys.IsOfContents(key) && ObjectKind.Data.Has(key);
             long bytes = key == found.Key ? found.Bytes : await view.FindLengthAsync(key, end) ?? 0;
             return new Deletion(Deletion.Delete, key, [key], isCopy ? 1 : 0, bytes);
         }

@@ -27,7 +27,8 @@ internal sealed class UsedCopies(
     public async Task<bool> MayNeedAsync(ArchiveView holder, string key, CancellationToken cancellationToken)
     {
         await (_reading ??= ReadAsync(cancellationToken));
-        key = key.Split('/') is [_, _, "forwards", var id] ? $"{ContainerKey.Containers(origin)}{id}.0.tar" : key;
+        if (ObjectKind.Forward.Has(key) && ObjectKind.NamesOf(key) is [var id])
+            key = $"{ContainerKey.Containers(origin)}{id}.0.tar";
         if (ContainerKey.TryParse(key) is not var (first, generation, _))
             return !StoreKeys.IsOfContents(key) || ArchiveKeys.InoOf(key) is null
                 || Has(ArchiveKeys.RecordedKeyOf(key));

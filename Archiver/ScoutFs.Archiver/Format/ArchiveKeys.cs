@@ -22,12 +22,11 @@ internal static class ArchiveKeys
         $"{FolderOf(fsid, ino)}{ino:x}.{version:x}";
 
     /// <summary>The folder of that key.</summary>
-    public static string FolderOf(ulong fsid, ulong ino) =>
-        $"{StoreKeys.OfVolume(fsid)}{StoreKeys.Contents}/{ino >> FolderShift:x}/";
+    public static string FolderOf(ulong fsid, ulong ino) => $"{ObjectKind.Data.PrefixOf(fsid)}{ino >> FolderShift:x}/";
 
     /// <summary>The inode number in the key of one file's data; null for a container.</summary>
-    public static ulong? InoOf(string key) => ulong.TryParse(
-        key[(key.LastIndexOf('/') + 1)..].Split('.')[0], NumberStyles.AllowHexSpecifier, provider: null, out ulong ino)
+    public static ulong? InoOf(string key) => ObjectKind.NamesOf(key) is [.., var name]
+        && ulong.TryParse(name.Split('.')[0], NumberStyles.AllowHexSpecifier, provider: null, out ulong ino)
         ? ino
         : null;
 
@@ -43,20 +42,19 @@ internal static class ArchiveKeys
 
     /// <summary>The key under which records name an object.</summary>
     public static string RecordedKeyOf(string key) => ContainerKey.TryParse(key)?.First
-        ?? (key.EndsWith(".map", StringComparison.Ordinal) ? key[..key.LastIndexOf('.')] : key);
+        ?? (ObjectKind.Map.Has(key) ? key[..key.LastIndexOf('.')] : key);
 
     /// <summary>Whether the loss of an object can cost file data or records.</summary>
-    public static bool IsArchivedData(string key) =>
-        key.Split('/') is [_, _, StoreKeys.Contents or "manifests" or "indexes" or "forwards" or "catalogue", _, ..];
+    public static bool IsArchivedData(string key) => ObjectKind.Find(key) is { IsArchivedData: true };
 
     /// <summary>Folder of the catalogue.</summary>
-    public static string Catalogue(ulong fsid) => StoreKeys.OfVolume(fsid) + "catalogue/";
+    public static string Catalogue(ulong fsid) => ObjectKind.Part.PrefixOf(fsid);
 
     /// <summary>Folder of the receipts of its parts: see <see cref="Catalogue.CatalogueProof"/>.</summary>
-    public static string Receipts(ulong fsid) => StoreKeys.OfVolume(fsid) + "receipts/";
+    public static string Receipts(ulong fsid) => ObjectKind.Receipt.PrefixOf(fsid);
 
     /// <summary>The receipt of a catalogue part.</summary>
-    public static string ReceiptOf(string part) => part.Replace("/catalogue/", "/receipts/", StringComparison.Ordinal);
+    public static string ReceiptOf(string part) => ObjectKind.Receipt.KeyFor(part);
 
     /// <summary>The number of the catalogue's last batch.</summary>
     public static string Head(ulong fsid) => StoreKeys.OfVolume(fsid) + "head";
@@ -92,8 +90,8 @@ internal static class ArchiveKeys
             : null;
 
     /// <summary>Folder of volumes that were rebuilt from one.</summary>
-    public static string Heirs(ulong fsid) => StoreKeys.OfVolume(fsid) + "heirs/";
+    public static string Heirs(ulong fsid) => ObjectKind.Heir.PrefixOf(fsid);
 
     /// <summary>Folder of the leases of restores: see <see cref="RestoreLease"/>.</summary>
-    public static string Restores(ulong fsid) => StoreKeys.OfVolume(fsid) + "restores/";
+    public static string Restores(ulong fsid) => ObjectKind.Restore.PrefixOf(fsid);
 }

@@ -2,6 +2,7 @@ using System;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Format;
 
@@ -62,7 +63,7 @@ internal sealed partial record PartName(int Level, string Run, PartRange Range, 
     /// <returns>Null for a stray file.</returns>
     public static PartName? TryParse(string key)
     {
-        if (key.Split('/') is not [_, _, _, var name] || Pattern().Match(name) is not { Success: true } match)
+        if (ObjectKind.NamesOf(key) is not [var name] || Pattern().Match(name) is not { Success: true } match)
             return null;
         var plain = new PartName(name[0] - '0', match.Groups["run"].Value, PartRange.Unnumbered, null, null);
         return !match.Groups["hash"].Success ? plain : plain with

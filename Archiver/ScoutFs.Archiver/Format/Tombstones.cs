@@ -24,8 +24,7 @@ internal static class Tombstones
 
     /// <summary>Whether a key is that of a catalogue part.</summary>
     public static bool IsPart(string key) =>
-        StoreKeys.FsidOf(key) is { } fsid && key.StartsWith(ArchiveKeys.Catalogue(fsid), StringComparison.Ordinal)
-        && PartName.TryParse(key) is not null;
+        StoreKeys.FsidOf(key) is not null && ObjectKind.Part.Has(key) && PartName.TryParse(key) is not null;
 
     /// <summary>Keys of the deleted objects of a volume.</summary>
     public static async Task<HashSet<string>> ListAsync(
@@ -38,5 +37,5 @@ internal static class Tombstones
     public static Task WriteAsync(IObjectStore first, string key, CancellationToken cancellationToken) =>
         first.WriteTextAsync(KeyOf(key), "deleted\n", cancellationToken);
 
-    private static string FolderOf(ulong fsid) => StoreKeys.OfVolume(fsid) + "deleted/";
+    private static string FolderOf(ulong fsid) => ObjectKind.Deleted.PrefixOf(fsid);
 }

@@ -137,7 +137,7 @@ internal sealed class ArchiveStore : ArchiveView
     public override async Task EraseAsync(string key, CancellationToken cancellationToken)
     {
         // A container that comes back after a power failure must have its index.
-        if (key.Split('/') is [_, _, "indexes", _])
+        if (ObjectKind.Index.Has(key))
             await FlushAsync(cancellationToken);
 
         // A replaced part must never look lost. Data may be written again under its key, so its tombstone must never

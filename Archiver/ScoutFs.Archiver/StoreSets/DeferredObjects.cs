@@ -94,11 +94,11 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(source);
 
     // A note is an xattr, so its key is untrusted.
-    private static bool MayDefer(string key) => StoreKeys.FsidOf(key) is not null && key.Split('/') switch
+    private static bool MayDefer(string key) => StoreKeys.FsidOf(key) is not null && ObjectKind.NamesOf(key) switch
     {
-        [_, _, "rebuilt"] => true,
-        [_, _, "problems", DamageLedger.Catalogue or DamageLedger.LostFiles or DamageLedger.BadCopies] => true,
-        [_, _, "heirs" or "restores", { Length: > 0 } name] => name.All(char.IsAsciiHexDigit),
+        [""] => ObjectKind.Rebuilt.Has(key),
+        [DamageLedger.Catalogue or DamageLedger.LostFiles or DamageLedger.BadCopies] => ObjectKind.Problem.Has(key),
+        [var name] => (ObjectKind.Heir.Has(key) || ObjectKind.Restore.Has(key)) && name.All(char.IsAsciiHexDigit),
         _ => false,
     };
 

@@ -57,7 +57,7 @@ internal sealed class ReserveStore(
     /// <inheritdoc/>
     public override IObjectWriter Create(string key, long expectedBytes)
     {
-        bool isNewData = key.Split('/') is [_, _, StoreKeys.Contents, ..]
+        bool isNewData = (ObjectKind.Data.Has(key) || ObjectKind.Map.Has(key))
             && ContainerKey.TryParse(key)?.Generation is null or 0 && !ContainerKey.IsMerged(key);
         _ = Interlocked.Add(ref _allowance, -expectedBytes);
         return size.MaxBytes == 0 || (!isNewData && expectedBytes > MaxBufferedBytes)

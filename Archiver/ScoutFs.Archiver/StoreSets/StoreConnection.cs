@@ -21,6 +21,10 @@ internal sealed class StoreConnection(string location, string? archiveId, Func<I
     public async Task RequireArchiveAsync(CancellationToken cancellationToken) =>
         await RequireMarkAsync(await GetInnerAsync(cancellationToken), cancellationToken);
 
+    /// <inheritdoc/>
+    public override IObjectWriter Create(string key, long expectedBytes) =>
+        base.Create(ObjectKind.RequireKnown(key), expectedBytes);
+
     /// <summary>Disconnects.</summary>
     public void Close() => Interlocked.Exchange(ref _store, null)?.Dispose();
 

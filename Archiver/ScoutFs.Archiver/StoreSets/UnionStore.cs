@@ -43,7 +43,7 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : ArchiveVi
     {
         // The readers of parts and of file data verify them, and try the other stores themselves.
         bool isSmall = length is null && offset == 0 && !Tombstones.IsPart(key)
-            && (!StoreKeys.IsOfContents(key) || key.EndsWith(".map", StringComparison.Ordinal));
+            && (!StoreKeys.IsOfContents(key) || ObjectKind.Map.Has(key));
         try
         {
             return await ArchiveReader.ReadAsync(stores, async store =>

@@ -64,7 +64,7 @@ internal sealed class EncryptedStore(IObjectStore inner, string keyFile, SecretF
 
     // "init" needs these before there is a key. None says anything about a file.
     private static bool IsPlain(string key) =>
-        key is StoreKeys.Label or StoreKeys.Reserve || key.StartsWith(StoreKeys.Probe, StringComparison.Ordinal);
+        ObjectKind.Label.Has(key) || ObjectKind.Reserve.Has(key) || ObjectKind.SetupProbe.Has(key);
 
     private static string StoredKeyOf(string key) => key == StoreMark.Key ? StoreMark.EncryptedKey : key;
 

@@ -11,7 +11,7 @@ namespace ScoutFs.Archiver.Stores;
 internal sealed record SegmentManifest(Guid Id, long SegmentBytes, long Bytes)
 {
     /// <summary>The key of the manifest of an object. It is outside contents/, which may become cold.</summary>
-    public static string KeyOf(string key) => key.Replace("/contents/", "/manifests/", StringComparison.Ordinal);
+    public static string KeyOf(string key) => ObjectKind.Manifest.KeyFor(key);
 
     /// <summary>The folder of the segments that one write of an object has made.</summary>
     public static string FolderOf(string key, Guid id) =>
@@ -19,7 +19,7 @@ internal sealed record SegmentManifest(Guid Id, long SegmentBytes, long Bytes)
 
     /// <summary>Whether an object in such a folder is a segment, and not a stray file.</summary>
     public static bool IsSegment(string key) =>
-        key.Split('/') is [.., "segments", _, { Length: >= 8 } name] && name.All(char.IsAsciiDigit);
+        ObjectKind.NamesOf(key) is ["segments", _, { Length: >= 8 } name] && name.All(char.IsAsciiDigit);
 
     /// <summary>Parses one; null when the text is damaged.</summary>
     public static SegmentManifest? TryParse(string text) =>

@@ -155,7 +155,7 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
 
     private static bool IsFileData(string key) => StoreKeys.IsOfContents(key)
-        && !key.EndsWith(".map", StringComparison.Ordinal) && !key.EndsWith(".tar", StringComparison.Ordinal);
+        && ObjectKind.Data.Has(key) && !key.EndsWith(".tar", StringComparison.Ordinal);
 
     // Null: the object is not split.
     private async Task<List<string>?> FindSegmentsAsync(string key, CancellationToken end) =>

@@ -22,9 +22,6 @@ internal static class StoreKeys
     /// <summary>Folder of all volumes.</summary>
     public const string Volumes = "volumes/";
 
-    /// <summary>The folder of a volume that has file data.</summary>
-    public const string Contents = "contents";
-
     /// <summary>Folder of a volume.</summary>
     public static string OfVolume(ulong fsid) => $"{Volumes}{fsid:x16}/";
 
@@ -33,25 +30,25 @@ internal static class StoreKeys
 
     /// <summary>Where a repair keeps a damaged object. A versioned store then keeps its earlier versions.</summary>
     public static string? DamagedOf(string key) =>
-        key.Split('/') is [var top, var volume, _, var name] && name.EndsWith(".gz", StringComparison.Ordinal)
-            ? $"{top}/{volume}/damaged/{name}"
+        ObjectKind.Part.Has(key) || ObjectKind.Index.Has(key) || ObjectKind.Receipt.Has(key)
+            ? ObjectKind.Damaged.KeyFor(key)
             : null;
 
     /// <summary>The FSID of the volume that a key belongs to, or null.</summary>
-    public static ulong? FsidOf(string key)
-    {
-        string[] words = key.Split('/');
-        return words.Length > 2 && words[0] + "/" == Volumes
-            && ulong.TryParse(words[1], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong fsid)
-                ? fsid
-                : null;
-    }
+    public static ulong? FsidOf(string key) => VolumeLengthOf(key) is > 0 and int length && ulong.TryParse(
+        key.AsSpan()[Volumes.Length..(length - 1)], NumberStyles.AllowHexSpecifier, provider: null, out ulong fsid)
+        ? fsid
+        : null;
+
+    /// <summary>The length of the volume's folder at the start of a key; 0 if there is none.</summary>
+    public static int VolumeLengthOf(string key) =>
+        key.StartsWith(Volumes, StringComparison.Ordinal) ? key.IndexOf('/', Volumes.Length) + 1 : 0;
 
     /// <summary>Checks that a key names file data. Keys from xattrs are untrusted and must not name other
     /// paths.</summary>
     public static bool IsOfContents(string key) =>
         FsidOf(key) is not null
-        && key.Split('/') is [_, _, Contents, _, _] words
+        && (ObjectKind.Data.Has(key) || ObjectKind.Map.Has(key)) && ObjectKind.NamesOf(key) is [_, _] words
         && words.All(word => word.Length > 0 && word[0] != '.' && word.All(
             letter => char.IsAsciiLetterOrDigit(letter) || letter == '.'));
 }

@@ -42,7 +42,7 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
         }
         catch (StoreException exception) when (exception.IsCold)
         {
-            if (key.Split('/') is not [_, _, StoreKeys.Contents, ..])
+            if (ObjectKind.Find(key) is not { MayBeCold: true })
             {
                 throw new StoreException(
                     $"{exception.Message} Only contents/ may be there. Correct the lifecycle rule, and move the other "
@@ -116,8 +116,7 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
     protected override Task OnStoredAsync(string key, CancellationToken cancellationToken) =>
         ScheduleMoveAsync(key, HotTime, cancellationToken);
 
-    private static bool IsData(string key) =>
-        key.Split('/') is [_, _, StoreKeys.Contents, ..] && !key.EndsWith(".map", StringComparison.Ordinal);
+    private static bool IsData(string key) => ObjectKind.Find(key) is { IsMadeCold: true };
 
     private static string CopyOf(string key, BlobState found) => $"{Rehydrated}{key}.{found.Version}";
 
@@ -154,7 +153,8 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
 
     private async Task<bool> MoveAsync(string note, CancellationToken cancellationToken)
     {
-        if (note.Split('/', 3) is not [_, var text, var key] || !IsData(key)
+        if (ObjectKind.NamesOf(note) is not [var text, .. var names]
+            || string.Join('/', names) is not { } key || !IsData(key)
             || !long.TryParse(text, CultureInfo.InvariantCulture, out long seconds)
             || seconds > time.GetUtcNow().ToUnixTimeSeconds())
             return false;

@@ -27,7 +27,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     private readonly Dictionary<BundleEntry, long> _offsets = [];
 
     /// <summary>The folders outside the volumes.</summary>
-    public static string[] RootFolders { get; } = [KeyHolders.Folder, StoreKeys.Retention, "index/"];
+    public static string[] RootFolders { get; } = [.. RootPrefixes(areFolders: true)];
 
     /// <summary>The marks and keys, which every bundle has.</summary>
     public List<BundleEntry> Root { get; } = [];
@@ -50,7 +50,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
     /// <summary>Takes the snapshot.</summary>
     public async Task TakeAsync(CancellationToken end)
     {
-        List<string> root = [StoreMark.Key, StoreMark.EncryptedKey, StoreKeys.Label];
+        List<string> root = [.. RootPrefixes(areFolders: false)];
         foreach (string folder in RootFolders)
             root.AddRange(await ListAsync(folder, end));
         foreach (string key in root)
@@ -59,7 +59,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
             throw new StoreException($"{cache.Medium.Name} has lost {TapeKeys.Mark}. Run \"scoutfs-archiver init\".");
 
         var keys = await ListAsync(StoreKeys.Volumes, end);
-        foreach (string key in keys.Where(key => !TapeKeys.IsPart(key) && !IsWorkInProgress(key)))
+        foreach (string key in keys.Where(IsState))
             await AddAsync(State, key, end);
 
         // A listing during a merge can miss both a part and its replacement.
@@ -69,7 +69,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
         while (keys.Except(Parts).Any());
 
         var receipts = Parts.Select(ArchiveKeys.ReceiptOf).ToHashSet();
-        _ = State.RemoveAll(entry => FolderOf(entry.Key) == "receipts" && !receipts.Contains(entry.Key));
+        _ = State.RemoveAll(entry => ObjectKind.Receipt.Has(entry.Key) && !receipts.Contains(entry.Key));
         foreach (string key in Parts)
         {
             if (!await cache.IsSettledAsync(TapeKeys.VersionOfPart(key), end))
@@ -83,7 +83,7 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
 
     /// <summary>Changes with all that a recovery needs, but not with heartbeats.</summary>
     public string DigestWith(IEnumerable<Cartridge> cartridges) => HashOf(Encoding.UTF8.GetBytes(string.Concat(
-        Root.Concat(State.Where(entry => FolderOf(entry.Key) is "head" or "heirs" or "quota" or "history" or "rebuilt"))
+        Root.Concat(State.Where(entry => ObjectKind.Find(entry.Key)?.Tape == OnTape.NewCheckpoint))
             .Select(entry => entry.ToLine()).Concat(Parts)
             .Concat(cartridges.Where(one => one.State is not (CartridgeState.Empty or CartridgeState.Lost))
                 .Select(one => one.HadReadError ? one.Label.Id + "!" : one.Label.Id)))));
@@ -128,11 +128,12 @@ internal sealed class StoreSnapshot(TapeCache cache) : IDisposable
 
     private static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    private static string? FolderOf(string key) => key.Split('/').ElementAtOrDefault(2);
+    private static IEnumerable<string> RootPrefixes(bool areFolders) => ObjectKind.All
+        .Where(kind => kind.Tape == OnTape.EveryBundle && kind.IsFolder == areFolders).Select(kind => kind.PrefixOf(0));
 
-    // These lists can be large, and a full cleaning makes them again.
-    private static bool IsWorkInProgress(string key) => TapeKeys.IsVersioned(key) || FolderOf(key) is
-        "passes" or "probe" or "damaged" or "deleted" or "cleaning" or "due" or "unnamed" or "expired";
+    // An unknown object may be from a later release on another node.
+    private static bool IsState(string key) =>
+        ObjectKind.Find(key)?.Tape is null or OnTape.Checkpoint or OnTape.NewCheckpoint;
 
     private async Task<List<string>> ListAsync(string folder, CancellationToken end) =>
         await cache.Medium.ListAsync(folder, end).Select(found => found.Key).Where(BundleEntry.IsKey)

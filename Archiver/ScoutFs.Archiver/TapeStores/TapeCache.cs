@@ -28,6 +28,7 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
     public Task<bool> WriteAsync(string key, string text, CancellationToken end, bool mayReplace = true)
     {
         requireLease?.Invoke();
+        _ = ObjectKind.RequireKnown(key);
         return medium.SpendingReserveAsync(
             () => mayReplace
                 ? medium.WriteAsync(key, text.Length, [Encoding.UTF8.GetBytes(text)], mayReplace, end)

@@ -51,15 +51,14 @@ internal static class TapeKeys
     private const int VersionDigits = 32;
 
     /// <summary>Whether an object has a pointer.</summary>
-    public static bool IsVersioned(string key) => key.Split('/') is
-        ["volumes", _, StoreKeys.Contents or "indexes" or "manifests" or "forwards" or "unverified", _, ..];
+    public static bool IsVersioned(string key) => ObjectKind.Find(key)?.Tape == OnTape.Versioned;
 
     /// <summary>Whether it is file data, which leaves the cache. All other objects stay.</summary>
-    public static bool IsEvictable(string key) =>
-        key.Split('/') is ["volumes", _, StoreKeys.Contents, _, ..] && !key.EndsWith(".map", StringComparison.Ordinal);
+    public static bool IsEvictable(string key) => ObjectKind.Find(key) is { IsMadeCold: true };
 
     /// <summary>Whether it is a catalogue part.</summary>
-    public static bool IsPart(string key) => key.Split('/') is ["volumes", _, "catalogue", _];
+    public static bool IsPart(string key) =>
+        ObjectKind.Find(key)?.Tape == OnTape.Once && ObjectKind.NamesOf(key) is [_];
 
     /// <summary>A unique version that sorts by time.</summary>
     public static string NewVersion(DateTimeOffset time) =>
@@ -78,7 +77,7 @@ internal static class TapeKeys
 
     /// <summary>Parses a key that ends in such a name; null for a stray file.</summary>
     public static BundleEntry? TryParse(string key) =>
-        key[(key.LastIndexOf('/') + 1)..].Split('~', 3) is [['0', ..] version, var length, var name]
+        ObjectKind.NamesOf(key) is [.., var last] && last.Split('~', 3) is [['0', ..] version, var length, var name]
         && version.Length == VersionDigits && version.All(char.IsAsciiHexDigitLower)
         && long.TryParse(length, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
         && name.Replace('~', '/') is var own && BundleEntry.IsKey(own)

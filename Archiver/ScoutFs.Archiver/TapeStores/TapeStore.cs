@@ -91,7 +91,7 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     {
         await foreach (var found in Inner.ListAsync(folder, cancellationToken))
             yield return found;
-        if (!TapeKeys.IsVersioned(folder) && folder.Split('/') is not ["volumes", .. { Length: <= 2 }])
+        if (!ObjectKind.Below(folder).Any(kind => kind.Tape == OnTape.Versioned))
             yield break;
         await foreach (var pointer in Inner.ListAsync(TapeKeys.Pointers + folder, cancellationToken))
         {

@@ -81,9 +81,9 @@ internal sealed class CopySalvage(ArchiveView store, ulong fsid, CatalogueSnapsh
     {
         var newest = new Dictionary<ulong, ulong>();
         var ambiguous = new HashSet<(ulong Ino, ulong Version)>();
-        await foreach (var found in store.ListAsync(StoreKeys.OfVolume(fsid) + "contents/", cancellationToken))
+        await foreach (var found in store.ListAsync(ObjectKind.Data.PrefixOf(fsid), cancellationToken))
         {
-            if (found.Key[(found.Key.LastIndexOf('/') + 1)..].Split('.') is [var first, var second, .. var rest]
+            if (ObjectKind.NamesOf(found.Key)[^1].Split('.') is [var first, var second, .. var rest]
                 && ulong.TryParse(first, NumberStyles.AllowHexSpecifier, provider: null, out ulong ino)
                 && ulong.TryParse(second, NumberStyles.AllowHexSpecifier, provider: null, out ulong version)
                 && found.Key.StartsWith(ArchiveKeys.OfContents(fsid, ino, version), StringComparison.Ordinal)

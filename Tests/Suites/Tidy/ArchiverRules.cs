@@ -13,6 +13,16 @@ public static class ArchiverRules
     /// <summary>The archiver's sources.</summary>
     public const string Folder = "Archiver/ScoutFs.Archiver/";
 
+    private const string Table = Folder + "Stores/ObjectKind.cs";
+
+    // The files that may split text at "/": the table of object kinds, and those that handle paths or URLs.
+    private static readonly string[] Splitters =
+    [
+        "Stores/ObjectKind.cs", "Stores/StoreKeys.cs", "Settings/", "Planning/", "Volumes/", "Files/VolumePaths.cs",
+        "Verifying/SalvagedPaths.cs", "Archiving/ExclusionReview.cs", "Commands/InitCommand.cs",
+        "Commands/TapeListCommands.cs",
+    ];
+
     // A type or member, and the files or folders that may use it.
     private static readonly Dictionary<string, string[]> Symbols = new()
     {
@@ -34,7 +44,7 @@ public static class ArchiverRules
             ["Replication/", "Archiving/ContainerPacker.cs", "Cleaning/ContainerReclaimer.cs"],
         ["DiskOwnership"] = ["Ownership/"],
         ["VolumeClaims.RevokeAsync"] = ["Ownership/Retirement.cs"],
-        ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs", "TapeMoving/StoreSnapshot.cs"],
+        ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs"],
         ["ArchiverHost.OpenTapeCache"] = ["Commands/TapeListCommands.cs"],
         ["TapeCache.WritePlaceAsync"] = ["TapeMoving/"],
         ["CleanSettings.Keep"] = ["Retention/ArchiveRetention.cs"],
@@ -83,12 +93,28 @@ public static class ArchiverRules
                 yield return file.At(name, $"{id} may be used only in [{string.Join(", ", owners)}]");
         }
 
-        foreach (var token in file.Root.DescendantTokens())
+        foreach (var call in file.Root.DescendantNodes().OfType<InvocationExpressionSyntax>())
+        {
+            if (TakesKeyApart(call) && !Splitters.Any(owner => file.IsBelow(Folder + owner)))
+                yield return file.At(call, "takes a key apart: ask ObjectKind; for a path, extend Splitters");
+        }
+
+        foreach (var token in file.Root.DescendantTokens().Where(_ => file.Path != Table))
         {
             if (Keys.TryGetValue(token.ValueText.TrimStart('/'), out string? owner) && !file.IsBelow(Folder + owner))
                 yield return file.At(token, $"only {owner} may name the objects in {token.ValueText}");
         }
     }
+
+    private static bool TakesKeyApart(InvocationExpressionSyntax call) =>
+        call is { Expression: MemberAccessExpressionSyntax member, ArgumentList.Arguments: [var first, ..] }
+        && first.Expression is LiteralExpressionSyntax { Token.ValueText: var text }
+        && member.Name.Identifier.Text switch
+        {
+            "Split" or "IndexOf" or "LastIndexOf" => text is ['/', ..] or [_, .., not '/', '/'],
+            "StartsWith" or "EndsWith" or "Contains" or "Replace" => text is ".map" or ['/', _, ..] or [_, .., '/'],
+            _ => false,
+        };
 
     private static bool IsCastTarget(SyntaxNode name) => name.Parent switch
     {

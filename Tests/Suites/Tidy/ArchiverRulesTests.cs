@@ -25,6 +25,10 @@ public sealed class ArchiverRulesTests
     [TestCase("StoreSets.StoreSet", "x.InReadOrder")]
     [TestCase("Settings.CleanSettings", "x.Keep")]
     [TestCase("string", "$\"{x}problems/{x}\"")]
+    [TestCase("string", "x.Split('/')")]
+    [TestCase("string", "x.LastIndexOf('/')")]
+    [TestCase("string", "x.Contains(\"/contents/\")")]
+    [TestCase("string", "x.EndsWith(\".map\")")]
     [TestCase("Format.RetentionLimit", "Catalogue.InodeHistory.Of([], x)")]
     public void Owners_Bypassed_IsFound(string type, string expression)
     {
