@@ -144,7 +144,7 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
 
     private byte[] Decrypt(string key, byte[] bytes)
     {
-        if (!store.IsEncrypted || !key.StartsWith("volumes/", StringComparison.Ordinal))
+        if (!store.IsEncrypted || key.Split('/') is not (["volumes", ..] or ["tape", "data" or "resident", ..]))
             return bytes;
         byte[]? plain = ManualDecryption.TryRead(bytes, World.Site.Secrets.Files[SimSecrets.PathOf(Name)]);
         if (plain is null)

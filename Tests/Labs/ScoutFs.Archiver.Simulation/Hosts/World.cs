@@ -65,6 +65,7 @@ internal sealed class World
         foreach (var other in Running)
             other.RanAlone = command.RanAlone = false;
         _started.Add(command);
+        Tapes?.Guarantees.NoteCommand(command.Job, args);
         command.Job.Log(EventTrace.Steps, "$", string.Join(' ', args));
         command.Job.Start(signal =>
         {
@@ -77,9 +78,13 @@ internal sealed class World
     /// <summary>Runs all processes until one has exited or is paused, and checks the guarantees.</summary>
     public async Task WaitAsync(Invocation command)
     {
+        // A paused tape mover keeps the devices of its host open.
+        if (Tapes is not null && !await Scheduler.RunAsync(TimeSpan.FromMinutes(1), HasStopped))
+            Resume();
+
         // A command may wait for a store that does not work, until the administrator gives up.
         var timeout = AreStoresWorking ? CommandTimeout : TimeSpan.FromMinutes(2);
-        if (!await Scheduler.RunAsync(timeout, () => !command.Job.IsAlive || command.Job.IsPaused))
+        if (!await Scheduler.RunAsync(timeout, HasStopped))
         {
             if (AreStoresWorking)
                 throw new ViolationException($"{command.Args[0]} does not exit", $"{command}");
@@ -87,6 +92,18 @@ internal sealed class World
         }
 
         await CheckAsync();
+
+        bool HasStopped() => !command.Job.IsAlive || command.Job.IsPaused;
+    }
+
+    /// <summary>Sends SIGCONT to all paused processes.</summary>
+    public void Resume()
+    {
+        foreach (var paused in Running.Where(command => command.Job.IsPaused))
+        {
+            Scheduler.Log("SIGCONT", paused.Job.Name);
+            paused.Job.IsPaused = false;
+        }
     }
 
     /// <summary>Runs all processes for some time, and checks the guarantees.</summary>

@@ -10,6 +10,9 @@ namespace ScoutFs.Archiver.Simulation.Models;
 /// <summary>The medium of a store. A change is durable only after a flush.</summary>
 internal sealed class SimStore(string name)
 {
+    /// <summary>The folder in the cache of a tape store that names the current write of each object.</summary>
+    public const string Pointers = "tape/pointers/";
+
     // For each key with changes since the last flush: what a power failure may bring back.
     private SortedList<string, SimObject?> _durable = new(StringComparer.Ordinal);
 
@@ -42,6 +45,14 @@ internal sealed class SimStore(string name)
     /// <summary>For a tape store: finds the key of an object on its tapes that has some data.</summary>
     public Func<Content, string?>? SearchTapes { get; set; }
 
+    /// <summary>For a tape store: returns the objects that its pointers name, from the cache or from tape.</summary>
+    public Func<SimStore>? Assemble { get; set; }
+
+    /// <summary>Its file data, maps, indexes and forwards, under their keys in the archive.</summary>
+    public SimStore Data => Assemble?.Invoke() ?? this;
+
+    public int ChangeCount { get; private set; }
+
     public long UsedBytes { get; private set; }
 
     /// <summary>Null: unlimited.</summary>
@@ -73,7 +84,8 @@ internal sealed class SimStore(string name)
 
     public bool IsCold(string key) => this[key] is { } found && Tiers.GetValueOrDefault(found.Version).Tier != default;
 
-    public bool IsDurable(string key) => !_durable.ContainsKey(key);
+    public bool IsDurable(string key) =>
+        !_durable.ContainsKey(key) && (Assemble is null || !_durable.ContainsKey(Pointers + key));
 
     /// <summary>Writes an object, or deletes it if it is null.</summary>
     public void Write(string key, SimObject? value)
@@ -90,6 +102,7 @@ internal sealed class SimStore(string name)
     /// <summary>Changes the medium without a call, as a fault does.</summary>
     public void Replace(string key, SimObject? value)
     {
+        ChangeCount++;
         UsedBytes += (value?.Stored.Length ?? 0) - (this[key]?.Stored.Length ?? 0);
         if (value is null)
             _ = Objects.Remove(key);

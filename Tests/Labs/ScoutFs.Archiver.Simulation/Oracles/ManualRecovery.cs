@@ -47,6 +47,7 @@ internal static class ManualRecovery
     {
         if (store.SearchTapes is { } search)
             return search(content);
+        store = store.Data;
         if (copy.Offset == 0)
         {
             bool hasMap = !copy.IsMapped || store[copy.Key + ".map"] is { DamagedAt: null };

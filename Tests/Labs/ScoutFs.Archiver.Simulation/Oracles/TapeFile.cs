@@ -23,7 +23,7 @@ internal sealed class TapeFile
     private TapeFile(List<TapeObject> blocks, Site site)
     {
         Blocks = blocks;
-        HashSet<(string Sha256, string Key)> index = [];
+        Dictionary<(string Sha256, string Key), string> versions = [];
         foreach (var (key, bytes, end) in ReadEntries())
         {
             if (key == "scoutfs-tape/header.json")
@@ -33,12 +33,13 @@ internal sealed class TapeFile
             else if (key == "scoutfs-tape/index")
             {
                 var lines = Encoding.UTF8.GetString(bytes).Split('\n').Select(line => line.Split(' ', 4));
-                index = [.. lines.Select(words => (words[0], words[^1]))];
+                foreach (string[] words in lines.Where(words => words.Length == 4))
+                    versions[(words[0], words[3])] = words[2];
             }
-            else if (index.Contains((Convert.ToHexStringLower(SHA256.HashData(bytes)), key)))
+            else if (versions.TryGetValue((Convert.ToHexStringLower(SHA256.HashData(bytes)), key), out string? version))
             {
                 var range = blocks[((end - bytes.Length) / BlockBytes)..((end + BlockBytes - 1) / BlockBytes)];
-                Members.Add(new Member(key, new SimObject(bytes, -1) { Bytes = Decrypt(site, key, bytes) }, range));
+                Members.Add(new(key, version, new SimObject(bytes, -1) { Bytes = Decrypt(site, key, bytes) }, range));
             }
         }
     }
@@ -115,7 +116,7 @@ internal sealed class TapeFile
     }
 
     /// <summary>An object of the store, and the blocks that have it.</summary>
-    internal sealed record Member(string Key, SimObject Object, List<TapeObject> Blocks)
+    internal sealed record Member(string Key, string Version, SimObject Object, List<TapeObject> Blocks)
     {
         private readonly Dictionary<Content, bool> _searched = [];
 

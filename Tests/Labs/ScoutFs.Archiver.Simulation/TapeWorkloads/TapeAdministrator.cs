@@ -148,9 +148,7 @@ internal sealed partial class TapeAdministrator(World world)
     {
         string[] args = [.. (store is null ? line : $"{line} --store {store.Name}").Split(' ')
             .Select(word => word[0] == '~' ? Node.PathOf(word[1..]) : word)];
-        var command = world.Start(Node, args, plan);
-        Guarantees.NoteCommand(command.Job, args);
-        return command;
+        return world.Start(Node, args, plan);
     }
 
     /// <summary>Runs a command until it exits or is paused, and checks what a success claims.</summary>

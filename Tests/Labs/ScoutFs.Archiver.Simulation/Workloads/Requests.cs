@@ -100,14 +100,14 @@ internal static class Requests
     {
         var store = world.Site.Stores[0];
         var dry = await (node.Clean(["--dry-run", .. options]) with { MayFail = mayFail }).RunAsync(world);
-        var before = store.Objects.Keys.Where(ManualRecovery.IsFileData).ToList();
+        var before = store.Data.Objects.Keys.Where(ManualRecovery.IsFileData).ToList();
         var real = await (node.Clean(options) with { MayFail = mayFail }).RunAsync(world);
         if (!dry.RanAlone || dry.Job.ExitCode != 0 || real.Job.ExitCode != 0 || world.Damaged is not []
             || !world.AreStoresWorking)
             return;
         foreach (string key in before.Where(key => !key.EndsWith(".map", StringComparison.Ordinal)))
         {
-            if (store[key] is null != Prints(dry, key))
+            if (store.Data[key] is null != Prints(dry, key))
                 throw new ViolationException("clean differs from its dry run", $"{key}; {dry}; {real}");
         }
     }

@@ -50,12 +50,7 @@ internal sealed partial class SeededRun
     {
         while (world.Running.FirstOrDefault(command => !command.IsService) is { } command)
         {
-            foreach (var paused in world.Running.Where(other => other.Job.IsPaused))
-            {
-                world.Scheduler.Log("SIGCONT", paused.Job.Name);
-                paused.Job.IsPaused = false;
-            }
-
+            world.Resume();
             await world.WaitAsync(command);
         }
     }

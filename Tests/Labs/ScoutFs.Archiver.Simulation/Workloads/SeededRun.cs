@@ -25,6 +25,7 @@ internal sealed partial class SeededRun(World world, ulong seed)
     private readonly List<Fault> _faults = [];
     private int _restoreCount;
     private int? _format;
+    private TapeSteps? _tape;
 
     private Choices Choices => world.Choices;
 
@@ -59,12 +60,17 @@ internal sealed partial class SeededRun(World world, ulong seed)
             store.Tier = seed % 7 == (ulong)index ? BlobTier.Cool : null;
         }
 
+        if (seed % 8 == 1 && Choices.Pick<SimStore>(world.Site.Stores) is { Objects.Count: 0, Tier: null } cache)
+            (_tape = new TapeSteps(world, this, cache)).Connect();
         _ = await new Request(first, "init").RunAsync(world);
+        await (_tape?.LabelAsync(first) ?? Task.CompletedTask);
         foreach (var store in world.Site.Stores.Where(store => store.IsEncrypted && Choices.Percent(85)))
             _ = await first.ProveKey(store.Name).RunAsync(world);
         for (int count = 3 + Choices.Below(4); count > 0; count--)
             ApplicationsOf(first).WriteAny();
         await ArchiveAllAsync(first);
+        if (_tape is not null && Choices.Percent(60))
+            await _tape.EvictAsync(first);
 
         // Most faults need a version that can expire.
         await ChangeAsync(first);
@@ -110,6 +116,8 @@ internal sealed partial class SeededRun(World world, ulong seed)
         if (world.Site.Stores.All(store => store.IsEncrypted))
             steps.Add(UseWrongKeyAsync);
         _ = Enable(_format is null ? 0 : 60, UpgradeAsync);
+        if (_tape is not null)
+            _ = Enable(100, _tape.EvictAsync, _tape.ReuseAsync);
         return steps;
 
         bool Enable(int percent, params Func<Node, Task>[] more)
@@ -149,7 +157,7 @@ internal sealed partial class SeededRun(World world, ulong seed)
         return new Applications(world, VolumeOf(node));
     }
 
-    private Task<Invocation> ExecuteAsync(Request request) => request.RunAsync(
+    public Task<Invocation> ExecuteAsync(Request request) => request.RunAsync(
         world,
         _faults.Count > 0 && Choices.Percent(40)
             ? (Choices.Below(Choices.Pick(40, 100, 160) * world.Site.Stores.Count), Choices.Pick<Fault>(_faults))
@@ -162,7 +170,7 @@ internal sealed partial class SeededRun(World world, ulong seed)
         return world.CheckAsync();
     }
 
-    private async Task ChangeAndArchiveAsync(Node node)
+    public async Task ChangeAndArchiveAsync(Node node)
     {
         await ChangeAsync(node);
         await ArchiveAllAsync(node);

@@ -1,0 +1,35 @@
+using System.Linq;
+using System.Text;
+using ScoutFs.Archiver.Simulation.Models;
+
+namespace ScoutFs.Archiver.Simulation.Oracles;
+
+/// <summary>Assembles the objects of a tape store from its cache and cartridges, without the archiver's code.</summary>
+/// <remarks>An object without a pointer counts as deleted even if a cartridge still has its bytes, because no reader
+/// gets them and <c>tape reuse</c> may erase them.</remarks>
+internal sealed class TapeObjects(SimStore cache, TapeGuarantees tapes)
+{
+    private (int ChangeCount, object Members)? _source;
+    private SimStore _objects = new("");
+
+    /// <summary>The file data, maps, indexes and forwards, under the keys that a directory store would use.</summary>
+    public SimStore Read()
+    {
+        var members = tapes.MembersOf(cache);
+        if (_source == (cache.ChangeCount, members))
+            return _objects;
+        (_source, _objects) = ((cache.ChangeCount, members), new SimStore(cache.Name));
+        foreach (var (_, pointer) in cache.List(SimStore.Pointers).Where(entry => entry.Value.DamagedAt is null))
+        {
+            string[] words = Encoding.UTF8.GetString(pointer.Bytes).TrimEnd().Split(' ', 4);
+            string version = words[2];
+            _objects.Replace(
+                words[3],
+                members.FirstOrDefault(member => member.Version == version)?.Object
+                ?? cache.List($"tape/data/{version}").FirstOrDefault().Value
+                ?? cache[$"tape/resident/{version[..6]}/{version}"]);
+        }
+
+        return _objects;
+    }
+}
