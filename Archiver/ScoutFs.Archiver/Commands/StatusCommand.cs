@@ -72,6 +72,8 @@ internal static class StatusCommand
             string work = string.Join(", ", media.Activities.DefaultIfEmpty("idle"));
             yield return $"Tape     {name}: {ByteText.Of(media.QueuedBytes)} to write; "
                 + (media.Mover is null ? "no mover" : $"{media.Mover} is {work}");
+            foreach (string weakness in media.Weaknesses)
+                yield return $"Tape     {name}: {weakness}";
         }
 
         if (status.Scrub is { Started: > 0 } scrub)
@@ -132,6 +134,7 @@ internal static class StatusCommand
                 ["mover"] = media.Mover,
                 ["queued_bytes"] = media.QueuedBytes,
                 ["wanted"] = new JsonArray([.. media.Wanted]),
+                ["unprotected"] = new JsonArray([.. media.Weaknesses]),
             },
         })]),
         ["scrub"] = JsonSerializer.SerializeToNode(status.Scrub, PassJson.Default.ScrubState),

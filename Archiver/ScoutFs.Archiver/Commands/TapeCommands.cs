@@ -47,11 +47,18 @@ internal static class TapeCommands
         TapeListCommands.CreateNeeded(host),
         CreateJob(host, "verify", "Reads cartridges, and compares all checksums.", ArgumentArity.OneOrMore),
         CreateJob(host, "repack", "Moves the data that is still needed to other cartridges.", ArgumentArity.OneOrMore),
-        CreateJob(host, "reuse", "Erases repacked cartridges.", ArgumentArity.OneOrMore),
+        CreateJob(
+            host, "reuse", "Erases repacked cartridges, after reading the new copies.", ArgumentArity.OneOrMore),
         CreateJob(host,
             "forget", "Gives up lost cartridges, so that their copies count as missing.", ArgumentArity.OneOrMore),
         CreateJob(
             host, "clean", "Cleans drives with a cartridge whose barcode begins with CLN.", ArgumentArity.ZeroOrMore),
+        CreateJob(
+            host,
+            "takeover",
+            "Confirms that unresponsive movers have stopped, so that their drives can be used.",
+            ArgumentArity.ZeroOrMore,
+            ("--force", "Also remove a reservation that is not this store's, which aborts its holder.")),
         CreateJob(host, "scan", "Reads the indexes of cartridges into the cache.", ArgumentArity.ZeroOrMore),
         CreateJob(
             host,
@@ -124,10 +131,11 @@ internal static class TapeCommands
         string verb, string description, ArgumentArity? arity, (string Name, string Help)? flag = null)
     {
         var command = new ArchiverCommand(host, verb, description);
+        bool takesDrives = verb is "clean" or "takeover";
         var operands = arity is null ? null
-            : verb == "clean" ? command.AddOperand<string[]>("DRIVE", arity.Value, "As in tape.drives. [default: all]")
+            : takesDrives ? command.AddOperand<string[]>("DRIVE", arity.Value, "As in tape.drives. [default: all]")
             : AddBarcodes(command, arity.Value);
-        if (verb == "clean")
+        if (takesDrives)
             ArchiverCommand.ValidatePaths(operands!);
         var option = flag is var (name, help) ? command.AddFlag(name, help) : null;
         var erase = verb != "label" ? null
@@ -141,7 +149,7 @@ internal static class TapeCommands
             string[] subjects = operands is null ? [] : parse.GetValue(operands) ?? [];
             var job = new TapeJob(
                 verb,
-                [.. subjects.Select(one => verb == "clean" ? one : one.ToUpperInvariant()).Distinct()],
+                [.. subjects.Select(one => takesDrives ? one : one.ToUpperInvariant()).Distinct()],
                 option is not null && parse.GetValue(option),
                 erase is null ? null : parse.GetValue(erase));
             bool isOk = true;

@@ -19,6 +19,9 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
     /// <summary>The length after which a bundle ends.</summary>
     public long BundleBytes { get; init; } = 8L << 30;
 
+    /// <summary>The administrator loads encryption keys into the drives, so the mover does not remove them.</summary>
+    public bool KeepsDriveKeys { get; init; }
+
     /// <summary>Reads the group "tape" of a store; null if it has none.</summary>
     public static TapeSettings? TryRead(SettingsReader reader, string key)
     {
@@ -27,7 +30,9 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
         ulong? size = reader.Size($"{key}:cacheSize");
         int? delay = reader.Text(
             $"{key}:delaySeconds", "") is "" ? null : reader.Number($"{key}:delaySeconds", 0, 604_800);
-        if (tape is { Changer: null, Drives: [] } && size is null && delay is null)
+        bool keepsKeys = reader.Text($"{key}:keepDriveKeys", "") is not ""
+            && reader.Choice($"{key}:keepDriveKeys", ("true", true), ("false", false));
+        if (tape is { Changer: null, Drives: [] } && size is null && delay is null && !keepsKeys)
             return null;
         if (tape.Drives is [] || tape.Drives.Any(string.IsNullOrWhiteSpace))
             throw reader.Refusal(
@@ -38,6 +43,7 @@ internal sealed record TapeSettings(string? Changer, IReadOnlyList<string> Drive
             ? throw reader.Refusal($"{key}:cacheSize", "it must be a size of 1M or more, such as 500G")
             : tape with
             {
+                KeepsDriveKeys = keepsKeys,
                 CacheBytes = (long?)size ?? tape.CacheBytes,
                 Delay = delay is { } seconds ? TimeSpan.FromSeconds(seconds) : tape.Delay,
             };

@@ -16,6 +16,9 @@ internal sealed record MediaHealth(
     IReadOnlyList<string> Wanted,
     IReadOnlyList<string> Problems)
 {
+    /// <summary>A message for each drive that lacks a protection against overwriting.</summary>
+    public IReadOnlyList<string> Weaknesses { get; init; } = [];
+
     /// <summary>When a cartridge was last given up, in whole seconds; null: none is.</summary>
     public DateTimeOffset? LostAt { get; init; }
 }

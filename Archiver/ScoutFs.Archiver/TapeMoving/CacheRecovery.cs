@@ -80,7 +80,7 @@ internal sealed class CacheRecovery(TapePool pool)
                 : $"It belongs to another store: \"{label.StoreName}\", with the ID {label.Store}.";
             if (isRecovering && label?.StoreName == pool.Name)
                 throw TapePool.Refusal($"{text} To recover that one, empty the cache, and scan this cartridge first.");
-            isSkipped = !isNamed && tape.Content != TapeContent.Unreadable;
+            isSkipped = !isNamed && tape.Content is not (TapeContent.Unreadable or TapeContent.Encrypted);
             throw TapePool.Refusal(text);
         }
     }

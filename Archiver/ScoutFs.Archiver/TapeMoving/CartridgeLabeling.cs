@@ -49,6 +49,8 @@ internal sealed class CartridgeLabeling(TapePool pool)
                 + $"the loss of a cache, \"tape recover\". To destroy the data, add --erase-store {old.Store}.",
             { Content: TapeContent.Foreign } when !isForced =>
                 "It has data of another program. To destroy that, add --force.",
+            { Content: TapeContent.Encrypted } when !isForced =>
+                "It has data that a drive has encrypted. To destroy that, add --force.",
             { Content: TapeContent.Unreadable } when !isForced =>
                 "The drive cannot read it, so it may have data. Clean the drive. To destroy any data, add --force.",
             _ => null,
@@ -103,7 +105,7 @@ internal sealed class CartridgeLabeling(TapePool pool)
         {
             // The label of an interrupted command stays, because a WORM cartridge takes no other.
             await tape.IdentifyAsync();
-            if (tape.Label is { } own
+            if (tape is { Label: { } own, HasPartitions: false }
                 && (own.Store, own.Barcode) == (label.Store, barcode) && await tape.EndsBeforeAsync(1))
                 label = own;
             else

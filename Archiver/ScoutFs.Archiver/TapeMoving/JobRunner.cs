@@ -12,7 +12,7 @@ using ScoutFs.Tape.Libraries;
 namespace ScoutFs.Archiver.TapeMoving;
 
 /// <summary>Does what the tape commands ask for. Thread-safe.</summary>
-internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor evictor)
+internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor evictor, UnfencedMovers unfenced)
 {
     private readonly CacheRecovery _recovery = new(pool);
     private readonly CartridgeLabeling _labeling = new(pool);
@@ -24,7 +24,12 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
         bool hasFailed = false;
         await ReportAsync("", async () =>
         {
-            await pool.Library.RefreshAsync(expectsChange: true, end);
+            if (job.Verb != "takeover")
+            {
+                await pool.Library.ClaimDrivesAsync(end);
+                await pool.Library.RefreshAsync(expectsChange: true, end);
+            }
+
             foreach (string subject in await ListSubjectsAsync(job, end))
                 await ReportAsync(subject, () => RunExclusiveAsync(job, subject, end));
             switch (job.Verb)
@@ -75,7 +80,7 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
             .Where(barcode => TapeLabel.IsName(barcode) && !CartridgeLocation.IsCleaning(barcode)).Distinct()];
         switch (job)
         {
-            case { Verb: "clean", Subjects: [] }:
+            case { Verb: "clean" or "takeover", Subjects: [] }:
                 return pool.Settings.Drives;
             case { Verb: "scan", Subjects: [] }:
                 return present is [] ? throw TapePool.Refusal("There is no cartridge to scan. Insert one.") : present;
@@ -105,6 +110,7 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
                 "verify" => VerifyAsync(subject, end),
                 "export" => ExportAsync(subject, end),
                 "clean" => CleanAsync(subject, end),
+                "takeover" => TakeOverAsync(subject, job.HasFlag, end),
                 _ => throw TapePool.Refusal($"The running mover does not know \"{job.Verb}\". Upgrade it."),
             });
         }
@@ -129,6 +135,14 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
     {
         await pool.Library.ExportAsync(barcode, end);
         return pool.Library.HasChanger ? "It is in a port. Take it out." : "It is ejected. Take it out.";
+    }
+
+    private async Task<string> TakeOverAsync(string drive, bool isForced, CancellationToken end)
+    {
+        if (pool.Settings.Drives.Contains(drive))
+            await unfenced.ClearAsync(end);
+        await pool.Library.TakeOverAsync(drive, isForced, end);
+        return "The store can use it.";
     }
 
     private async Task<string> CleanAsync(string drive, CancellationToken end)

@@ -24,9 +24,13 @@ internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeP
     private long _number;
     private long _renewedAt;
     private volatile bool _isHeld;
+    private bool _wasTaken;
 
     // What the last holder has written, and since when that is known.
     private (long Number, string? Text, long Since) _seen = (-1, null, 0);
+
+    /// <summary>The earlier holders that have not released it.</summary>
+    public UnfencedMovers Unfenced { get; } = new(cache, process);
 
     /// <summary>Waits until nobody holds the lease.</summary>
     /// <param name="waiting">Receives the host that does.</param>
@@ -45,6 +49,8 @@ internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeP
     {
         if (!await IsFreeAsync(end))
             return false;
+        if (_seen.Text != Released)
+            await Unfenced.AddAsync(_seen.Number, _seen.Text ?? "?", end);
         (_number, _renewedAt) = (_seen.Number + 1, time.GetTimestamp());
         _isHeld = await cache.WriteAsync($"{Folder}{_number}", NewBeat(), end, mayReplace: false);
 
@@ -54,6 +60,8 @@ internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeP
         await cache.Medium.FlushAsync(end);
         foreach (long old in numbers.Where(number => _isHeld && number < _number - 1))
             _ = await cache.Medium.DiscardAsync($"{Folder}{old}", end);
+        _wasTaken = _isHeld;
+        await Unfenced.ReadAsync(end);
         return _isHeld;
     }
 
@@ -90,6 +98,8 @@ internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeP
         if (wasHeld)
             _ = await Attempt.OnStoreAsync(
                 () => cache.WriteAsync($"{Folder}{_number}", Released, CancellationToken.None));
+        if (_wasTaken)
+            _ = await Attempt.OnStoreAsync(() => Unfenced.RemoveAsync(_number, CancellationToken.None));
     }
 
     private string NewBeat() => $"{process.Host} {process.Id} {UniqueIds.New():n}\n";

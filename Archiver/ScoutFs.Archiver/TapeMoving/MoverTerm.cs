@@ -18,6 +18,7 @@ internal sealed class MoverTerm : IDisposable
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     private readonly TapePool _pool;
+    private readonly UnfencedMovers _unfenced;
     private readonly string _host;
     private readonly TapeWriter _writer;
     private readonly CacheEvictor _evictor;
@@ -32,12 +33,15 @@ internal sealed class MoverTerm : IDisposable
     private (string Text, long Time) _published = ("", 0);
     private long _refreshedAt;
 
+    // The last mover's status, whose findings about the drives apply until this mover has its own.
+    private volatile TapeStatus? _inherited;
+
     /// <summary>Creates the tasks.</summary>
-    public MoverTerm(TapePool pool, string host, string? ownJob)
+    public MoverTerm(TapePool pool, UnfencedMovers unfenced, string host, string? ownJob)
     {
         (_pool, _host, _writer, _evictor) = (pool, host, new TapeWriter(pool), new CacheEvictor(pool));
-        _recalls = new TapeRecalls(pool, _evictor);
-        _jobs = new JobServer(pool, new JobRunner(pool, _writer, _evictor), PublishAsync, ownJob);
+        (_recalls, _unfenced) = (new TapeRecalls(pool, _evictor), unfenced);
+        _jobs = new JobServer(pool, new JobRunner(pool, _writer, _evictor, unfenced), PublishAsync, ownJob);
     }
 
     /// <summary>It pauses the archivers while the cache is behind.</summary>
@@ -58,6 +62,7 @@ internal sealed class MoverTerm : IDisposable
     /// <summary>Runs until it is canceled, or this node no longer reaches the library.</summary>
     public async Task RunAsync(CancellationToken end)
     {
+        _inherited = await _pool.Cache.ReadStatusAsync(end);
         try
         {
             await Concurrency.RaceAsync([Repeat("The status cannot be published", Tick, PublishAsync), WorkAsync], end);
@@ -79,7 +84,7 @@ internal sealed class MoverTerm : IDisposable
 
     private async Task WorkAsync(CancellationToken end)
     {
-        await _pool.Library.RefreshAsync(expectsChange: false, end);
+        await RefreshAsync(expectsChange: false, end);
         _refreshedAt = _pool.Time.GetTimestamp();
         List<Func<CancellationToken, Task>> tasks =
         [
@@ -96,6 +101,18 @@ internal sealed class MoverTerm : IDisposable
             },
         ];
         await Concurrency.RaceAsync(tasks, end);
+    }
+
+    private async Task RefreshAsync(bool expectsChange, CancellationToken end)
+    {
+        await _pool.Library.ClaimDrivesAsync(end);
+        _inherited = null;
+        if (_pool.Library.HasAllDrives)
+            await _unfenced.ClearAsync(end);
+
+        // A single drive that has another user cannot be read, but the mover must still serve "tape takeover".
+        if (_pool.Library.HasChanger || !_pool.Library.Conflicts.Any())
+            await _pool.Library.RefreshAsync(expectsChange, end);
     }
 
     // A long listing is repeated less often.
@@ -123,8 +140,7 @@ internal sealed class MoverTerm : IDisposable
                 _pool.Report.Warn(TapeStatus.AskFor(barcode));
             if (_pool.Time.GetElapsedTime(_refreshedAt) > (wanted.Count + failures > 0 ? 3 : 60) * Tick)
             {
-                failures = await _pool.TryAsync(
-                    Subject, () => _pool.Library.RefreshAsync(wanted.Count > 0, end)) ? 0 : failures + 1;
+                failures = await _pool.TryAsync(Subject, () => RefreshAsync(wanted.Count > 0, end)) ? 0 : failures + 1;
                 _refreshedAt = _pool.Time.GetTimestamp();
             }
 
@@ -161,7 +177,11 @@ internal sealed class MoverTerm : IDisposable
                 $"The drive {drive} needs cleaning. Insert a cleaning cartridge, and run "
                 + "\"scoutfs-archiver tape clean\"."),
         ],
-        IsService && _writer.QueuedBytes > _pool.Settings.CacheBytes / 2);
+        IsService && _writer.QueuedBytes > _pool.Settings.CacheBytes / 2)
+    {
+        Conflicts = _inherited?.Conflicts ?? [.. _pool.Library.Conflicts],
+        Weaknesses = _inherited?.Weaknesses ?? [.. _pool.Library.Weaknesses],
+    };
 
     private async Task PublishAsync(CancellationToken end)
     {

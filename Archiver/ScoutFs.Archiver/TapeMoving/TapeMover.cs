@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
+using ScoutFs.Tape.Devices;
 using ScoutFs.Tape.Libraries;
 using ScoutFs.Tape.Scsi;
 
@@ -50,7 +51,8 @@ internal sealed class TapeMover(
     {
         using var medium = open();
         var (cache, id) = (new TapeCache(medium, time), $"{UniqueIds.New():n}");
-        bool needsMark = job.Verb is not ("scan" or "recover" or "import" or "export" or "clean" or "list");
+        bool needsMark = job.Verb
+            is not ("scan" or "recover" or "import" or "export" or "clean" or "list" or "takeover");
         _ = needsMark ? await cache.RequireStoreIdAsync(end) : await cache.FindStoreIdAsync(end);
         try
         {
@@ -97,10 +99,9 @@ internal sealed class TapeMover(
                 var lease = new MoverLease(cache, process, time);
                 await lease.WaitUntilFreeAsync(host => _holder = host, end);
                 _holder = null;
-                if (needsMark)
-                    _ = await cache.RequireStoreIdAsync(end);
+                string? id = needsMark ? await cache.RequireStoreIdAsync(end) : await cache.FindStoreIdAsync(end);
                 var writesAfter = isService ? TimeSpan.Zero : needsMark ? LongCommand : Timeout.InfiniteTimeSpan;
-                await ServeAsync(medium, lease, writesAfter, ownJob, end);
+                await ServeAsync(medium, id, lease, writesAfter, ownJob, end);
             }
             catch (Exception exception) when (TapePool.IsFailure(exception) && (ownJob is null || ++failures < 2))
             {
@@ -115,16 +116,19 @@ internal sealed class TapeMover(
         time.CreateTimer(_ => report.Warn(message), null, delay, Timeout.InfiniteTimeSpan);
 
     private async Task ServeAsync(
-        IObjectStore medium, MoverLease lease, TimeSpan writesAfter, string? ownJob, CancellationToken end)
+        IObjectStore medium, string? id, MoverLease lease, TimeSpan writesAfter, string? ownJob, CancellationToken end)
     {
         var mounts = report.Counter("tape_mounts", "Cartridges loaded by the changer.");
-        ulong key = BitConverter.ToUInt64(UniqueIds.New().ToByteArray()) | 1;
-        var library = new TapeLibrary(new LibraryAccess(bus, time, key, lease.Require, report.Warn), store.Tape!.Drives)
+        string settings = string.Join('\n', [store.Name, medium.Name, .. store.Tape!.Drives]);
+        var key = ReservationKey.Of(id, settings, BitConverter.ToUInt64(UniqueIds.New().ToByteArray()));
+        var access = new LibraryAccess(bus, time, key, lease.Require, report.Warn)
         {
-            Mounted = () => mounts.Add(1),
+            KeepsDriveKeys = store.Tape.KeepsDriveKeys,
+            FindUnfencedHost = lease.Unfenced.FindHost,
         };
+        var library = new TapeLibrary(access, store.Tape.Drives) { Mounted = () => mounts.Add(1) };
         var pool = new TapePool(store, new TapeCache(medium, time, lease.Require), library, report, time);
-        using var term = new MoverTerm(pool, process.Host, ownJob) { WritesAfter = writesAfter };
+        using var term = new MoverTerm(pool, lease.Unfenced, process.Host, ownJob) { WritesAfter = writesAfter };
         await using var stopping = WarnAfter(
             Timeout.InfiniteTimeSpan,
             "Stopping when the library has finished its command. Interrupt again to exit now.");

@@ -66,8 +66,9 @@ internal sealed class WriteTurn(TapePool pool, StoreSnapshot snapshot, string? d
         foreach (var (bundle, count) in bundles.Zip(counts).Where(pair => pair.Second > 0))
             await RecordAsync(bundle, count, end);
 
+        string? note = tape.HasPartitions ? "Only its first partition is used. Repack and reuse it." : null;
         if (tape.IsNearEnd)
-            _ = await pool.UpdateAsync(cartridge.Barcode, one => one.Close(CartridgeState.Full, null), end);
+            _ = await pool.UpdateAsync(cartridge.Barcode, one => one.Close(CartridgeState.Full, note), end);
         foreach (var (bundle, count) in bundles.Zip(counts).Where(pair => pair.Second < pair.First.Members.Count))
         {
             var failed = bundle.Members[count].Entry;

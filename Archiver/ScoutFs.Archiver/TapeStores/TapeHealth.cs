@@ -24,6 +24,7 @@ internal static class TapeHealth
         var status = await cache.ReadStatusAsync(end);
         bool isRunning = status.Time is not null, isOverdue = false;
         List<string> problems = [.. status.Wanted.Select(TapeStatus.AskFor), .. status.Problems];
+        problems.AddRange(status.Conflicts ?? []);
         var cartridges = await cache.ListCartridgesAsync(end);
         var lostAt = cartridges.Where(one => one.State == CartridgeState.Lost).Max(one => one.LostAt);
         problems.AddRange(cartridges.Select(one => one.FindProblem()).OfType<string>());
@@ -52,6 +53,7 @@ internal static class TapeHealth
         return new MediaHealth(
             isRunning ? status.Host : null, bytes, status.Activities, status.Wanted, [.. problems.Distinct()])
         {
+            Weaknesses = status.Weaknesses ?? [],
             LostAt = lostAt is { } at ? DateTimeOffset.FromUnixTimeSeconds(at.ToUnixTimeSeconds()) : null,
         };
     }

@@ -26,6 +26,12 @@ internal sealed record TapeStatus(
     /// <summary>When it was published; null: the mover has stopped.</summary>
     public DateTimeOffset? Time { get; init; }
 
+    /// <summary>Why drives are left to other users; null in the status of a version before 1.3.0.</summary>
+    public IReadOnlyList<string>? Conflicts { get; init; }
+
+    /// <summary>The protections that drives lack; null in the status of a version before 1.3.0.</summary>
+    public IReadOnlyList<string>? Weaknesses { get; init; }
+
     /// <summary>Asks an operator for a cartridge.</summary>
     public static string AskFor(string barcode) => $"The cartridge {barcode} is needed. Insert it into the drive, or "
         + "into a port of the library and run \"scoutfs-archiver tape import\".";
@@ -34,6 +40,7 @@ internal sealed record TapeStatus(
     public string LocationOf(string barcode) =>
         Inventory.FirstOrDefault(one => one.Barcode == barcode)?.Location ?? "outside";
 
-    /// <summary>The same without what holds only while the mover runs.</summary>
-    public TapeStatus AsStopped() => new(Host, Inventory, [], [], [], false);
+    /// <summary>The part of the status that remains true after the mover has stopped.</summary>
+    public TapeStatus AsStopped() =>
+        new(Host, Inventory, [], [], [], false) { Conflicts = Conflicts, Weaknesses = Weaknesses };
 }

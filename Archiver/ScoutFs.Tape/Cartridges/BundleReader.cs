@@ -115,7 +115,7 @@ public static class BundleReader
                 if (await read())
                     return true;
             }
-            catch (TapeException exception) when (exception.Fault == TapeFault.Medium)
+            catch (TapeException exception) when (exception.Fault == TapeFault.Medium || exception.IsKeyMissing)
             {
                 // The same as a wrong checksum.
             }

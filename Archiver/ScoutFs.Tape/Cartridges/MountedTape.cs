@@ -9,9 +9,13 @@ namespace ScoutFs.Tape.Cartridges;
 
 /// <summary>A cartridge in a drive. Only this class moves or writes the tape. Not thread-safe.</summary>
 /// <remarks>A write needs a proof of identity and position. Every other motion and every failure ends that proof, and
-/// no failed command is repeated, so a write cannot land where a reset has left the tape.</remarks>
+/// no failed command is repeated, so a write cannot land where a reset has left the tape. Against motion that
+/// this process cannot see, the drive's append-only mode is the protection.</remarks>
 public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvider time)
 {
+    // A MODE SELECT from the same host raises no unit attention, so the mode is polled at this interval.
+    private const int UncheckedBlocks = 32;
+
     // The host's kernel may consume the unit attention of a reset. No drive resets and rewinds in less than this.
     private static readonly TimeSpan UncheckedPause = TimeSpan.FromMilliseconds(250);
 
@@ -36,6 +40,9 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
     /// <summary>The label, if it has one.</summary>
     public TapeLabel? Label { get; private set; }
 
+    /// <summary>Another program has partitioned it. Only the first partition is used.</summary>
+    public bool HasPartitions { get; private set; }
+
     /// <summary>The drive has warned that the tape is about to end.</summary>
     public bool IsNearEnd { get; private set; }
 
@@ -48,16 +55,22 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
     public async Task IdentifyAsync()
     {
         (Content, Label) = (TapeContent.Unreadable, null);
+        HasPartitions = await drive.Modes.HasPartitionsAsync();
         for (int file = 0; file < 2 && Content == TapeContent.Unreadable; file++)
         {
             try
             {
                 await RewindAsync();
                 var outcome = await SpaceToAsync(file) ? await ReadNextAsync() : ReadOutcome.EndOfData;
+                bool isBlank = outcome == ReadOutcome.EndOfData && !HasPartitions;
                 if (outcome == ReadOutcome.Block && BundleHeader.TryParse(_block) is { } header && header.File == file)
                     (Content, Label) = (TapeContent.Labeled, header.Label);
                 else if (file == 0)
-                    Content = outcome == ReadOutcome.EndOfData ? TapeContent.Blank : TapeContent.Foreign;
+                    Content = isBlank ? TapeContent.Blank : TapeContent.Foreign;
+            }
+            catch (TapeException exception) when (exception.IsKeyMissing)
+            {
+                Content = TapeContent.Encrypted;
             }
             catch (TapeException exception) when (exception.Fault == TapeFault.Medium)
             {
@@ -104,15 +117,81 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
     {
         Require(label);
         RequireWritable(label.Barcode);
+        await drive.ForbidOverwriteAsync();
         _buffered = null;
-        if (await FetchAsync(lastFile, 0) != ReadOutcome.Block || !IsAccountedFor(lastFile))
+        try
         {
-            // Only a search from the label proves that.
+            await FindEndAsync(label, lastFile, lastSequence);
+        }
+        catch (TapeException exception) when (exception.Fault is TapeFault.Truncated or TapeFault.Unrecorded)
+        {
+            // Another program may have moved the tape, so only a second search, from the label, blames the cartridge.
             ForgetPosition();
-            if (await FetchAsync(lastFile, 0) != ReadOutcome.Block || !IsAccountedFor(lastFile))
-                throw new TapeException(TapeFault.Truncated, $"{label.Barcode} has lost its tape file {lastFile}.");
+            await FindEndAsync(label, lastFile, lastSequence);
+        }
+    }
+
+    /// <summary>Erases the tape with a new label, and reads that back.</summary>
+    /// <param name="label">The label.</param>
+    /// <param name="whyNot">Judges <see cref="Content"/> and <see cref="Label"/>, just after they were read.</param>
+    public async Task RelabelAsync(TapeLabel label, Func<string?> whyNot)
+    {
+        await IdentifyAsync();
+        if (whyNot() is { } reason)
+            throw new TapeException(TapeFault.Refused, reason);
+        RequireWritable(label.Barcode);
+        if (medium.IsWorm && Content != TapeContent.Blank)
+            throw new TapeException(TapeFault.Protected, $"{label.Barcode} is a WORM cartridge, and cannot be erased.");
+
+        // A tape that seems blank gets no permission to overwrite, so the drive confirms that it is blank.
+        await RewindAsync();
+        if (HasPartitions)
+            await drive.FormatAsync();
+        if (Content != TapeContent.Blank)
+            await drive.AllowOverwriteAsync();
+        (Content, Label, IsNearEnd, _proof) = (TapeContent.Unreadable, null, false, (null, time.GetTimestamp()));
+        var bundle = Bundle.Of(new BundleHeader(BundleHeader.CurrentFormat, label, 0, label.Sequence, false, []), []);
+        await BundleWriter.WriteAsync(this, bundle, _ => Task.FromResult(Stream.Null), _ => { }, default);
+        await FlushAsync();
+        await IdentifyAsync();
+        Require(label);
+    }
+
+    /// <summary>Waits until all writes are on the tape.</summary>
+    public async Task FlushAsync()
+    {
+        var next = _next;
+        ForgetPosition();
+        IsNearEnd |= await drive.FlushAsync();
+        await drive.Modes.RequireNoKeyAsync();
+        _next = next;
+    }
+
+    /// <summary>Appends a block, or a file mark if it is empty.</summary>
+    internal async ValueTask WriteAsync(ReadOnlyMemory<byte> block)
+    {
+        var (file, number, (position, since)) = (EndFile, _next!.Value.Block, _proof!.Value);
+        ForgetPosition();
+        bool isCheckDue = number == 0 || block.IsEmpty || time.GetElapsedTime(since) > UncheckedPause;
+        if (isCheckDue || number % UncheckedBlocks == 0)
+            await drive.Modes.RequireAppendOnlyAsync();
+        if (isCheckDue && position is not null && await drive.ReadPositionAsync() != position)
+        {
+            throw new TapeException(
+                TapeFault.Reset,
+                $"A reset or another program has moved the tape in {drive.Name}. Writing has stopped.");
         }
 
+        _cut = default;
+        long now = time.GetTimestamp();
+        IsNearEnd |= block.IsEmpty ? await drive.WriteFileMarkAsync() : await drive.WriteAsync(block);
+        (_next, _proof) = (block.IsEmpty ? (file + 1, 0) : (file, number + 1), (position + 1, now));
+    }
+
+    private async Task FindEndAsync(TapeLabel label, int lastFile, long lastSequence)
+    {
+        if (await FetchAsync(lastFile, 0) != ReadOutcome.Block || !IsAccountedFor(lastFile))
+            throw new TapeException(TapeFault.Truncated, $"{label.Barcode} has lost its tape file {lastFile}.");
         for (int file = lastFile; ; file++)
         {
             bool isClosed = await SpaceToAsync(file + 1);
@@ -136,55 +215,6 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
         }
 
         bool IsAccountedFor(int file) => FindHeader(file)?.Sequence <= lastSequence;
-    }
-
-    /// <summary>Erases the tape with a new label, and reads that back.</summary>
-    /// <param name="label">The label.</param>
-    /// <param name="whyNot">Judges <see cref="Content"/> and <see cref="Label"/>, just after they were read.</param>
-    public async Task RelabelAsync(TapeLabel label, Func<string?> whyNot)
-    {
-        await IdentifyAsync();
-        if (whyNot() is { } reason)
-            throw new TapeException(TapeFault.Refused, reason);
-        RequireWritable(label.Barcode);
-        if (medium.IsWorm && Content != TapeContent.Blank)
-            throw new TapeException(TapeFault.Protected, $"{label.Barcode} is a WORM cartridge, and cannot be erased.");
-
-        await RewindAsync();
-        (Content, Label, IsNearEnd, _proof) = (TapeContent.Unreadable, null, false, (null, time.GetTimestamp()));
-        var bundle = Bundle.Of(new BundleHeader(BundleHeader.CurrentFormat, label, 0, label.Sequence, false, []), []);
-        await BundleWriter.WriteAsync(this, bundle, _ => Task.FromResult(Stream.Null), _ => { }, default);
-        await FlushAsync();
-        await IdentifyAsync();
-        Require(label);
-    }
-
-    /// <summary>Waits until all writes are on the tape.</summary>
-    public async Task FlushAsync()
-    {
-        var next = _next;
-        ForgetPosition();
-        IsNearEnd |= await drive.FlushAsync();
-        _next = next;
-    }
-
-    /// <summary>Appends a block, or a file mark if it is empty.</summary>
-    internal async ValueTask WriteAsync(ReadOnlyMemory<byte> block)
-    {
-        var (file, number, (position, since)) = (EndFile, _next!.Value.Block, _proof!.Value);
-        ForgetPosition();
-        if (position is not null && (number == 0 || block.IsEmpty || time.GetElapsedTime(since) > UncheckedPause)
-            && await drive.ReadPositionAsync() != position)
-        {
-            throw new TapeException(
-                TapeFault.Reset,
-                $"A reset or another program has moved the tape in {drive.Name}. Writing has stopped.");
-        }
-
-        _cut = default;
-        long now = time.GetTimestamp();
-        IsNearEnd |= block.IsEmpty ? await drive.WriteFileMarkAsync() : await drive.WriteAsync(block);
-        (_next, _proof) = (block.IsEmpty ? (file + 1, 0) : (file, number + 1), (position + 1, now));
     }
 
     private void RequireWritable(string barcode)
@@ -232,6 +262,8 @@ public sealed class MountedTape(TapeDrive drive, MediumState medium, TimeProvide
     private async Task RewindAsync()
     {
         ForgetPosition();
+        if (HasPartitions)
+            await drive.EnterFirstPartitionAsync();
         await drive.RewindAsync();
         _next = (0, 0);
     }

@@ -12,6 +12,9 @@ public enum TapeContent
     /// <summary>Another program has written it.</summary>
     Foreign,
 
+    /// <summary>A drive has encrypted it, and this drive lacks the key.</summary>
+    Encrypted,
+
     /// <summary>It has a label.</summary>
     Labeled,
 }

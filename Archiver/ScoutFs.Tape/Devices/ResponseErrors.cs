@@ -21,17 +21,22 @@ internal static class ResponseErrors
             fault, $"{device}: {response.Command} failed{deferred}: {cause}{detail} ({codes}{raw}). {advice}")
         {
             IsEndMissing = response.Code == 0x1403,
+            IsKeyMissing = response.Code is 0x7401 or 0x7403,
         };
     }
 
     private static (TapeFault Fault, string Cause, string Advice) Classify(Response response) => response switch
     {
         { IsConflict: true } =>
-            (TapeFault.Reserved, "reservation conflict", "Check which other host uses the device."),
+            (TapeFault.Reserved, "reservation conflict", "Stop the other host's use of the device, or reset it."),
         { Key: SenseKey.UnitAttention } =>
             (TapeFault.Reset, "unit attention", "If this recurs, check the cable, and which other hosts use it."),
         { IsEmpty: true } => (TapeFault.NoMedium, "no cartridge is loaded", "Insert one."),
         { IsBusy: true } => (TapeFault.Device, "the device is busy", "Check its panel, and retry."),
+        { Key: SenseKey.DataProtect, Code: 0x5a02 } => (
+            TapeFault.Reset,
+            "append-only mode has prevented an overwrite",
+            "Check which other program has moved the tape."),
         { Key: SenseKey.DataProtect, Code: < 0x7400 or > 0x74ff } =>
             (TapeFault.Protected, "the cartridge is protected", "Check its switch and its type."),
         { Code: (>= 0x3000 and <= 0x30ff) or (>= 0x7400 and <= 0x74ff) } =>

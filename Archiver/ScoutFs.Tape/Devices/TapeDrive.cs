@@ -43,8 +43,21 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
         RegisterAndIgnoreExisting = 6,
     }
 
+    private enum Overwrite : byte
+    {
+        Nothing = 0,
+        AtPosition = 1,
+        ByFormat = 2,
+    }
+
     /// <summary>Its path or URL.</summary>
     public string Name => device.Name;
+
+    /// <summary>It has reported a unit attention since <see cref="WaitReadyAsync"/>.</summary>
+    internal bool HasChanged => _channel.HasChanged;
+
+    /// <summary>Its optional settings.</summary>
+    internal DriveModes Modes => field ??= new(_channel, Name);
 
     /// <summary>Waits while the drive loads, calibrates or cleans.</summary>
     /// <remarks>A unit attention that another method has received since the last call also counts as a change.
@@ -99,10 +112,15 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
         return new MediumState((mode[2] & 0x80) != 0, medium.Length > 0 && (medium[0] & 1) != 0);
     }
 
-    /// <summary>Takes an exclusive persistent reservation from any holder. False if the drive has none.</summary>
-    public async Task<bool> ReserveAsync(ulong key)
+    /// <summary>Takes an exclusive persistent reservation. False if the drive has none.</summary>
+    /// <param name="own">The key. Only a holder whose key names the same store is preempted.</param>
+    /// <param name="isForced">An administrator has ordered to preempt any holder.</param>
+    public async Task<bool> ReserveAsync(ReservationKey own, bool isForced = false)
     {
-        ArgumentOutOfRangeException.ThrowIfZero(key);
+        // Registering would replace the key of another program on this host, and so take its reservation.
+        ulong key = own.Value;
+        if (await ReadHolderAsync() is { } first && IsForeign(first))
+            throw Foreign(first);
         var response = await SendReserveAsync(ReserveAction.RegisterAndIgnoreExisting, 0, key);
         if (response.IsUnsupported && response.Code is 0x2000 or 0x2400)
             return false;
@@ -112,6 +130,12 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
         {
             if (await ReadHolderAsync() is { } holder)
             {
+                if (IsForeign(holder))
+                {
+                    await ReleaseAsync(key);
+                    throw Foreign(holder);
+                }
+
                 // Aborting also removes the holder's lock on the cartridge.
                 response = await SendReserveAsync(ReserveAction.PreemptAndAbort, key, holder);
                 if (response.IsUnsupported)
@@ -124,6 +148,14 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
 
         _channel.Require(response);
         return true;
+
+        bool IsForeign(ulong holder) => !isForced && !own.HasSameStore(holder);
+
+        TapeException Foreign(ulong holder) => new(
+            TapeFault.Reserved,
+            $"{Name} has a reservation with the key {holder:x16}, which belongs to another program, another store, or "
+            + "an archiver before version 1.3.0. Check tape.drives. If the holder has stopped, run "
+            + "\"scoutfs-archiver tape takeover --force DRIVE\".");
     }
 
     /// <summary>Removes the reservation and registration of this key, if they still exist.</summary>
@@ -246,6 +278,46 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
     public async Task<bool> FlushAsync() =>
         RequireTransfer(await _channel.SendAsync("WRITE FILEMARKS", Motion(0x10, 0, 0), TransferTimeout), 1);
 
+    /// <summary>Selects append-only mode if the drive has it. Returns true if that has moved the tape.</summary>
+    internal Task<bool> SelectAppendOnlyAsync() => Modes.SelectAppendOnlyAsync(async () =>
+    {
+        var response = await _channel.SendAsync("REWIND", Motion(0x01, 0, 0), TransferTimeout);
+        if (response.Key is not (SenseKey.NotReady or SenseKey.MediumError))
+            _channel.Require(response);
+    });
+
+    /// <summary>Moves to the beginning of partition 0. REWIND stays in the current partition.</summary>
+    internal async Task EnterFirstPartitionAsync() =>
+        _channel.Require(await _channel.SendAsync("LOCATE", [0x2b, 2, 0, 0, 0, 0, 0, 0, 0, 0], SeekTimeout));
+
+    /// <summary>Lets the next write erase a rewound tape in spite of append-only mode.</summary>
+    internal Task AllowOverwriteAsync() => AllowAsync(Overwrite.AtPosition);
+
+    /// <summary>Revokes a permission to overwrite, which an interrupted process may have left.</summary>
+    internal Task ForbidOverwriteAsync() => AllowAsync(Overwrite.Nothing);
+
+    /// <summary>Erases a rewound tape, and gives it the default format, which has one partition.</summary>
+    internal async Task FormatAsync()
+    {
+        await AllowAsync(Overwrite.ByFormat);
+        var response = await _channel.SendAsync("FORMAT MEDIUM", Motion(0x04, 0, 0), LoadTimeout);
+        if (!response.IsUnsupported)
+            _channel.Require(response);
+        if (await Modes.HasPartitionsAsync())
+        {
+            throw new TapeException(
+                TapeFault.Incompatible,
+                $"{Name} does not remove the partitions of the cartridge. Use the program that has created them.");
+        }
+    }
+
+    // If the drive rejects the permission, it also rejects the write.
+    private async Task AllowAsync(Overwrite what)
+    {
+        if (Modes.IsAppendOnly)
+            _ = await _channel.QueryAsync("ALLOW OVERWRITE", [0x82, 0, (byte)what, .. new byte[13]], 0);
+    }
+
     private byte[] Motion(byte operation, byte flags, int count)
     {
         _isRewound = false;
@@ -329,8 +401,11 @@ public sealed class TapeDrive(IScsiDevice device, TimeProvider time)
     private async Task<ulong?> ReadHolderAsync()
     {
         byte[] cdb = [0x5e, 1, 0, 0, 0, 0, 0, 0, 24, 0], data = new byte[24];
-        _channel.Require(
-            await RepeatAsync(() => _channel.SendAsync("PERSISTENT RESERVE IN", cdb, TransferTimeout, dataIn: data)));
+        var response =
+            await RepeatAsync(() => _channel.SendAsync("PERSISTENT RESERVE IN", cdb, TransferTimeout, dataIn: data));
+        if (response.IsUnsupported)
+            return null;
+        _channel.Require(response);
         return data[7] == 0 ? null : BinaryPrimitives.ReadUInt64BigEndian(data.AsSpan(8));
     }
 

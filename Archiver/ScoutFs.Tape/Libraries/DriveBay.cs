@@ -19,6 +19,7 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     private IScsiDevice? _device;
     private TapeDrive? _drive;
     private long _alertedAt;
+    private bool _isExclusive;
 
     /// <summary>Its name in the configuration.</summary>
     public string Name => name;
@@ -37,6 +38,15 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
 
     /// <summary>Why its last use has failed; null: it has not.</summary>
     public string? Fault { get; private set; }
+
+    /// <summary>Why it is left to another user; null: it is not.</summary>
+    public string? Conflict { get; private set; }
+
+    /// <summary>Names the protections against overwriting that it lacks; null: none is known to be missing.</summary>
+    public string? Weakness { get; private set; }
+
+    /// <summary>This process has the drive.</summary>
+    public bool IsClaimed => _drive is not null;
 
     /// <summary>When it, or a cartridge in it, last failed; null: not recently.</summary>
     public long? FailedAt
@@ -59,14 +69,19 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
             (_device, Serial) = await access.OpenAsync(name, isChanger: false);
     }
 
-    /// <summary>Opens and reserves the drive. The reservation fences a mover that was paused past its lease.</summary>
-    public async Task<TapeDrive> ClaimAsync()
+    /// <summary>Opens and protects the drive, unless this process has it.</summary>
+    /// <param name="isForced">Preempt a reservation that does not name this store.</param>
+    public async Task<TapeDrive> ClaimAsync(bool isForced = false)
     {
-        if (_drive is not null)
+        if (_drive is not null && !isForced)
             return _drive;
+        Tape = null;
         await OpenAsync();
-        var drive = new TapeDrive(_device!, access.Time);
-        _ = await drive.ReserveAsync(access.ReservationKey);
+        _isExclusive = await _device!.TryExcludeOthersAsync();
+        var drive = new TapeDrive(_device, access.Time);
+        await ProtectAsync(drive, isForced);
+        if (Conflict is not null)
+            (Fault, FailedAt, Conflict) = (null, null, null);
         return _drive = drive;
     }
 
@@ -74,18 +89,29 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     public async Task<MountedTape?> MountAsync(CancellationToken cancellationToken)
     {
         var drive = await ClaimAsync();
-        var (known, state) = (Tape, await drive.WaitReadyAsync(cancellationToken));
-        Tape = null;
+        var state = await drive.WaitReadyAsync(cancellationToken);
+        Tape = state == DriveState.Ready ? Tape : null;
         if (state == DriveState.Empty)
             return null;
-        if (known is null || state == DriveState.Changed)
-        {
-            // A power cycle drops reservations.
-            _ = await drive.ReserveAsync(access.ReservationKey);
 
+        // No unit attention reports what a program on this host has changed, so each use checks all settings.
+        await ProtectAsync(drive, isForced: false);
+        var medium = await drive.PrepareAsync();
+        await drive.Modes.SelectBlockFormatAsync();
+        if (!access.KeepsDriveKeys && await drive.Modes.RemoveKeyAsync())
+        {
+            access.Warn(
+                $"The mover has removed an encryption key that another program had left in the drive {name}. If you "
+                + "manage such keys yourself, set tape.keepDriveKeys, and load the key again.");
+        }
+
+        var known = drive.HasChanged ? null : Tape;
+        Tape = null;
+        if (known is null)
+        {
             // A mover that was killed on this host may have left the cartridge locked in.
             await drive.LockAsync(false);
-            known = new MountedTape(drive, await drive.PrepareAsync(), access.Time);
+            known = new MountedTape(drive, medium, access.Time);
             await known.IdentifyAsync();
         }
 
@@ -97,7 +123,11 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     public async Task UnloadAsync()
     {
         Tape = null;
-        await (await ClaimAsync()).UnloadAsync();
+        var drive = await ClaimAsync();
+
+        // After a power cycle, another program may have reserved the drive for its own cartridge.
+        await ProtectAsync(drive, isForced: false);
+        await drive.UnloadAsync();
     }
 
     /// <summary>Permits the removal of the cartridge, and reports the drive's alerts.</summary>
@@ -133,6 +163,7 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
             if (exception.Fault is TapeFault.Device or TapeFault.Reserved)
             {
                 Fault = exception.Message;
+                Conflict = exception.Fault == TapeFault.Reserved ? Fault : null;
                 Dispose();
             }
 
@@ -141,12 +172,44 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
     }
 
     /// <summary>Gives up the reservation.</summary>
-    public Task ReleaseAsync() => TryAsync(() => _drive?.ReleaseAsync(access.ReservationKey) ?? Task.CompletedTask);
+    public Task ReleaseAsync() =>
+        TryAsync(() => _drive?.ReleaseAsync(access.ReservationKey.Value) ?? Task.CompletedTask);
 
     /// <inheritdoc/>
     public void Dispose()
     {
         _device?.Dispose();
         (_device, _drive) = (null, null);
+    }
+
+    // The reservation fences a mover that was paused past its lease. Without one, not even a mode may be changed.
+    private async Task ProtectAsync(TapeDrive drive, bool isForced)
+    {
+        List<string> missing = [];
+        string? rival = access.FindUnfencedHost();
+        if (!await drive.ReserveAsync(access.ReservationKey, isForced))
+            missing.Add("persistent reservations");
+        if (missing is [] || rival is null)
+        {
+            if (!_isExclusive)
+                (_isExclusive, Tape) = (await _device!.TryExcludeOthersAsync(), null);
+            if (!_isExclusive)
+                missing.Add("exclusive access (its /dev/nst device cannot be opened)");
+            if (await drive.SelectAppendOnlyAsync())
+                Tape?.ForgetPosition();
+            if (!drive.Modes.IsAppendOnly)
+                missing.Add("append-only mode");
+        }
+
+        string lack = $"The drive {name} lacks {string.Join(" and ", missing)}";
+        Weakness = missing is [] ? null
+            : $"{lack}. Keep other programs off it. No other host takes it over automatically.";
+        if (missing is [] || rival is null)
+            return;
+        await drive.ReleaseAsync(access.ReservationKey.Value);
+        throw new TapeException(
+            TapeFault.Reserved,
+            $"{lack}, and the unresponsive mover on {rival} could still write to it. Restart that archiver, or make "
+            + "sure that it has stopped and run \"scoutfs-archiver tape takeover\".");
     }
 }

@@ -8,12 +8,18 @@ namespace ScoutFs.Tape.Libraries;
 /// <summary>How a process reaches a library, and its right to use it.</summary>
 /// <param name="Bus">The devices of the host.</param>
 /// <param name="Time">The clock.</param>
-/// <param name="ReservationKey">Unique to this use of the library, and not 0.</param>
+/// <param name="ReservationKey">Names the store, and this use of the library.</param>
 /// <param name="RequireLease">Called before each command. It throws once another process may have taken over.</param>
 /// <param name="Warn">Logs a warning.</param>
 public sealed record LibraryAccess(
-    IScsiBus Bus, TimeProvider Time, ulong ReservationKey, Action RequireLease, Action<string> Warn)
+    IScsiBus Bus, TimeProvider Time, ReservationKey ReservationKey, Action RequireLease, Action<string> Warn)
 {
+    /// <summary>The administrator manages encryption keys in the drives, so they are not removed.</summary>
+    public bool KeepsDriveKeys { get; init; }
+
+    /// <summary>Names the host of an earlier mover that may still send a command; null if there is none.</summary>
+    public required Func<string?> FindUnfencedHost { get; init; }
+
     /// <summary>Opens a device, which needs no lease yet, and returns its serial number too.</summary>
     internal async Task<(IScsiDevice Device, string Serial)> OpenAsync(string name, bool isChanger)
     {
@@ -33,6 +39,8 @@ public sealed record LibraryAccess(
             requireLease();
             return inner.ExecuteAsync(cdb, dataOut, dataIn, timeout);
         }
+
+        public Task<bool> TryExcludeOthersAsync() => inner.TryExcludeOthersAsync();
 
         public void Dispose() => inner.Dispose();
     }

@@ -13,6 +13,7 @@ namespace ScoutFs.Tape.Libraries;
 public sealed class TapeLibrary : IDisposable
 {
     private const string Identifying = "reading the label";
+    private const string Reserving = "reserving a drive";
 
     private static readonly TimeSpan CleaningStart = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan IdentifyInterval = TimeSpan.FromSeconds(30);
@@ -59,6 +60,15 @@ public sealed class TapeLibrary : IDisposable
     /// <summary>The faults and alerts of the drives.</summary>
     public IEnumerable<string> Problems => _bays.SelectMany(bay => bay.Alerts.Append(bay.Fault)).OfType<string>();
 
+    /// <summary>For each drive that is left to another user, the reason.</summary>
+    public IEnumerable<string> Conflicts => _bays.Select(bay => bay.Conflict).OfType<string>();
+
+    /// <summary>For each drive that lacks a protection against overwriting, a message.</summary>
+    public IEnumerable<string> Weaknesses => _bays.Select(bay => bay.Weakness).OfType<string>();
+
+    /// <summary>This process has all drives, so no earlier mover can use one.</summary>
+    public bool HasAllDrives => _bays.TrueForAll(bay => bay.IsClaimed);
+
     /// <summary>Opens the changer, if there is one, and at least one drive. It changes nothing.</summary>
     public async Task OpenAsync(string? changer)
     {
@@ -78,6 +88,19 @@ public sealed class TapeLibrary : IDisposable
             _robot = new Robot((await _access.OpenAsync(changer, isChanger: true)).Device, _bays, _access.Time);
     }
 
+    /// <summary>Tries to claim the idle drives that are new or had another user. Work then avoids those that fail.
+    /// </summary>
+    public async Task ClaimDrivesAsync(CancellationToken end)
+    {
+        foreach (var bay in _bays.Where(
+            bay => bay is { IsClaimed: false, Activity: null } and ({ Fault: null } or { Conflict: not null })))
+            await WithDriveAsync("", bay, Reserving, _ => bay.TryAsync(() => bay.ClaimAsync()), end);
+    }
+
+    /// <summary>Claims one drive. If that is forced, it preempts a reservation that does not name the store.</summary>
+    public Task TakeOverAsync(string drive, bool isForced, CancellationToken end) =>
+        WithDriveAsync("", FindBay(drive), Reserving, bay => bay.ClaimAsync(isForced), end);
+
     /// <summary>Whether a cartridge can be mounted without an operator.</summary>
     public bool Has(string barcode) => Cartridges.Any(one => one.Barcode == barcode && one.IsReachable);
 
@@ -85,7 +108,7 @@ public sealed class TapeLibrary : IDisposable
     /// <param name="expectsChange">An operator was asked for one. Some virtual drives do not signal a change.</param>
     /// <param name="end">Cancels the call.</param>
     public Task RefreshAsync(bool expectsChange, CancellationToken end) => _robot?.RefreshAsync(end)
-        ?? (_bays[0].Activity is not (null or Identifying) ? Task.CompletedTask : WithDriveAsync(
+        ?? (_bays[0].Activity is not (null or Identifying or Reserving) ? Task.CompletedTask : WithDriveAsync(
             "",
             null,
             Identifying,
@@ -161,8 +184,7 @@ public sealed class TapeLibrary : IDisposable
     /// so.</summary>
     public async Task CleanAsync(string drive, CancellationToken end)
     {
-        var bay = _bays.Find(one => one.Name == drive)
-            ?? throw new TapeException(TapeFault.Refused, $"tape.drives does not list {drive}.");
+        var bay = FindBay(drive);
         foreach (var (barcode, _, _) in Cartridges.Where(
             one => one.IsReachable && CartridgeLocation.IsCleaning(one.Barcode)))
         {
@@ -198,6 +220,9 @@ public sealed class TapeLibrary : IDisposable
         _bays.ForEach(bay => bay.Dispose());
         _robot?.Dispose();
     }
+
+    private DriveBay FindBay(string drive) => _bays.Find(one => one.Name == drive)
+        ?? throw new TapeException(TapeFault.Refused, $"tape.drives does not list {drive}.");
 
     private async Task TakeTurnAsync(
         DriveBay bay, string barcode, string activity, Func<MountedTape, Task> work, CancellationToken end)

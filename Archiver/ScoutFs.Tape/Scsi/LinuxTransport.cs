@@ -8,11 +8,16 @@ using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Tape.Scsi;
 
-/// <summary>A device of the sg driver. The st driver is never opened, because it moves the tape by itself.</summary>
-internal sealed unsafe class LinuxTransport(SafeFileHandle handle, int maxTransferBytes) : IScsiTransport
+/// <summary>A device of the sg driver.</summary>
+/// <remarks>An exclusive open of sg does not cover st, through which even "mt status" rewinds. Since st admits one
+/// user for all nodes of a drive, the node that does not rewind is held open, and never used.</remarks>
+internal sealed unsafe class LinuxTransport(string path, SafeFileHandle handle, int maxTransferBytes) : IScsiTransport
 {
+    private const int ReadWrite = 2, Exclusive = 0x80, NonBlocking = 0x800, CloseOnExec = 0x80000, Ebusy = 16;
     private const string ClassDirectory = "/sys/class/scsi_generic";
     private const string Advice = "Run \"modprobe sg\", and list the devices with \"scoutfs-archiver tape discover\".";
+
+    private SafeFileHandle? _tapeNode;
 
     /// <inheritdoc/>
     public int MaxTransferBytes => maxTransferBytes;
@@ -23,8 +28,7 @@ internal sealed unsafe class LinuxTransport(SafeFileHandle handle, int maxTransf
     /// <summary>Opens an sg device, or the one that belongs to a device of st or ch.</summary>
     public static LinuxTransport Open(string path, bool isExclusive)
     {
-        const int ReadWrite = 2, Exclusive = 0x80, NonBlocking = 0x800, CloseOnExec = 0x80000;
-        const int SetFlags = 4, Ebusy = 16;
+        const int SetFlags = 4;
         const uint SetReservedSize = 0x2275; // SG_SET_RESERVED_SIZE
         const uint GetMaxTransfer = 0x1267; // BLKSECTGET, which sg reports in bytes
 
@@ -44,7 +48,7 @@ internal sealed unsafe class LinuxTransport(SafeFileHandle handle, int maxTransf
         if (Libc.Control(handle, SetReservedSize, &reservedBytes) == 0
             && Libc.Control(handle, GetMaxTransfer, &maxBytes) == 0
             && Libc.ControlFile(handle, SetFlags, 0) == 0)
-            return new LinuxTransport(handle, maxBytes);
+            return new LinuxTransport(path, handle, maxBytes);
         using (handle)
             throw SystemScsiBus.CannotOpen(path, $"{Marshal.GetLastPInvokeErrorMessage()}. {Advice}");
     }
@@ -74,23 +78,52 @@ internal sealed unsafe class LinuxTransport(SafeFileHandle handle, int maxTransf
     }
 
     /// <inheritdoc/>
-    public void Dispose() => handle.Dispose();
+    public bool TryExcludeOthers()
+    {
+        string? node = Array.Find(
+            ListNames($"{FindInSysfs(path)}/scsi_tape"), name => name is ['n', 's', 't', .., >= '0' and <= '9']);
+        if (_tapeNode is not null || node is null)
+            return true;
+
+        // With O_NONBLOCK, st also opens an empty drive.
+        int descriptor = Libc.Open("/dev/" + node, NonBlocking | CloseOnExec);
+        if (descriptor < 0)
+            return Marshal.GetLastPInvokeError() == Ebusy ? throw SystemScsiBus.InUse("/dev/" + node) : false;
+        _tapeNode = new SafeFileHandle(descriptor, ownsHandle: true);
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _tapeNode?.Dispose();
+        handle.Dispose();
+    }
 
     private static string FindGeneric(string path)
     {
-        const int CurrentDirectory = -100, WantsType = 1, TypeMask = 0xf000, Character = 0x2000, GenericMajor = 21;
+        const int GenericMajor = 21;
+        return ReadNumbers(path).Major == GenericMajor ? path
+            : ListNames($"{FindInSysfs(path)}/scsi_generic") is [var name] ? "/dev/" + name
+            : throw NotTape(path);
+    }
+
+    private static string FindInSysfs(string path)
+    {
+        var (major, minor) = ReadNumbers(path);
+        return $"/sys/dev/char/{major}:{minor}/device";
+    }
+
+    private static (long Major, long Minor) ReadNumbers(string path)
+    {
+        const int CurrentDirectory = -100, WantsType = 1, TypeMask = 0xf000, Character = 0x2000;
         if (Libc.GetStatus(CurrentDirectory, Libc.ToCString(path), 0, WantsType, out var status) != 0)
             throw SystemScsiBus.CannotOpen(path, $"{Marshal.GetLastPInvokeErrorMessage()}. {Advice}");
-        if ((status.Mode & TypeMask) == Character)
-        {
-            if (status.OwnMajor == GenericMajor)
-                return path;
-            if (ListNames($"/sys/dev/char/{status.OwnMajor}:{status.OwnMinor}/device/scsi_generic") is [var name])
-                return "/dev/" + name;
-        }
-
-        throw SystemScsiBus.CannotOpen(path, $"it is not a tape drive or changer with an sg device. {Advice}");
+        return (status.Mode & TypeMask) == Character ? (status.OwnMajor, status.OwnMinor) : throw NotTape(path);
     }
+
+    private static TapeException NotTape(string path) =>
+        SystemScsiBus.CannotOpen(path, $"it is not a tape drive or changer with an sg device. {Advice}");
 
     private static string[] ListNames(string directory) =>
         Directory.Exists(directory) ? [.. Directory.GetDirectories(directory).Select(Path.GetFileName)!] : [];

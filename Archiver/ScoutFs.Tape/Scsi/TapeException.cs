@@ -12,4 +12,7 @@ public sealed class TapeException(TapeFault fault, string message, Exception? in
 
     /// <summary>The recording stops without an end-of-data mark, as after a power failure during a write.</summary>
     public bool IsEndMissing { get; init; }
+
+    /// <summary>A drive has encrypted the block, and this drive lacks the key.</summary>
+    public bool IsKeyMissing { get; init; }
 }

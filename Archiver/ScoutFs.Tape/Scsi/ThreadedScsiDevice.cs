@@ -79,6 +79,13 @@ internal sealed class ThreadedScsiDevice : IScsiDevice, IValueTaskSource<ScsiRes
         }
     }
 
+    /// <inheritdoc/>
+    public Task<bool> TryExcludeOthersAsync() => Task.Run(() =>
+    {
+        lock (_monitor)
+            return !_isDisposed && _transport.TryExcludeOthers();
+    });
+
     /// <summary>Closes the device immediately, or when the command in flight completes.</summary>
     public void Dispose()
     {

@@ -168,6 +168,7 @@ internal sealed partial class ReferencePageTests
             null),
         ($"{group}.tape.cacheSize", "File data in the cache above which data that is on tape is evicted.", "`1T`"),
         ($"{group}.tape.delaySeconds", "How long data waits for more before it is written to tape.", "`900`"),
+        ($"{group}.tape.keepDriveKeys", "Keeps encryption keys that you load into the drives.", "`false`"),
     ];
 
     [GeneratedRegex("""

@@ -54,6 +54,12 @@ internal enum Quirks
     /// <summary>It crosses one too many.</summary>
     LongBackspace = 1 << 17,
 
+    /// <summary>The drive lacks append-only mode, as those before LTO-5 do.</summary>
+    NoAppendOnly = 1 << 18,
+
+    /// <summary>The drive enters append-only mode only while it is empty or rewound.</summary>
+    AppendOnlyNeedsRewind = 1 << 19,
+
     /// <summary>The element status has descriptors of length 0. No host can use it.</summary>
-    GarbledElements = 1 << 18,
+    GarbledElements = 1 << 20,
 }

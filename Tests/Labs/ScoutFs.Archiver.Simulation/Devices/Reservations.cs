@@ -27,13 +27,29 @@ internal sealed class Reservations(Action<string, bool> preempted)
 
     public string? Holder { get; private set; }
 
-    public bool Conflicts(ScsiTask task) => Holder is not null && Holder != task.Initiator && task.Operation switch
+    /// <summary>The holder of a reservation by RESERVE(6), which any reset ends.</summary>
+    public string? LegacyHolder { get; set; }
+
+    public long? HolderKey => Holder is null ? null : _keys[Holder];
+
+    public bool Conflicts(ScsiTask task) => task.Operation switch
     {
-        Operation.TestUnitReady or Operation.LogSense or Operation.ReadBlockLimits => false,
-        Operation.ReserveIn or Operation.ReserveOut => false,
-        Operation.PreventRemoval => task.Bit(4, 0),
-        _ => true,
+        Operation.LogSense or Operation.ReadBlockLimits => false,
+        Operation.PreventRemoval when !task.Bit(4, 0) => false,
+        Operation.TestUnitReady or Operation.ReserveIn or Operation.ReserveOut => LegacyHolder is not null,
+        _ => (LegacyHolder ?? Holder ?? task.Initiator) != task.Initiator,
     };
+
+    /// <summary>Registers and reserves for another program, unless the drive is reserved.</summary>
+    public bool TryReserve(string host, long key)
+    {
+        if ((Holder ?? LegacyHolder) is not null)
+            return false;
+        Register(Holder = host, key);
+        return true;
+    }
+
+    public void Release(string host) => Register(host, 0);
 
     public void LosePower()
     {

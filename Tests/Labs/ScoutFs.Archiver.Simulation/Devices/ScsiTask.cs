@@ -24,7 +24,8 @@ internal sealed class ScsiTask(string initiator, byte[] cdb, ReadOnlyMemory<byte
     public bool IsWrite => Operation is Operation.Write or Operation.WriteFileMarks && Field(2, 3) > 0;
 
     public bool MovesTape =>
-        IsWrite || Operation is Operation.Read or Operation.Space or Operation.Rewind or Operation.LoadUnload;
+        IsWrite || Operation is Operation.Read or Operation.Space or Operation.Rewind or Operation.LoadUnload
+            or Operation.Locate or Operation.FormatMedium;
 
     /// <summary>The device has passed it on to the mechanism.</summary>
     public bool WasExecuted { get; set; }

@@ -81,6 +81,14 @@ internal sealed record Sense(byte Key, ushort Code)
 
     public static Sense WormOverwrite { get; } = new(DataProtect, 0x300c);
 
+    public static Sense NotAppending { get; } = new(DataProtect, 0x5a02);
+
+    public static Sense CannotDecrypt { get; } = new(DataProtect, 0x7401);
+
+    public static Sense WrongPosition { get; } = new(IllegalRequest, 0x3b00);
+
+    public static Sense WrongBlockChecksum { get; } = new(HardwareError, 0x1001);
+
     public byte Flags { get; init; }
 
     /// <summary>The INFORMATION field: the requested minus the actual length or count.</summary>

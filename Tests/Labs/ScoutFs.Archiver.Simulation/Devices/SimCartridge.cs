@@ -17,6 +17,9 @@ internal sealed class SimCartridge(string barcode)
     /// <summary>The number of objects that fit.</summary>
     public int Capacity { get; set; } = int.MaxValue;
 
+    /// <summary>The early warning of partition 0, if there are two. The other partition is not modeled.</summary>
+    public int? PartitionEnd { get; set; }
+
     public bool IsWriteProtected { get; set; }
 
     public bool IsWorm { get; set; }

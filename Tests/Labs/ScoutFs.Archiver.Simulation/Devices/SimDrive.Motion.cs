@@ -33,6 +33,30 @@ internal sealed partial class SimDrive
         _ => Sense.EndOfData with { Flags = Position > Tape.WarningAt ? Sense.EarlyWarning.Flags : default },
     };
 
+    /// <summary>Another program on the mover's host rewinds, as "mt status" does. No reservation stops it.</summary>
+    public void RewindForOtherProgram()
+    {
+        if (CheckReady() is not null)
+            return;
+        WaitUntil(Now);
+        _ = Synchronize();
+        Seek(0);
+    }
+
+    private Sense? Format(ScsiTask task)
+    {
+        if (Tape.IsWriteProtected || Tape.IsWorm)
+            return Sense.WriteProtected;
+        if (Position != 0)
+            return Sense.WrongPosition;
+        if (IsAppendOnly && !_allowed.Format)
+            return Sense.NotAppending;
+        (task.WasExecuted, task.OverwrittenCount, _allowed) = (true, Tape.Objects.Count, default);
+        (Tape.PartitionEnd, Tape.LacksEndOfData) = (null, false);
+        Tape.Truncate(0);
+        return null;
+    }
+
     private Sense? Write(ScsiTask task)
     {
         var (isBlock, length) = (task.Operation == Operation.Write, task.Field(2, 3));
@@ -43,6 +67,11 @@ internal sealed partial class SimDrive
         int overwritten = length == 0 || _buffer.Count > 0 ? 0 : Tape.Objects.Count - Position;
         if (Tape.IsWorm && overwritten > 0)
             return Sense.WormOverwrite;
+        if (IsAppendOnly && overwritten > 0 && _allowed.Position != Position)
+            return Sense.NotAppending;
+        if (isBlock && HasBlockProtection)
+            return Sense.WrongBlockChecksum;
+        _allowed = default;
         (task.WasExecuted, task.OverwrittenCount, _writer) = (true, overwritten, task.Initiator);
         for (int left = length; left > 0; left -= isBlock ? length : 1)
         {
@@ -50,12 +79,14 @@ internal sealed partial class SimDrive
                 return Synchronize() ?? Sense.Overflow with { Residue = left };
             if (Drain(Mechanics.BufferBlocks - 1) is { } failure)
                 return failure;
-            Accept(new TapeObject(task.DataOut.Span, isBlock ? length : 0));
+            Accept(new TapeObject(task.DataOut.Span, isBlock ? length : 0) { IsEncrypted = isBlock && HasKey });
         }
 
         task.TransferredBytes = task.DataOut.Length;
         return (_isBuffered && (isBlock || task.Bit(1, 0)) ? null : Synchronize())
-            ?? (Position + _buffer.Count > Tape.WarningAt ? Sense.EarlyWarning with { Residue = 0 } : null);
+            ?? (Position + _buffer.Count > (Tape.PartitionEnd ?? Tape.WarningAt)
+                ? Sense.EarlyWarning with { Residue = 0 }
+                : null);
     }
 
     // The tape stops whenever the buffer runs empty.
@@ -106,6 +137,8 @@ internal sealed partial class SimDrive
         task.WasExecuted = true;
         if (Position == Tape.Objects.Count)
             return EndOfData with { Residue = length };
+        if (Tape.Objects[Position].IsEncrypted && !HasKey)
+            return Sense.CannotDecrypt;
         var found = Tape.Objects[Position++];
         if (found.IsUnreadable)
         {

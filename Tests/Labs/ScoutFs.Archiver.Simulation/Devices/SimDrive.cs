@@ -4,18 +4,15 @@ using System.Linq;
 
 namespace ScoutFs.Archiver.Simulation.Devices;
 
-/// <summary>A tape drive as the SCSI stream commands define it, with one partition and variable blocks.</summary>
+/// <summary>A tape drive as the SCSI stream commands define it, with variable blocks.</summary>
 internal sealed partial class SimDrive : SimUnit
 {
     public const int CleanNowAlert = 20;
 
     private const int ExpiredCleanerAlert = 22;
-    private const int DefaultBlockBytes = 1024;
 
     private readonly HashSet<string> _preventers = [];
     private DateTimeOffset? _loadedAt;
-    private bool _isBuffered = true;
-    private int _fixedBlockBytes = DefaultBlockBytes;
 
     public SimDrive(TapeRoom room, string path)
         : base(room, path, deviceType: 1)
@@ -51,6 +48,7 @@ internal sealed partial class SimDrive : SimUnit
     public void Insert(SimCartridge cartridge, DateTimeOffset time)
     {
         (Cartridge, IsEjected, Position) = (cartridge, false, 0);
+        _allowed = default;
         _loadedAt = time + (cartridge.CleaningsLeft is null ? Mechanics.Load : Mechanics.Cleaning)
             + (cartridge.MountCount++ == 0 ? Mechanics.Initialization : TimeSpan.Zero);
     }
@@ -75,8 +73,9 @@ internal sealed partial class SimDrive : SimUnit
         if (losesPower && _isWriting)
             Tape.LacksEndOfData = true;
         _buffer.Clear();
+        ResetModes(losesPower);
         _preventers.Clear();
-        (Position, _isWriting, _isBuffered, _fixedBlockBytes) = (0, false, true, DefaultBlockBytes);
+        (Position, _isWriting, Reservations.LegacyHolder) = (0, false, null);
     }
 
     public override void Advance()
@@ -113,6 +112,11 @@ internal sealed partial class SimDrive : SimUnit
         Operation.Read => CheckReady() ?? Synchronize() ?? Read(task),
         Operation.Space => CheckReady() ?? Synchronize() ?? Space(task),
         Operation.Rewind => CheckReady() ?? Synchronize() ?? Rewind(task),
+        Operation.Locate when task.Field(3, 4) == 0 => CheckReady() ?? Synchronize() ?? Rewind(task),
+        Operation.FormatMedium => CheckReady() ?? Synchronize() ?? Format(task),
+        Operation.AllowOverwrite when !Room.Has(Quirks.NoAppendOnly) => CheckReady() ?? Synchronize() ?? Allow(task),
+        Operation.SecurityIn => ReportEncryption(task),
+        Operation.SecurityOut => SetEncryption(task),
         _ => Sense.InvalidOperation,
     };
 
@@ -153,37 +157,6 @@ internal sealed partial class SimDrive : SimUnit
         Seek(0);
         Spend(IsEjected ? TimeSpan.Zero : Mechanics.Unload);
         (IsEjected, _loadedAt) = (true, null);
-    }
-
-    private Sense? SenseMode(ScsiTask task)
-    {
-        var loaded = CheckReady() is null ? Cartridge : null;
-        byte[]? page = (task.Cdb[2] & 0x3f) switch
-        {
-            0 => [],
-            0x0f => [0x0f, 14, 0xc0, 0x80, .. new byte[12]],
-            0x10 => [0x10, 14, .. new byte[14]],
-            0x1d or 0x3f => [0x1d, 30, (byte)(loaded is { IsWorm: true } ? 1 : 0), .. new byte[29]],
-            _ => null,
-        };
-        byte[] blocks = task.Bit(1, 3) ? [] : [0x60, 0, 0, 0, 0, .. ScsiTask.BigEndian(_fixedBlockBytes, 3)];
-        int flags = (loaded is { IsWriteProtected: true } ? 0x80 : 0) | (_isBuffered ? 0x10 : 0);
-        return page is null ? Sense.InvalidField : task.Return(
-            task.Cdb[4],
-            [(byte)(3 + blocks.Length + page.Length), 0, (byte)flags, (byte)blocks.Length, .. blocks, .. page]);
-    }
-
-    private Sense? SelectMode(ScsiTask task)
-    {
-        var list = task.DataOut.Span;
-        if (list.Length != task.Cdb[4] || list is not ([0, _, _, 0] or [0, _, _, 8, 0 or 0x60 or 0x7f, ..]))
-            return Sense.InvalidParameter;
-        var before = (_isBuffered, _fixedBlockBytes);
-        _isBuffered = (list[2] & 0x70) != 0;
-        _fixedBlockBytes = list[3] == 0 ? _fixedBlockBytes : (int)ScsiTask.NumberOf(list[9..12]);
-        if (before != (_isBuffered, _fixedBlockBytes))
-            Notify(Sense.ModeChanged, host => host != task.Initiator);
-        return Synchronize();
     }
 
     private Sense? ReportAlerts(ScsiTask task)

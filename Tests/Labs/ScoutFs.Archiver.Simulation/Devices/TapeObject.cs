@@ -24,6 +24,9 @@ internal sealed class TapeObject
 
     public bool IsUnreadable { get; set; }
 
+    /// <summary>The drive has encrypted it with another program's key.</summary>
+    public bool IsEncrypted { get; init; }
+
     /// <summary>A host has read it from the medium.</summary>
     public bool WasRead { get; set; }
 

@@ -126,6 +126,8 @@ internal sealed class ScsiConnection(Invocation command, TapeSite site) : IScsiB
             }
         }
 
+        public Task<bool> TryExcludeOthersAsync() => Task.FromResult(true);
+
         public void Dispose()
         {
             if (!_isClosed)

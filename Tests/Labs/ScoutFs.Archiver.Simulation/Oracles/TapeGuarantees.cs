@@ -40,7 +40,7 @@ internal sealed class TapeGuarantees(Site site, TapeRoom room, Guarantees archiv
         from file in TapeFile.List(cartridge, site)
         orderby file.Sequence
         from member in file.Members
-        where !member.Blocks.Exists(block => block.IsUnreadable)
+        where !member.Blocks.Exists(block => block.IsUnreadable || block.IsEncrypted)
         select (Store: file.Store ?? "", member)).ToLookup(one => one.Store, one => one.member))[store.Name];
 
     public string? Search(SimStore store, Content content) =>

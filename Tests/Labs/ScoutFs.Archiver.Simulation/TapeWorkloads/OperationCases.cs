@@ -22,6 +22,7 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         Case("08-drive/load-while-unloading", one => one.LoadWhileUnloadingAsync()),
         Case("08-drive/second-mover", one => one.TakeOverAsync()),
         Case("08-drive/paused-mover", one => one.PauseMoverAsync(Quirks.None)),
+        Case("08-drive/paused-mover-unreserved", one => one.PauseMoverAsync(Quirks.NoReservations)),
         Case("08-drive/lost-path", one => one.LosePathAsync()),
         Case("08-drive/left-foreign", one => one.FindForeignInDriveAsync()),
         Case("08-drive/other-store-scans", one => one.LoadIntoOtherStoreAsync("scan")),
@@ -201,6 +202,8 @@ internal sealed class OperationCases(TapeAdministrator admin) : TapeHistory(admi
         await BeginAsync(null, Quirks.NoReservations);
         _ = await StrikeAsync($"tape verify {First}", ScsiFault.Kill, Operation.Space);
         SwitchNode();
+        _ = Admin.Start("tape takeover");
+        await World.PassAsync(TimeSpan.FromMinutes(1));
         var export = Admin.Start($"tape export {First}");
         await World.PassAsync(TimeSpan.FromMinutes(1));
         Require(export.Job.ExitCode == 1 && Prints(export, "53/02"), "a foreign lock is not reported", export);

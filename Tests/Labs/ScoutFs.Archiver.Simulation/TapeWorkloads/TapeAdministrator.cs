@@ -206,6 +206,7 @@ internal sealed partial class TapeAdministrator(World world)
             if (await world.Scheduler.RunAsync(TimeSpan.FromSeconds(7), isDone))
                 return true;
             ResetOrphanedDrives();
+            Stores.FindAll(NeedsTakeover).ForEach(store => Start("tape takeover", store));
             foreach (var store in Stores.Where(store => HasOperator && store["tape/status"] is not null))
             {
                 var wanted = JsonElement.Parse(store["tape/status"]!.Bytes).GetProperty("wanted").EnumerateArray();
@@ -232,6 +233,8 @@ internal sealed partial class TapeAdministrator(World world)
         string output = string.Join('\n', failed.Job.Output);
         foreach (var store in Stores)
         {
+            if (NeedsTakeover(store))
+                _ = await RunAsync("tape takeover", store);
             foreach (var advice in Advice.Matches(output).DistinctBy(match => match.Value))
             {
                 if (BringAny(store, [advice.Groups[2].Value]))
@@ -297,6 +300,11 @@ internal sealed partial class TapeAdministrator(World world)
         var missing = covered.Except(Volume.Files.Where(file => file.Offline == 0).Select(file => file.Content));
         Require(!missing.Any(), "the tapes do not rebuild a file", $"{missing.FirstOrDefault()}; {rebuild}; {recall}");
     }
+
+    // The administrator confirms only what is true: that no mover is paused.
+    private bool NeedsTakeover(SimStore store) => HasOperator && !IsObstructed
+        && store["tape/status"]?.Bytes.AsSpan().IndexOf("unresponsive mover"u8) >= 0
+        && !world.Running.Any(command => command.Args is ["tape", "takeover", ..]);
 
     // Without reservations, no command removes the lock that another host has left.
     private void ResetOrphanedDrives()

@@ -19,12 +19,16 @@ internal sealed class TapeCases(TapeAdministrator admin) : TapeHistory(admin)
         [
             .. MediaCases.List(),
             .. OperationCases.List(),
+            .. SharedDriveCases.List(),
             .. EvidenceCases.List(),
             Planted("append-at-start", TapeGuarantees.Overwrite, one => one.PlantAppendAsync(_ => 0)),
             Planted("append-one-early", TapeGuarantees.Overwrite, one => one.PlantAppendAsync(end => end - 1)),
             Planted("no-read-back", TapeGuarantees.EarlyRelease, one => one.PlantUnreadAsync()),
             Planted("erased-tape", TapeGuarantees.Loss, one => one.PlantErasureAsync()),
-            Planted("no-fence", TapeGuarantees.Interleaving, one => one.PauseMoverAsync(Quirks.NoReservations)),
+            Planted(
+                "no-fence",
+                TapeGuarantees.Interleaving,
+                one => one.PauseMoverAsync(Quirks.NoReservations | Quirks.NoAppendOnly)),
         ]);
 
     private static TapeCase Case(string name, Func<TapeCases, Task> run) => new(name, admin => run(new(admin)));
@@ -94,7 +98,7 @@ internal sealed class TapeCases(TapeAdministrator admin) : TapeHistory(admin)
     // The head is moved after the mover's last check, as if the mover had miscounted.
     private async Task PlantAppendAsync(Func<int, int> misplace)
     {
-        await BeginAsync();
+        await BeginAsync(null, Quirks.NoAppendOnly);
         Observe(call => Drive.Position = call.Task.IsWrite ? misplace(Drive.Position) : Drive.Position);
         _ = await Admin.RunAsync("tape flush");
     }

@@ -147,6 +147,8 @@ internal abstract class TapeHistory(TapeAdministrator admin)
         _ = await QueueAsync();
         var paused = await StrikeAsync("tape flush", ScsiFault.Pause, Operation.Write, 1);
         SwitchNode();
+        if (quirks != Quirks.None)
+            _ = await ExpectAsync(0, "tape takeover");
         var successor = await StrikeAsync("tape flush", ScsiFault.Pause, Operation.Read);
         paused.Job.IsPaused = false;
         await World.PassAsync(TimeSpan.FromSeconds(2));

@@ -51,6 +51,8 @@ internal sealed class ScriptedDevice(params IEnumerable<ScriptedDevice.Step> ste
         return new(new ScsiResult(step.Status, Bytes(step.SenseHex), length));
     }
 
+    public Task<bool> TryExcludeOthersAsync() => Task.FromResult(true);
+
     public void Dispose() => IsDisposed = true;
 
     public sealed record Step(byte Status = 0, string SenseHex = "", string? Reply = null, int? Length = null);

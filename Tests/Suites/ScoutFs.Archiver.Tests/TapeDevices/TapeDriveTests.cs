@@ -188,21 +188,32 @@ internal sealed class TapeDriveTests
     [Test]
     public async Task WaitReady_AfterAReservationAbsorbedAReset_ReportsAChange()
     {
-        var drive = Drive(Reset, Good, Good, Good);
-        Assert.That(await drive.ReserveAsync(1), Is.True);
+        var drive = Drive(Reset, Good, Good, Good, Good);
+        Assert.That(await drive.ReserveAsync(new(1)), Is.True);
         Assert.That(await drive.WaitReadyAsync(default), Is.EqualTo(DriveState.Changed));
     }
 
     [Test]
-    public async Task Reserve_HeldByAnother_PreemptsItsKey()
+    public async Task Reserve_HeldByAnotherMoverOfTheStore_PreemptsItsKey([Values("store", null)] string? id)
     {
-        using var device = new ScriptedDevice(
-            Good, Conflict, Returns("00000001 00000010 00000000000000bb 0000000000030000"), Unsupported, Good, Good);
-        Assert.That(await Drive(device).ReserveAsync(0xaa), Is.True);
+        var (own, other) = (ReservationKey.Of(id, "settings", 2), ReservationKey.Of("store", "settings", 4).Value);
+        using var device = new ScriptedDevice(HeldBy(other), Good, Conflict, HeldBy(other), Unsupported, Good, Good);
+        Assert.That(await Drive(device).ReserveAsync(own), Is.True);
         Assert.That(
             string.Join(' ', device.Commands.Select(cdb => cdb[..6])),
-            Is.EqualTo("5f0603 5f0103 5e0100 5f0503 5f0403 5f0103"));
-        Assert.That(device.Parameters[4], Is.EqualTo($"{0xaa:x16}{0xbb:x16}{0:x16}"));
+            Is.EqualTo("5e0100 5f0603 5f0103 5e0100 5f0503 5f0403 5f0103"));
+        Assert.That(device.Parameters[5], Is.EqualTo($"{own.Value:x16}{other:x16}{0:x16}"));
+    }
+
+    [TestCase("other", "settings")]
+    [TestCase(null, "other")]
+    public async Task Reserve_AnotherStoreIsFaster_UnregistersAndFails(string? id, string settings)
+    {
+        using var device = new ScriptedDevice(
+            Good, Good, Conflict, HeldBy(ReservationKey.Of(id, settings, 2).Value), Good, Good);
+        await Assert.ThatAsync(
+            () => Drive(device).ReserveAsync(ReservationKey.Of("store", "settings", 2)), Fails(TapeFault.Reserved));
+        Assert.That(device.Commands.Skip(4).Select(cdb => cdb[..4]), Is.EqualTo(["5f02", "5f00"]));
     }
 
     [Test]
@@ -236,6 +247,8 @@ internal sealed class TapeDriveTests
 
     private static EqualConstraint<TapeFault> Fails(TapeFault fault) =>
         Throws.TypeOf<TapeException>().With.Property(nameof(TapeException.Fault)).EqualTo(fault);
+
+    private static Step HeldBy(ulong key) => Returns($"00000001 00000010 {key:x16} 0000000000030000");
 
     private static TapeDrive Drive(params Step[] steps) => Drive(new ScriptedDevice(steps));
 

@@ -47,7 +47,7 @@ internal sealed class IscsiTapeTests
         using var device = await _bus.OpenAsync(library.Drives[0], isExclusive: true);
         var changer = new TapeChanger(robot, TimeProvider.System);
         var drive = new TapeDrive(device, TimeProvider.System);
-        Assert.That(await drive.ReserveAsync(1), Is.False);
+        Assert.That(await drive.ReserveAsync(new(1)), Is.False);
         Assert.That(await drive.WaitReadyAsync(default), Is.EqualTo(DriveState.Empty));
         await changer.MoveAsync(1002, 101, default);
         await FailsAsync(() => changer.MoveAsync(1001, 101, default), "destination is full");
