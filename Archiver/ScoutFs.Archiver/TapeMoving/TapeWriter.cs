@@ -107,7 +107,8 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
             queue.Add(name, 2 * name.Length);
 
         var (batch, bytes, skipped) = (snapshot.NewParts.ToList(), 0L, new HashSet<string>());
-        foreach (var names in queue.Read().Select(name => TapeKeys.TryParse(name)!).Chunk(WriteTurn.ParallelCount))
+        var markers = queue.Read().Select(name => TapeKeys.TryParse(TapeKeys.Queue + name)!);
+        foreach (var names in markers.Chunk(WriteTurn.ParallelCount))
         {
             var entries = await Task.WhenAll(names.Select(marker => Task.Run(() => ExamineAsync(marker, end), end)));
             skipped.UnionWith(names.Where((_, index) => entries[index] is null).Select(marker => marker.Version));
