@@ -74,7 +74,10 @@ internal sealed class FileOutput
         Phase = count is null ? null : $"{count} offline files found";
 
     /// <summary>Records the result for a file.</summary>
-    public void Add(NamedFile file, ulong size, FileResult result)
+    public void Add(NamedFile file, ulong size, FileResult result) => Add(file, size, result, isShown: false);
+
+    /// <summary>The same. As text, a skipped one is printed only on request.</summary>
+    public void Add(NamedFile file, ulong size, FileResult result, bool isShown)
     {
         _ = Interlocked.Increment(ref _counts[(int)result.Outcome]);
         if (result.Outcome == FileOutcome.Done)
@@ -90,7 +93,7 @@ internal sealed class FileOutput
                 ["message"] = result.Message is null ? null : NameText.Readable(result.Message),
             }.ToJsonString());
         }
-        else if (result.Outcome is FileOutcome.Failed or FileOutcome.Restored)
+        else if (isShown || result.Outcome is FileOutcome.Failed or FileOutcome.Restored)
         {
             _report(NameText.Escape($"{file.Path}: {result.Message}"));
         }

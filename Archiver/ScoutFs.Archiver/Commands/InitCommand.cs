@@ -61,7 +61,7 @@ internal static class InitCommand
             "STORE",
             "Reinitialize a store that is empty because it was replaced. It is filled from the others.");
         var abandon = command.AddValue<string[]>(
-            "--abandon", "STORE", "Remove a lost store, although offline files have no copy in the remaining stores.");
+            "--abandon", "STORE", "Remove a lost store, and give up the files and versions that only it has.");
         var takeOver = command.AddFlag(
             "--take-over", "Archive a volume that belongs to another archive. Its offline files still need that one.");
         var config = command.AddConfig();
@@ -131,7 +131,10 @@ internal static class InitCommand
             await host.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
         foreach (string keyFile in settings.Stores.Select(store => store.KeyFile).OfType<string>())
             await host.RequireKeyApartAsync(keyFile, settings, cancellationToken);
-        using var setup = new StoreSetup(settings.Stores, host.OpenStore, host.Time);
+        using var setup = new StoreSetup(settings.Stores, host.OpenStore, host.Time)
+        {
+            ReadsBack = settings.Archive.ReadsBack,
+        };
         await setup.InspectAsync(replaced, cancellationToken);
         if (setup.IsNewArchive && !takesOver)
             await RecoverMarkAsync(host, settings, setup, cancellationToken);
@@ -141,12 +144,20 @@ internal static class InitCommand
             throw new NodeException(ArchiveAccess.DescribeOwner(owner, settings.Store.Location));
         if (volume is not null)
         {
-            await setup.RequireRemovableAsync(volume, abandoned, cancellationToken);
             foreach (string warning in PathWarnings.List(settings))
                 await Console.Error.WriteLineAsync(NameText.Escape(warning));
         }
 
+        var earlier = host.RecallSettings(setup.Mark.Id)?.Stores ?? [];
+        IReadOnlyList<string> losses = [];
+        await ProgressLine.RunAsync(
+            () => $"Checking the remaining stores: {setup.CheckedCount} copies",
+            async _ => losses = (await setup.PlanAsync(volume, earlier, abandoned, cancellationToken)).Losses,
+            () => setup.CheckedCount);
         var stores = await setup.ApplyAsync(cancellationToken);
+        host.RememberSettings(setup.Mark.Id, file);
+        foreach (string loss in losses)
+            await Console.Error.WriteLineAsync(NameText.Escape(loss));
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
 
@@ -177,8 +188,8 @@ internal static class InitCommand
         {
             string which = settings.Stores.Any(store => store.Name == name) ? "store that used to be" : "store";
             Console.WriteLine(NameText.Escape(
-                $"The {which} \"{name}\" is no longer part of the archive. It may have the only copy of offline files: "
-                + "keep its data until \"scoutfs-archiver verify\" finds no fault."));
+                $"The {which} \"{name}\" is no longer part of the archive. Restart all archivers, and keep its "
+                + "data until \"scoutfs-archiver verify\" finds no fault on any volume of the archive."));
         }
 
         foreach (string fault in setup.Unavailable)

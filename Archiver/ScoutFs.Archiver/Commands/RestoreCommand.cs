@@ -31,7 +31,7 @@ internal sealed class RestoreCommand(
     private bool _hasArchived;
 
     private string Request =>
-        $"{search.Catalogue.Number:x16} {wanted.At} {wanted.Version}";
+        $"{search.Catalogue.Number:x16} {wanted.At} {wanted.Version}" + (wanted.All ? "all" : "");
 
     /// <summary>The command.</summary>
     public static Command Create(ArchiverHost host)
@@ -47,6 +47,7 @@ internal sealed class RestoreCommand(
         var at = command.AddOption(TimeOption.Create(
             "The newest state archived up to a time, such as 2026-05-01T12:00Z. [default: the newest]"));
         var version = command.AddValue<string?>("--version", "VERSION", "A version as \"versions\" lists it.");
+        var all = command.AddFlag("--all", "Also restore what was deleted from a directory earlier.");
         var from = command.AddOption(HistorySearch.FromOption());
         _ = command.AddConfig();
         var json = command.AddFlag("--json", FileOutput.JsonHelp);
@@ -66,6 +67,7 @@ internal sealed class RestoreCommand(
                 At = TimeOption.Read(parse, at),
                 Version = parse.GetValue(version),
                 From = parse.GetValue(from),
+                All = parse.GetValue(all),
             };
             return await RunAsync(session, wanted, new FileOutput("restored", parse.GetValue(json)), cancellationToken);
         });
@@ -105,6 +107,7 @@ internal sealed class RestoreCommand(
             bool isExact = wanted.Version is not null && output.FailedCount == 0;
             foreach (string damage in isExact ? catalogue.Damage : catalogue.ListDoubts(wanted.At))
                 restore.Fail(session.Store.Name, damage);
+            await restore.ReportLossesAsync(isExact, cancellationToken);
             if (restore._hasArchived)
                 await FileCommands.ReplicateAsync(session, output, cancellationToken);
         });
@@ -174,7 +177,7 @@ internal sealed class RestoreCommand(
             name = known.Select(link => RecordText.Decode(link.Name))
                 .FirstOrDefault(other => rules.AreEqual(other, name), name);
             var place = new TreeRestore.Place(parent.Ino, name, target);
-            await RestoreAsync(record, history.EndOf(record.Ino), place, existing is not null, cancellationToken);
+            await RestoreAsync(path, history, record, place, existing is not null, cancellationToken);
             await ReportUnarchivedAsync(path, record, cancellationToken);
 
             // The versions of a file expire from the oldest on. So one that is left is right, if no other file has had
@@ -197,7 +200,12 @@ internal sealed class RestoreCommand(
     }
 
     private async Task RestoreAsync(
-        InodeRecord record, long end, TreeRestore.Place place, bool isResuming, CancellationToken cancellationToken)
+        string path,
+        PathHistory history,
+        InodeRecord record,
+        TreeRestore.Place place,
+        bool isResuming,
+        CancellationToken cancellationToken)
     {
         // First, so that nothing is created if the store must be repaired.
         var archiving = leases.HasDeferred
@@ -207,10 +215,13 @@ internal sealed class RestoreCommand(
         var walk = new TreeWalk(session.Volume, restoring, output.Add) { Listing = output.ShowListing };
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
         var restorer = new InodeRestorer(session.Volume, contents) { IsBorrowing = true };
+        var rules = (await session.Volume.GetNamesAsync(cancellationToken)).Local;
+        var omissions = new RestoreOmissions(search.Catalogue, rules);
         var restore = new TreeRestore(session.Volume, restorer, session.Time.GetUtcNow().ToUnixTimeSeconds(), Fail)
         {
             IsResuming = isResuming,
             Report = output.Report.Warn,
+            Selected = below => omissions.See(below),
         };
         var type = record.ToState();
         output.Phase = "creating files";
@@ -218,14 +229,23 @@ internal sealed class RestoreCommand(
         if (type.IsDirectory)
         {
             // The files that were deleted with the directory come back with it.
-            var tree = await CatalogueTree.FindAsync(
-                search.Catalogue,
-                record.Ino,
-                Math.Min(wanted.At ?? end, end),
-                ignoredDeletions: end,
-                cancellationToken);
+            long end = history.EndOf(record.Ino), at = wanted.At ?? long.MaxValue;
+            var (time, deletions) = wanted.All ? (at, long.MinValue) : (Math.Min(at, end), end);
+            var tree = await CatalogueTree.FindAsync(search.Catalogue, record.Ino, time, deletions, cancellationToken);
             ulong top = await restore.RestoreTreeAsync(
                 record, tree, place, new RestoreMarker(record.Ino, Request), ArchiveAsync, cancellationToken);
+
+            // A time at which the directory existed asks for that state, without earlier deletions.
+            if ((at < end && !wanted.All) || !await ReportOmittedAsync(path, history, omissions, cancellationToken))
+            {
+                foreach (string below in await omissions.ListIncompleteAsync(record, tree, cancellationToken))
+                {
+                    output.Report.Warn(
+                        $"{Path.Join(path, below)}: It had further entries, which were moved, have expired, or were "
+                        + "not archived by then. \"scoutfs-archiver versions\" lists all that the archive has.");
+                }
+            }
+
             var found = await session.Volume.DescribeAsync([top], cancellationToken);
             if (found.Any(directory => RestoreMarker.Of(directory.Xattrs) is not null))
                 output.Report.Warn($"{place.Path} is unfinished. Correct the cause, and repeat the command to resume.");
@@ -255,6 +275,53 @@ internal sealed class RestoreCommand(
         }
     }
 
+    // The catalogue cannot tell a deletion that began before a cleaning from one that was meant to last.
+    private async Task<bool> ReportOmittedAsync(
+        string path, PathHistory history, RestoreOmissions omissions, CancellationToken cancellationToken)
+    {
+        long count = 0, created = long.MaxValue;
+        foreach (var (top, _) in history.Versions.Where(version => version.Inode.IsDirectory).Reverse())
+        {
+            await omissions.FindAsync(top.Ino, wanted.At ?? long.MaxValue, Omit, cancellationToken);
+            created = Math.Min(created, top.Crtime.Seconds);
+        }
+
+        if (count > 0)
+        {
+            output.Report.Warn(
+                $"{path}: {count} entries are left out, because the selected state of the directory no longer had "
+                + "them. Restore them by their paths, or restore the directory to a new path with --to: --all "
+                + "includes earlier deletions, and --at selects the state before a directory was replaced.");
+        }
+
+        if (await search.Catalogue.Coverage.FindGapAsync(created, cancellationToken) is { } gap)
+            output.Report.Warn(gap);
+        return count > 0;
+
+        void Omit(string below, InodeRecord record)
+        {
+            count++;
+            output.Add(
+                new NamedFile(Path.Join(path, below), 0, IsOperand: false),
+                record.Size,
+                FileResult.Skipped($"It is left out. It was archived at {ClockLog.TextOf(record.Time)}."),
+                isShown: true);
+        }
+    }
+
+    private async Task ReportLossesAsync(bool isExact, CancellationToken cancellationToken)
+    {
+        // A time may be before the retention period.
+        var old = wanted.At is null ? [] : await search.Catalogue.Coverage.Losses.ListAsync(cancellationToken);
+        foreach (var loss in search.Losses.UnionBy(old, loss => loss.Seq))
+        {
+            if (wanted.At is { } at ? loss.Covers(at) : !isExact && !loss.IsAccepted)
+                Fail(session.Store.Name, loss.Message);
+            else if (!(wanted.At < loss.From))
+                output.Report.Warn(loss.Message);
+        }
+    }
+
     // Only the newest state of a tree is wrong without these changes. In other cases an earlier state was asked for.
     private async Task ReportUnarchivedAsync(string path, InodeRecord record, CancellationToken cancellationToken)
     {
@@ -281,5 +348,9 @@ internal sealed class RestoreCommand(
     /// <param name="Version">The value of <c>--version</c>.</param>
     /// <param name="From">The value of <c>--from</c>.</param>
     internal sealed record Wanted(
-        IReadOnlyList<string> Paths, string? To, long? At = null, string? Version = null, ulong? From = null);
+        IReadOnlyList<string> Paths, string? To, long? At = null, string? Version = null, ulong? From = null)
+    {
+        /// <summary>Whether <c>--all</c> is given.</summary>
+        public bool All { get; init; }
+    }
 }

@@ -98,6 +98,8 @@ internal static class StatusCommand
             yield return $"Clean    {status.CleanRefusal}";
         if (status.ReleaseRefusal is { } refusal)
             yield return $"Release  {refusal}";
+        foreach (var loss in status.Losses.Where(loss => loss.IsAccepted))
+            yield return $"History  {loss.Message}";
         foreach (var (_, path, cause) in status.Failed)
             yield return $"Failed   {path}: {cause}";
         if (status.FailedCount - status.Failed.Count is > 0 and int others)
@@ -138,6 +140,7 @@ internal static class StatusCommand
             },
         })]),
         ["scrub"] = JsonSerializer.SerializeToNode(status.Scrub, PassJson.Default.ScrubState),
+        ["lost_history"] = new JsonArray([.. status.Losses.Select(loss => loss.Message)]),
         ["healthy"] = problems.Count == 0,
         ["problems"] = new JsonArray([.. problems]),
     };

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Verifying;
@@ -32,17 +33,29 @@ internal static class VerifyCommand
         var quick = command.AddFlag("--quick", "Check only the existence and length of each copy.");
         var resume = command.AddFlag(
             "--resume", "Continue the last verification if it was interrupted, or share its work if it is running.");
+        var accept = command.AddFlag(
+            "--accept-loss", "Give up the history that was lost with a store, so that it is no longer a fault.");
         command.Validators.Add(result =>
         {
             if (result.GetValue(resume) && result.GetResult(paths)?.Tokens.Count > 0)
                 result.AddError("--resume applies only to the whole archive. Give no PATH.");
         });
         return command.WithSession((session, parse, cancellationToken) => RunAsync(
-            session, parse.GetValue(paths) ?? [], parse.GetValue(quick), parse.GetValue(resume), cancellationToken));
+            session,
+            parse.GetValue(paths) ?? [],
+            parse.GetValue(quick),
+            parse.GetValue(resume),
+            parse.GetValue(accept),
+            cancellationToken));
     }
 
     private static async Task<int> RunAsync(
-        ArchiverSession session, string[] paths, bool isQuick, bool resumes, CancellationToken cancellationToken)
+        ArchiverSession session,
+        string[] paths,
+        bool isQuick,
+        bool resumes,
+        bool acceptsLoss,
+        CancellationToken cancellationToken)
     {
         session.AllowTapeWaits();
         await session.RequireAccessAsync(cancellationToken);
@@ -112,6 +125,19 @@ internal static class VerifyCommand
                 continue;
             await Console.Error.WriteLineAsync($"Store \"{one.Label.Name}\": {fault}");
             totals = totals.Add(new CheckTotals(Faults: 1));
+        }
+
+        foreach (ulong one in (await VolumeRecord.ListNumbersAsync(store, cancellationToken)).Union([number]))
+        {
+            var history = new LostHistory(store, one);
+            foreach (var found in await history.ListCurrentAsync(epoch, cancellationToken))
+            {
+                var loss = found with { IsAccepted = found.IsAccepted || acceptsLoss };
+                if (loss != found)
+                    await history.RecordAsync(loss, cancellationToken);
+                await Console.Error.WriteLineAsync((one == number ? "" : $"Volume {one:x16}: ") + loss.Message);
+                totals = totals.Add(new CheckTotals(Faults: loss.IsAccepted ? 0 : 1));
+            }
         }
 
         if (totals.Cold > 0)

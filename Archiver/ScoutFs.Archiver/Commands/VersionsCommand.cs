@@ -74,6 +74,12 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
             await Console.Error.WriteLineAsync(gap);
         if (!isJson && await search.Catalogue.Coverage.FindOriginsAsync(cancellationToken) is { } origins)
             await Console.Error.WriteLineAsync(origins);
+        foreach (var loss in search.Losses)
+        {
+            await Console.Error.WriteLineAsync(loss.Message);
+            isComplete &= loss.IsAccepted;
+        }
+
         var doubts = search.Catalogue.ListDoubts(at: null).ToList();
         foreach (string doubt in doubts)
             await MarkedErrors.WriteAsync(NameText.Escape(doubt));

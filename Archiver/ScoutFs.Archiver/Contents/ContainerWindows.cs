@@ -31,7 +31,8 @@ internal sealed class ContainerWindows
     private readonly Stack<Memory<byte>> _free = new();
 
     /// <summary>The windows of a volume.</summary>
-    public static ContainerWindows Of(IArchiveVolume volume) => OfVolumes.GetValue(volume, _ => new());
+    public static ContainerWindows Of(IArchiveVolume? volume) =>
+        volume is null ? new() : OfVolumes.GetValue(volume, _ => new());
 
     /// <summary>One range, which is fetched at most once, for all concurrent readers.</summary>
     internal sealed class Window

@@ -9,6 +9,8 @@ using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Deleting;
 
@@ -57,6 +59,35 @@ internal sealed class DeletionExecutor(
     {
         if (await replica.Set.First.FindLengthAsync(key, cancellationToken) is null)
             await TryEraseAsync(replica, key, cancellationToken);
+    }
+
+    /// <summary>Fails if a change of the stores would lose what the administrator has not given up.</summary>
+    /// <exception cref="NodeException">It would.</exception>
+    public static void RequireRemovable(StoreRemoval plan)
+    {
+        if (plan is not { Guarded: [var name, ..], Losses.Count: > 0 })
+            return;
+        throw new NodeException(string.Join('\n', plan.Losses
+            .Append($"The store \"{name}\" was not removed, because it may have the only copy. Nothing was changed. "
+                + "Put it back into the configuration, stop the archivers, and run \"scoutfs-archiver verify\" until "
+                + $"that finds no fault. If the store is lost, run \"scoutfs-archiver init --abandon {name}\".")
+            .Select(line => NameText.Escape(line))));
+    }
+
+    /// <summary>Changes the stores of the archive by writing their labels, after it has recorded the losses.</summary>
+    public static async Task ChangeStoresAsync(
+        StoreRemoval plan,
+        StoreSet remaining,
+        IEnumerable<(IObjectStore Store, StoreLabel Label)> labels,
+        CancellationToken end)
+    {
+        RequireRemovable(plan);
+        foreach (var (number, loss) in plan.Periods)
+            await new LostHistory(new UnionStore(remaining.All), number).RecordAsync(loss, end);
+        foreach (var (number, name) in plan.Damage)
+            await remaining.Damage.RecordAsync(number, name, end);
+        foreach (var (one, label) in labels)
+            await label.WriteAsync(one, end);
     }
 
     /// <summary>Fails unless the volume still owns its number, and the retention is the same.</summary>

@@ -132,7 +132,8 @@ internal sealed class CatalogueTree
 
     private bool IsInside(LinkRecord link) => link.Directory == _top || _directories.ContainsKey(link.Directory);
 
-    private string PathOf(LinkRecord link, NameRules rules)
+    /// <summary>The path of an entry relative to the top, as a mount with the given rules shows it.</summary>
+    public string PathOf(LinkRecord link, NameRules rules)
     {
         var names = new Stack<string>();
         for (LinkRecord? next = link; next is not null; next = _directories.GetValueOrDefault(next.Directory))

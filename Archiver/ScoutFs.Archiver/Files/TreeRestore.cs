@@ -33,6 +33,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <summary>Prints a message that is no failure.</summary>
     public Action<string> Report { get; init; } = _ => { };
 
+    /// <summary>Receives the relative path of each entry that is restored or fails, from any thread.</summary>
+    public Action<string> Selected { get; init; } = _ => { };
+
     /// <summary>Restores anything but a directory.</summary>
     /// <returns>The new inode.</returns>
     /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
@@ -105,10 +108,11 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             tree.ReadAsync(cancellationToken), Concurrency.Of(ParallelCount, cancellationToken), async (record, _) =>
         {
             // An inode that has lost its name to a later one was replaced, as by an editor that saves by renaming.
-            var places = record.Links
+            var links = record.Links
                 .Where(link => names.Holds(record, link) && directories.ContainsKey(link.Directory))
-                .Select(link => directories[link.Directory].PlaceOf(link, local))
                 .ToList();
+            links.ForEach(link => Selected(tree.PathOf(link, local)));
+            var places = links.ConvertAll(link => directories[link.Directory].PlaceOf(link, local));
             if (places.Count > 0 && !record.ToState().IsDirectory)
                 await TryAsync(places[0].Path, () => RestoreFileAsync(record, places));
         });

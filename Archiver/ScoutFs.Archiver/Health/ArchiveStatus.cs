@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 
@@ -95,6 +96,9 @@ internal sealed record ArchiveStatus
     /// <summary>The <see cref="StoreSets.DamageLedger"/>, by name.</summary>
     public IReadOnlyDictionary<string, string> Damage { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The periods that were lost with a store.</summary>
+    public IReadOnlyList<HistoryLoss> Losses { get; init; } = [];
+
     /// <summary>What an administrator must attend to; nothing when it is healthy.</summary>
     public IEnumerable<string> ListProblems(ArchiverSettings settings)
     {
@@ -106,6 +110,8 @@ internal sealed record ArchiveStatus
             yield return problem;
         foreach (string problem in Clones.Concat(Damage.Values))
             yield return problem;
+        foreach (var loss in Losses.Where(loss => !loss.IsAccepted))
+            yield return loss.Message;
         if (Gaps is [var gap, ..] && !Damage.Values.Any(text => text.Contains(gap.Message, StringComparison.Ordinal)))
             yield return $"{gap.Message} \"scoutfs-archiver run\" or \"verify\" repairs the catalogue.";
         foreach (string hang in Hangs)

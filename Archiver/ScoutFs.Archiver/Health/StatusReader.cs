@@ -7,6 +7,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.StoreSets;
@@ -88,6 +89,7 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             Times = await MaintenanceTimes.ReadAsync(store, life.Number, cancellationToken),
             HasLaterEpoch = life.Number != space.Fsid && life.Earlier is null,
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
+            Losses = await new LostHistory(store, life.Number).ListCurrentAsync(null, cancellationToken),
             IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken),
             Stores = await StoreHealth.ReadAsync(store.Set, life.Number, time, cancellationToken),
             Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),

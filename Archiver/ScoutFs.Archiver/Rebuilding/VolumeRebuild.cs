@@ -81,7 +81,11 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
             ? RebuildMark.SetIncompleteAsync(volume, store, number, cancellationToken)
             : RebuildMark.SetAsync(volume, store, number, cancellationToken));
         var losses = times.Apply(await catalogue.ListLossesAsync(cancellationToken));
+        var periods = await coverage.Losses.ListAsync(cancellationToken);
+        ulong position = await coverage.Losses.FindPositionAsync(cancellationToken);
         foreach (string doubt in losses.Where(loss => time < loss.Time).Select(loss => loss.DescribeLoss())
+            .Concat(periods.Where(loss => loss.Covers(time) || (loss.Seq > position && time >= loss.From))
+                .Select(loss => loss.Message))
             .Append(times.FindDoubt(time)).Append(await coverage.FindGapAsync(time, cancellationToken))
             .OfType<string>())
         {

@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
@@ -186,7 +187,13 @@ internal sealed class Replicator(
         bool isPulled = false;
         var pullFailure = await Attempt.CatchAsync(
             async () => isPulled = await PullAsync(replica, fsid, cancellationToken), IsFailure);
+        return await new LostHistory(_stores.First, fsid).PassOnAsync(
+            replica, () => PushVolumeAsync(replica, fsid, isPulled, pullFailure, cancellationToken), cancellationToken);
+    }
 
+    private async Task<bool> PushVolumeAsync(
+        ArchiveStore replica, ulong fsid, bool isPulled, Exception? pullFailure, CancellationToken cancellationToken)
+    {
         using var held = await _writers[replica].HoldAsync(cancellationToken);
 
         // Tombstones first: what replaces a part exists before its tombstone.
@@ -227,7 +234,10 @@ internal sealed class Replicator(
         }
     }
 
-    private async Task<bool> PullAsync(ArchiveStore replica, ulong fsid, CancellationToken cancellationToken)
+    private Task<bool> PullAsync(ArchiveStore replica, ulong fsid, CancellationToken end) =>
+        new LostHistory(replica, fsid).PassOnAsync(_stores.First, () => PullPartsAsync(replica, fsid, end), end);
+
+    private async Task<bool> PullPartsAsync(ArchiveStore replica, ulong fsid, CancellationToken cancellationToken)
     {
         // Without the lock, since a store that hangs must not hold up the others.
         var theirs = await CatalogueReplicas.ListAsync(replica, fsid, cancellationToken);

@@ -3,15 +3,16 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
-using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Replication;
 
@@ -21,6 +22,15 @@ internal sealed class StoreSetup(
 {
     private readonly List<Found> _found = [];
     private readonly List<string> _unavailable = [];
+    private readonly List<StoreSet> _sets = [];
+    private IReadOnlyCollection<string> _replaced = [];
+    private StoreRemoval? _plan;
+
+    /// <summary>The setting archive.readBack.</summary>
+    public bool ReadsBack { get; init; } = true;
+
+    /// <summary>The copies that <see cref="PlanAsync"/> has checked so far.</summary>
+    public long CheckedCount { get; private set; }
 
     /// <summary>The mark of the archive, after <see cref="InspectAsync"/>; a new one if no store has any.</summary>
     public StoreMark Mark { get; private set; } =
@@ -91,6 +101,7 @@ internal sealed class StoreSetup(
             empty.Store.Dispose();
         }
 
+        _replaced = [.. replaced.Where(name => _found.Exists(one => one.Mark is null && one.Settings.Name == name))];
         IsNewArchive = marked.Count == 0;
         Mark = marked.Select(store => store.Mark!).MaxBy(mark => mark.Format) ?? Mark;
     }
@@ -116,41 +127,55 @@ internal sealed class StoreSetup(
         return true;
     }
 
-    /// <summary>Refuses to remove stores while an offline file has no copy in the remaining ones.</summary>
-    /// <param name="volume">The archived volume.</param>
+    /// <summary>Finds what the archive loses with the stores that were removed, replaced or moved.</summary>
+    /// <param name="volume">The archived volume; null: it is not mounted.</param>
+    /// <param name="earlier">The stores before the change, as far as this host knows them.</param>
     /// <param name="abandoned">Names of stores that may be removed all the same.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="NodeException">There is such a file.</exception>
-    public async Task RequireRemovableAsync(
-        IArchiveVolume volume, IReadOnlyCollection<string> abandoned, CancellationToken cancellationToken)
+    /// <param name="end">Cancels the call.</param>
+    public async Task<StoreRemoval> PlanAsync(
+        IArchiveVolume? volume,
+        IReadOnlyList<StoreSettings> earlier,
+        IReadOnlyCollection<string> abandoned,
+        CancellationToken end)
     {
-        using var remaining = new StoreSet(
-            null, [.. _found.Where(store => store.Mark is not null).Select(store => store.Settings)], open, time);
-        if (Removed.Except(abandoned).FirstOrDefault() is not { } name)
-            return;
-        var faults = await Task.WhenAll(remaining.All.Select(store => store.FindRecoveryFaultAsync(cancellationToken)));
-        var counted = remaining.All.Where((_, index) => faults[index] is null);
-        if (await OfflineCoverage.FindUncoveredAsync(volume, counted, cancellationToken) is not { } ino)
-            return;
-        if (remaining.All.Zip(faults).FirstOrDefault(one => one.Second is not null) is ({ } unproven, var fault))
-        {
-            throw new NodeException(
-                $"The store \"{name}\" was not removed: offline files need it, because copies in the store "
-                + $"\"{unproven.Label.Name}\" do not count yet. {fault}");
-        }
+        // A new volume is about to be rebuilt, from whichever store or backup is left.
+        bool isArchived = volume is not null && (await volume.FindMarkAsync(end)).Seq > 0;
+        var moved = earlier.ExceptBy(configured.Select(store => store.Location), store => store.Location)
+            .Where(old => Removed.Contains(old.Name) || (isArchived
+                && _found.Exists(one => one.Settings.Name == old.Name || one is { Label: null, Mark: not null })))
+            .ToList();
+        string[] names = [.. Removed.Union(_replaced).Union(moved.Select(store => store.Name))];
+        var remaining = _found.Where(store => store.Mark is not null).Select(one => OpenAlone(one.Settings)).ToList();
+        if (names.Length == 0 || remaining.Count == 0)
+            return _plan = new StoreRemoval();
 
-        throw new NodeException(NameText.Escape(
-            $"{await volume.NameAsync(ino, cancellationToken)} is offline, and none of the available stores has its "
-            + $"data. Nothing was changed. Put the store \"{name}\" back into the configuration until "
-            + "\"scoutfs-archiver verify\" finds no fault. If that store is lost, run "
-            + $"\"scoutfs-archiver init --abandon {name}\"."));
+        var leaving = moved.Where(store => !abandoned.Contains(store.Name)).Select(OpenAlone).ToList();
+        _ = await Task.WhenAll(leaving.Select(store => store.CheckAsync(end)));
+        _ = leaving.RemoveAll(store => !store.IsReadable);
+        string[] unread = [.. names.Except(leaving.Select(store => store.Label.Name))];
+        var plan = new StoreRemoval
+        {
+            Guarded = [.. names.Except(abandoned).Except(isArchived ? unread.Intersect(_replaced) : unread)],
+        };
+        var planner = new RemovalPlanner(plan, volume, remaining, leaving)
+        {
+            IsBlind = unread.Length > 0,
+            IsAbandoning = names.All(abandoned.Contains),
+            ReadsBack = ReadsBack,
+            Checked = () => CheckedCount++,
+        };
+        if (await Attempt.OnStoreAsync(() => planner.RunAsync(end)) is { } failure)
+            plan.Add($"The stores could not be compared, so anything may be missing. {failure.Message}");
+        return _plan = plan;
     }
 
     /// <summary>Marks and labels the available stores.</summary>
     /// <returns>Their locations, and whether each is new.</returns>
-    /// <exception cref="NodeException">Two of them are the same location.</exception>
+    /// <exception cref="NodeException">Two of them are the same location, or the plan is refused.</exception>
     public async Task<IReadOnlyList<(string Location, bool IsNew)>> ApplyAsync(CancellationToken cancellationToken)
     {
+        var plan = _plan ?? await PlanAsync(null, [], [], cancellationToken);
+        DeletionExecutor.RequireRemovable(plan);
         await RequireDistinctAsync(cancellationToken);
         string[] names = [.. configured.Select(store => store.Name)];
         foreach (var (_, store, mark, _) in _found)
@@ -163,15 +188,14 @@ internal sealed class StoreSetup(
         }
 
         // Last, because an empty store that a label names counts as unmounted.
-        foreach (var (settings, store, _, label) in _found)
-        {
-            var wanted = StoreLabel.Of(settings.Name, names);
-            if (label != wanted && (label is not null || names.Length > 1))
-                await wanted.WriteAsync(store, cancellationToken);
-        }
-
-        if (_found.Count > 1)
-            await CopyNotesAsync(cancellationToken);
+        var labels = from one in _found
+                     let wanted = StoreLabel.Of(one.Settings.Name, names)
+                     where one.Label != wanted && (one.Label is not null || names.Length > 1)
+                     select (one.Store, wanted);
+        using var stores = new StoreSet(Mark.Id, [.. _found.Select(store => store.Settings)], open, time);
+        await DeletionExecutor.ChangeStoresAsync(plan, stores, labels, cancellationToken);
+        if (HasFirst)
+            await CopyNotesAsync(stores, cancellationToken);
         return [.. _found.Select(store => (store.Store.Name, store.Mark is null))];
     }
 
@@ -205,7 +229,18 @@ internal sealed class StoreSetup(
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _found.ForEach(store => store.Store.Dispose());
+    public void Dispose()
+    {
+        _found.ForEach(store => store.Store.Dispose());
+        _sets.ForEach(set => set.Dispose());
+    }
+
+    // In a set of several, a store with an outdated label would count as unavailable.
+    private ArchiveStore OpenAlone(StoreSettings settings)
+    {
+        _sets.Add(new StoreSet(Mark.Id, [settings], open, time));
+        return _sets[^1].First;
+    }
 
     private async Task RequireDistinctAsync(CancellationToken cancellationToken)
     {
@@ -233,16 +268,16 @@ internal sealed class StoreSetup(
     }
 
     // Before an archiver starts on a new first store, that needs the volume's last seq and its heirs.
-    private async Task CopyNotesAsync(CancellationToken cancellationToken)
+    private static async Task CopyNotesAsync(StoreSet stores, CancellationToken cancellationToken)
     {
-        if (!HasFirst)
-            return;
-        using var stores = new StoreSet(
-            Mark.Id, [.. _found.Select(store => store.Settings)], open, time);
         foreach (var source in stores.All.Skip(1))
         {
             foreach (ulong fsid in await VolumeRecord.ListNumbersAsync(source, cancellationToken))
+            {
+                _ = await new LostHistory(source, fsid)
+                    .PassOnAsync(stores.First, () => Task.FromResult(false), cancellationToken);
                 await StoreNotes.CopyAsync(source, stores.First, fsid, cancellationToken);
+            }
         }
     }
 

@@ -16,7 +16,13 @@ namespace ScoutFs.Archiver.Retention;
 /// them. So the answer holds beside a cleaning too.</remarks>
 internal sealed class HistoryCoverage(ArchiveView store, ulong number)
 {
-    private readonly string _folder = StoreKeys.OfVolume(number) + "history/";
+    private readonly string _folder = FolderOf(number);
+
+    /// <summary>The periods that were lost with a store.</summary>
+    public LostHistory Losses { get; } = new(store, number);
+
+    /// <summary>The folder of its objects.</summary>
+    public static string FolderOf(ulong number) => StoreKeys.OfVolume(number) + "history/";
 
     /// <summary>Fails if the whole history has expired. Call it after writing an heir mark or a lease.</summary>
     public async Task RequireAnyAsync(CancellationToken cancellationToken)

@@ -14,6 +14,7 @@ using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Releasing;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
@@ -478,6 +479,8 @@ internal sealed class Mover : IDisposable
         await check.RunAsync(_positions, cancellationToken);
         await WriteVolumeRecordAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
+        if (await new LostHistory(_store, _life.Number).CloseAsync(markSeq, cancellationToken) is { } loss)
+            _report.Warn(loss.Message);
         await _life.ConfirmAsync(markSeq, cancellationToken);
         _report.Warn($"After the rollback {check.FaultCount} faults were found, and {check.RepairedCount} repaired.");
     }

@@ -31,6 +31,12 @@ internal class ArchiverHost
     /// <inheritdoc cref="ArchiverConfiguration.Read(string?)"/>
     public virtual ArchiverSettings ReadSettings(string? file) => ArchiverConfiguration.Read(file);
 
+    /// <inheritdoc cref="EarlierConfiguration.Read"/>
+    public virtual ArchiverSettings? RecallSettings(string archiveId) => EarlierConfiguration.Read(archiveId);
+
+    /// <inheritdoc cref="EarlierConfiguration.Write"/>
+    public virtual void RememberSettings(string archiveId, string file) => EarlierConfiguration.Write(archiveId, file);
+
     /// <inheritdoc cref="StoreSettings.Open"/>
     public virtual IObjectStore OpenMedium(StoreSettings settings) => settings.Open(Time);
 

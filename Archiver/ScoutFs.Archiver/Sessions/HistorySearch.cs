@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Sessions;
@@ -20,6 +21,9 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
 
     /// <summary>The mounted volume's number in the archive.</summary>
     public ulong OwnNumber => ownNumber;
+
+    /// <summary>The periods that the catalogue has lost with a store.</summary>
+    public IReadOnlyList<HistoryLoss> Losses { get; private init; } = [];
 
     /// <summary>The option that selects another volume's catalogue.</summary>
     public static Option<ulong?> FromOption() => new("--from")
@@ -42,7 +46,11 @@ internal sealed class HistorySearch(IArchiveVolume volume, CatalogueScan catalog
     {
         // Not the session's FindNumberAsync, which takes a replica that stands in for the first store as rolled back.
         var epoch = await session.ReadEpochAsync(cancellationToken);
-        return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? epoch.Number), epoch.Number);
+        var scan = new CatalogueScan(session.Store, from ?? epoch.Number);
+        return new HistorySearch(session.Volume, scan, epoch.Number)
+        {
+            Losses = await scan.Coverage.Losses.ListCurrentAsync(epoch, cancellationToken),
+        };
     }
 
     /// <summary>The history of a path as typed, or why there is none.</summary>

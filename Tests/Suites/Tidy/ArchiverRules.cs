@@ -42,6 +42,8 @@ public static class ArchiverRules
         ["DeletionExecutor.DeleteReplacedAsync"] = ["Deleting/", "Replication/", "Verifying/CatalogueRepair.cs"],
         ["DeletionExecutor.DiscardUnpublishedAsync"] =
             ["Replication/", "Archiving/ContainerPacker.cs", "Cleaning/ContainerReclaimer.cs"],
+        ["StoreLabel.WriteAsync"] = ["Deleting/DeletionExecutor.cs"],
+        ["HistoryCoverage.FolderOf"] = ["Retention/"],
         ["DiskOwnership"] = ["Ownership/"],
         ["VolumeClaims.RevokeAsync"] = ["Ownership/Retirement.cs"],
         ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs"],

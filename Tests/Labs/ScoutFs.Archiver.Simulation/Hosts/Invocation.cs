@@ -73,6 +73,12 @@ internal sealed class Invocation : ArchiverHost
 
     public override ArchiverSettings ReadSettings(string? file) => Settings;
 
+    public override ArchiverSettings? RecallSettings(string archiveId) => null;
+
+    public override void RememberSettings(string archiveId, string file)
+    {
+    }
+
     public override IObjectStore OpenMedium(StoreSettings settings)
     {
         var store = World.Site.Stores.First(store => store.Name == settings.Name);

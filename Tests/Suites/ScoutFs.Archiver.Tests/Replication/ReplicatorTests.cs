@@ -127,6 +127,7 @@ internal sealed class ReplicatorTests(bool hasContainers)
         site.Disks['b'].Accepts = _ => true;
         site.Names = "b";
         Assert.That(site.RunOnceAsync, Throws.TypeOf<StoreException>().With.Message.Contain("init"));
+        site.Abandoned = ["a"];
         _ = await site.InitAsync();
         Assert.That(await site.RunOnceAsync());
         Assert.That(await site.ListIntactAsync('b'), Is.EqualTo(Four));

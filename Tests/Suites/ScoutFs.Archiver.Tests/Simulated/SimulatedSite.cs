@@ -52,6 +52,9 @@ internal sealed class SimulatedSite
     /// <summary>What "init" is given with --abandon.</summary>
     public string[] Abandoned { get; set; } = [];
 
+    /// <summary>The stores of the last "init".</summary>
+    public StoreSettings[] Earlier { get; set; } = [];
+
     public FakeTimeProvider Time { get; set; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public List<string> Said { get; } = [];
@@ -112,8 +115,9 @@ internal sealed class SimulatedSite
     {
         using var setup = new StoreSetup(Settings, Open, Time);
         await setup.InspectAsync(replaced, None);
-        await setup.RequireRemovableAsync(Volume, Abandoned, None);
+        _ = await setup.PlanAsync(Volume, Earlier, Abandoned, None);
         _ = await setup.ApplyAsync(None);
+        Earlier = Settings;
         _archiveId = setup.Mark.Id;
         return setup.Unavailable;
     }

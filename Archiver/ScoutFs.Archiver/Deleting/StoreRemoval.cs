@@ -1,0 +1,36 @@
+using System.Collections.Generic;
+using ScoutFs.Archiver.Retention;
+
+namespace ScoutFs.Archiver.Deleting;
+
+/// <summary>The plan of a change of the stores: what the archive loses with those that leave it.</summary>
+internal sealed class StoreRemoval
+{
+    private const int MaxNamed = 20;
+
+    private readonly List<string> _named = [];
+    private long _count;
+
+    /// <summary>The stores that may leave only if nothing is lost.</summary>
+    public IReadOnlyList<string> Guarded { get; init; } = [];
+
+    /// <summary>The records that are lost, with the numbers of their volumes.</summary>
+    public List<(ulong Number, HistoryLoss Loss)> Periods { get; } = [];
+
+    /// <summary>The entries of the <see cref="StoreSets.DamageLedger"/> for the copies that are lost.</summary>
+    public HashSet<(ulong Number, string Name)> Damage { get; } = [];
+
+    /// <summary>The plan is refused, and further entries would not be named.</summary>
+    public bool IsDecided => Guarded.Count > 0 && _count >= MaxNamed;
+
+    /// <summary>A message for each of the first losses.</summary>
+    public IReadOnlyList<string> Losses =>
+        _count > MaxNamed ? [.. _named, $"{_count - MaxNamed} more are not listed."] : _named;
+
+    /// <summary>Adds a loss.</summary>
+    public void Add(string message)
+    {
+        if (++_count <= MaxNamed)
+            _named.Add(message);
+    }
+}

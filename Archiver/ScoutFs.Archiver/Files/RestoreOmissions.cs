@@ -1,0 +1,61 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Finds what the restore of a directory has left out, by comparing its paths with all that the catalogue
+/// has. So it does not depend on why an entry was not selected.</summary>
+internal sealed class RestoreOmissions(CatalogueScan catalogue, NameRules rules)
+{
+    // Guarded by itself. Hashes take less memory than paths.
+    private readonly HashSet<ulong> _seen = [];
+
+    /// <summary>Notes a path below the top that was restored, or reported as failed. Thread-safe.</summary>
+    /// <returns>Whether it is new.</returns>
+    public bool See(string path)
+    {
+        ulong hash = BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(RecordText.Encode(path))));
+        lock (_seen)
+            return _seen.Add(hash);
+    }
+
+    /// <summary>Reports each other path that a directory has had below it up to a time, with its version.</summary>
+    public async Task FindAsync(ulong top, long time, Action<string, InodeRecord> report, CancellationToken end)
+    {
+        var tree = await CatalogueTree.FindAsync(catalogue, top, time, long.MinValue, end);
+        await foreach (var record in tree.ReadAsync(end))
+        {
+            foreach (string path in record.Links.Select(link => tree.PathOf(link, rules)).Where(See))
+                report(path, record);
+        }
+    }
+
+    /// <summary>The directories of a tree that had entries of which it has no record. The size of a directory is the
+    /// total length of its names.</summary>
+    public async Task<List<string>> ListIncompleteAsync(InodeRecord top, CatalogueTree tree, CancellationToken end)
+    {
+        var directories = new List<InodeRecord> { top };
+        var lengths = new Dictionary<ulong, ulong>();
+        await foreach (var record in tree.ReadAsync(end))
+        {
+            if (record.ToState().IsDirectory)
+                directories.Add(record);
+            foreach (var link in record.Links)
+            {
+                int length = NameText.TryEncode(RecordText.Decode(link.Name), out byte[] name) ? name.Length : 0;
+                lengths[link.Directory] = lengths.GetValueOrDefault(link.Directory) + (ulong)length;
+            }
+        }
+
+        return [.. directories.Where(one => one.Size > lengths.GetValueOrDefault(one.Ino))
+            .Select(one => one.Ino == top.Ino ? "" : tree.PathOf(one.Links[0], rules))];
+    }
+}
