@@ -96,6 +96,7 @@ internal sealed class ObjectKind
         new("tape/status", Role.Bookkeeping, Rewrite.Rotating, OnTape.No),
         new("tape/stuck/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
         new("tape/tombstones/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
+        new("tape/unfenced/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
     ];
 
     private ObjectKind(string path, Role role, Rewrite rewrite, OnTape tape)
