@@ -77,6 +77,7 @@
         'Invoke-ScoutFsRelease'
         'Invoke-ScoutFsStage'
         'Invoke-ScoutFsTapeCleaning'
+        'Invoke-ScoutFsTapeTakeover'
         'Join-ScoutFsCluster'
         'Mount-ScoutFsVolume'
         'Move-ScoutFsBlock'

@@ -34,6 +34,7 @@ public static class CommandWords
         Tape("reuse", "Clear-ScoutFsTape"),
         Tape("forget", "Remove-ScoutFsTape"),
         Tape("clean", "Invoke-ScoutFsTapeCleaning"),
+        Tape("takeover", "Invoke-ScoutFsTapeTakeover"),
         Tape("scan(?! )", "Update-ScoutFsTape -All"),
         Tape("scan", "Update-ScoutFsTape"),
         Tape("recover", "Restore-ScoutFsTapeCache"),

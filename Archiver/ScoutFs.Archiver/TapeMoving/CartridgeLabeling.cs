@@ -57,7 +57,7 @@ internal sealed class CartridgeLabeling(TapePool pool)
         };
     }
 
-    /// <summary>Erases a repacked cartridge, after its own indexes have shown that nothing on it is needed.</summary>
+    /// <summary>Erases a repacked cartridge, after all that is needed of it was read from other cartridges.</summary>
     public async Task<string> ReuseAsync(string barcode, CartridgeRepack repack, CancellationToken end)
     {
         var old = await pool.RequireAsync(barcode, end);
@@ -68,12 +68,19 @@ internal sealed class CartridgeLabeling(TapePool pool)
                 $"It may have data that is needed. Run \"scoutfs-archiver tape repack {barcode}\" first.");
 
         // An interrupted reuse may have left it blank, or with the new label.
-        bool isOld = false;
+        TapeLabel? found = null;
         await pool.Library.UseAsync(barcode, "identifying", async tape =>
         {
             await tape.IdentifyAsync();
-            isOld = tape.Label == old.Label;
+            found = tape.Label;
         }, end);
+        if (!pool.Library.HasChanger && found is not null && found.Barcode != barcode)
+        {
+            await new SuccessorCheck(pool, old).RunAsync(end);
+            throw TapePool.Refusal($"The new copies of its data are intact. Insert {barcode}, and repeat the command.");
+        }
+
+        bool isOld = found == old.Label;
         long withdrawals = pool.Withdrawals;
         if (isOld)
             await repack.RequireUnneededAsync(old, end);

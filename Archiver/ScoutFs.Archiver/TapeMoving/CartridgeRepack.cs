@@ -85,25 +85,11 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         }
     }
 
-    /// <summary>Fails if a repacked cartridge has anything that no other has. Its successors may have failed since.
-    /// </summary>
+    /// <summary>Fails if a repacked cartridge has anything that cannot be read from another.</summary>
     public async Task RequireUnneededAsync(Cartridge cartridge, CancellationToken end)
     {
         await RequireRestUnneededAsync(cartridge, await WalkAsync(cartridge, "checking", VisitAsync, null, end), end);
-        if ((await Cache.ListCartridgesAsync(end)).MaxBy(one => one.Checkpoint?.Sequence) is not { IsKept: true })
-            throw TapePool.Refusal("No cartridge in use has the last checkpoint. Run \"scoutfs-archiver tape flush\".");
-
-        await foreach (var entry in Cache.ListEntriesAsync(cartridge.Label, end))
-        {
-            if (TapeKeys.IsVersioned(entry.Key)
-                && await Cache.FindPlaceAsync(entry.Version, end) is { IsUnread: true, Barcode: var other }
-                && !await Cache.IsDeadAsync(entry, end))
-            {
-                throw TapePool.Refusal(
-                    $"The copies of its data on {other} were scanned, but not read. Run \"scoutfs-archiver tape "
-                    + $"verify {other}\", and repeat the command.");
-            }
-        }
+        await new SuccessorCheck(pool, cartridge).RunAsync(end);
 
         async Task<bool> VisitAsync(MountedTape tape, List<BundleMember> unsettled)
         {

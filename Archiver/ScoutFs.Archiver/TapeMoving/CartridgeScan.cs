@@ -157,7 +157,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             if (!await pool.VerifyAsync(tape, member, end))
                 await CondemnAsync(member, end);
             else if (await Cache.FindPlaceAsync(member.Entry.Version, end) is { } place
-                && place.LabelId == cartridge.Label.Id && (place.IsBad || place.IsUnread))
+                && place.IsAt(cartridge.Label, member) && (place.IsBad || place.IsUnread))
                 await Cache.WritePlaceAsync(place with { IsBad = false, IsUnread = false }, end);
         }
     }
@@ -190,7 +190,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
         if (isVersioned ? await IsBuriedAsync(entry, end) : !isRecovering)
             return;
         var known = await Cache.FindPlaceAsync(entry.Version, end);
-        if (known?.LabelId == place.LabelId && known.Member == place.Member
+        if (known?.IsAt(cartridge.Label, place.Member) == true
             ? wasRead && known != place
             : known?.Sequence < place.Sequence || await Cache.LocateAsync(entry.Version, end) is null)
             await Cache.WritePlaceAsync(place with { IsUnread = !wasRead }, end);
@@ -205,9 +205,7 @@ internal sealed class CartridgeScan(TapePool pool, Cartridge cartridge, bool isT
             : string.CompareOrdinal(current.Version, entry.Version) < 0);
 
         // A later version that is unreadable gets no tombstone, so that another scan can bring it back.
-        if (current is not null && !isLater && !await Cache.ExistsAsync(current, end))
-            _ = await Cache.WriteAsync(TapeKeys.Pointers + entry.Key, entry.ToLine(), end);
-        else if (!await Cache.PointAsync(entry, isLater || current?.Version == entry.Version, end))
+        if (!await Cache.PointAsync(entry, isLater || current?.Version == entry.Version, end, keepsOld: !isLater))
             await Cache.BuryAsync(entry, end);
     }
 }

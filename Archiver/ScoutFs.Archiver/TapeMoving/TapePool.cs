@@ -177,7 +177,7 @@ internal sealed class TapePool(
 
         async Task TakeTurnAsync(MountedTape tape, Cartridge cartridge)
         {
-            for (long start = time.GetTimestamp(); !library.IsContended || time.GetElapsedTime(start) < WalkTurn;)
+            for (long start = time.GetTimestamp(); MayContinue(start);)
             {
                 end.ThrowIfCancellationRequested();
                 var (exists, bundle) = await tape.ReadIndexAsync(file, end);
@@ -188,6 +188,9 @@ internal sealed class TapePool(
             }
         }
     }
+
+    /// <summary>Whether a long read that got its drive at some timestamp may keep it.</summary>
+    public bool MayContinue(long start) => !library.IsContended || time.GetElapsedTime(start) < WalkTurn;
 
     /// <summary>Whether a member is intact.</summary>
     public Task<bool> VerifyAsync(MountedTape tape, BundleMember member, CancellationToken end) =>
@@ -214,8 +217,7 @@ internal sealed class TapePool(
     /// <summary>Notes that a member is unreadable.</summary>
     public async Task CondemnAsync(TapeLabel label, BundleMember member, CancellationToken end)
     {
-        if (await cache.FindPlaceAsync(member.Entry.Version, end) is not { } place || place.LabelId != label.Id
-            || place.Member != member)
+        if (await cache.FindPlaceAsync(member.Entry.Version, end) is not { } place || !place.IsAt(label, member))
             return;
         await cache.WritePlaceAsync(place with { IsBad = true }, end);
         _ = Interlocked.Increment(ref _withdrawals);

@@ -54,6 +54,10 @@ internal sealed record Cartridge(TapeLabel Label, CartridgeState State, IReadOnl
     /// <summary>The files that may have needed data, and whose index no scan could read; null: none.</summary>
     public IReadOnlyList<int>? UnknownFiles { get; init; }
 
+    /// <summary>After a repack: when each set of its new copies was read from tape; null: none was.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, DateTimeOffset>? SuccessorReads { get; init; }
+
     /// <summary>Its last intact checkpoint.</summary>
     public CheckpointPlace? Checkpoint { get; init; }
 

@@ -97,8 +97,8 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
             : await HasAsync(TapeKeys.TombstoneOf(entry.Version), end);
 
     /// <summary>Makes a version the current one. It returns false if the key is taken and may not be replaced.
-    /// </summary>
-    public async Task<bool> PointAsync(BundleEntry entry, bool mayReplace, CancellationToken end)
+    /// The version that it replaces is deleted, unless <paramref name="keepsOld"/> is set.</summary>
+    public async Task<bool> PointAsync(BundleEntry entry, bool mayReplace, CancellationToken end, bool keepsOld = false)
     {
         string key = TapeKeys.Pointers + entry.Key;
         if (await WriteAsync(key, entry.ToLine(), end, mayReplace: false))
@@ -108,6 +108,7 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
         var old = await FindAsync(entry.Key, end);
         if (!mayReplace && old is not null && await ExistsAsync(old, end))
             return false;
+        old = keepsOld ? null : old;
         if (old is not null)
             await BuryAsync(old, end);
         _ = await WriteAsync(key, entry.ToLine(), end);

@@ -12,9 +12,11 @@ internal sealed record TapePlace(string Barcode, string LabelId, long Sequence, 
     /// <summary>The last attempts to read it have failed.</summary>
     public bool IsBad { get; init; }
 
-    /// <summary>Only a tape's header vouches for it. A lost cache may have known better, so it permits no erasure.
-    /// </summary>
+    /// <summary>Only a tape's header vouches for it. A lost cache may have known of damage.</summary>
     public bool IsUnread { get; init; }
+
+    /// <summary>Whether it is a certain member of a cartridge, which can hold one version several times.</summary>
+    public bool IsAt(TapeLabel label, BundleMember member) => LabelId == label.Id && Member == member;
 
     /// <summary>The place of a member.</summary>
     public static TapePlace Of(BundleHeader header, BundleMember member) =>

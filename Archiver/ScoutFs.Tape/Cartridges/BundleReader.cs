@@ -35,8 +35,9 @@ public static class BundleReader
                 found = (false, null);
             }
 
+            // If another program has moved the tape, a bundle can seem foreign or truncated once.
             found.Bundle = found.Exists ? await ParseAsync(tape, file, cancellationToken) : null;
-            return true;
+            return !found.Exists || found.Bundle is { Members.Count: > 0 };
         });
         return found;
     }

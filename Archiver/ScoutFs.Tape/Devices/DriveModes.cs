@@ -32,7 +32,9 @@ internal sealed class DriveModes(CommandChannel channel, string name)
 
         // Bytes 6 and 7 are an additional early warning, which would make each cartridge seem full too soon.
         Task<bool?> TrySelectAsync() => TryChangeAsync(
-            Configuration, Extension, page => (page[5], page[6], page[7]) = ((byte)(AppendOnly | (page[5] & 15)), 0, 0));
+            Configuration,
+            Extension,
+            page => (page[5], page[6], page[7]) = ((byte)(AppendOnly | (page[5] & 15)), 0, 0));
     }
 
     /// <summary>Fails if the drive has left append-only mode.</summary>

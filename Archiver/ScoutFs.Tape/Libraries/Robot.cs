@@ -105,6 +105,9 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
 
     private static TapeException Refusal(string message) => new(TapeFault.Refused, message);
 
+    private static IEnumerable<string> BarcodesOf(IEnumerable<ChangerElement> elements) =>
+        elements.Where(one => one is { IsFull: true, Barcode: not "" }).Select(one => one.Barcode);
+
     private static bool HasSerial(ChangerElement element, DriveBay bay) =>
         bay.Serial.Length > 0 && element.Serial == bay.Serial;
 
@@ -193,12 +196,18 @@ internal sealed class Robot(IScsiDevice device, IReadOnlyList<DriveBay> bays, Ti
 
     private async Task ReadAsync(CancellationToken end)
     {
-        // Each kind of element takes a command, so a cartridge that another store is moving can appear twice.
-        var elements = await _changer.ReadElementsAsync(end);
-        if (elements.Where(one => one is { IsFull: true, Barcode: not "" }).CountBy(one => one.Barcode)
-            .Any(same => same.Value > 1))
-            elements = await _changer.ReadElementsAsync(end);
-        _elements = [.. elements.Select(one => one with { Barcode = one.Barcode.ToUpperInvariant() })];
+        // Each kind of element takes a command, so a cartridge that another store is moving can appear twice, or not
+        // at all. Such a reading is repeated, and so is the first, which has no other to be compared with.
+        const int MaxReadings = 3;
+        for (int count = 0; count < MaxReadings; count++)
+        {
+            var (before, elements) = (_elements, await _changer.ReadElementsAsync(end));
+            _elements = [.. elements.Select(one => one with { Barcode = one.Barcode.ToUpperInvariant() })];
+            var found = new HashSet<string>();
+            if (before is not [] && BarcodesOf(_elements).All(found.Add) && found.IsSupersetOf(BarcodesOf(before)))
+                break;
+        }
+
         foreach (var bay in bays)
             bay.Barcode = FindElement(bay) is { IsFull: true } element ? element.Barcode : null;
         var own = bays.Select(FindElement).ToList();

@@ -49,6 +49,8 @@ public static class ArchiverRules
         ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs"],
         ["ArchiverHost.OpenTapeCache"] = ["Commands/TapeListCommands.cs"],
         ["TapeCache.WritePlaceAsync"] = ["TapeMoving/"],
+        ["MountedTape.RelabelAsync"] = ["TapeMoving/CartridgeLabeling.cs"],
+        ["TapeLibrary.TakeOverAsync"] = ["TapeMoving/JobRunner.cs"],
         ["CleanSettings.Keep"] = ["Retention/ArchiveRetention.cs"],
         ["ArchiveRetention.ChangeTo"] = ["Commands/RetentionCommand.cs"],
         ["StoreSet.InReadOrder"] = ["StoreSets/", "Contents/RecallSources.cs", "Replication/"],
@@ -74,7 +76,8 @@ public static class ArchiverRules
     /// <param name="examined">Those of them to check.</param>
     public static IEnumerable<Violation> Check(IEnumerable<SourceFile> all, IEnumerable<SourceFile> examined)
     {
-        var compilation = Layering.Compile(all);
+        var compilation = Layering.Compile(
+            all.Concat(SourceTree.CSharp.Where(file => file.IsBelow("Archiver/ScoutFs.Tape/"))));
         return examined.SelectMany(file => CheckFile(file, compilation.GetSemanticModel(file.Tree)));
     }
 

@@ -22,6 +22,7 @@ public sealed class ArchiverRulesTests
     [TestCase("StoreSets.ArchiveView", "x as StoreSets.ArchiveStore")]
     [TestCase("StoreSets.ArchiveView", "x is StoreSets.ArchiveStore { IsFirst: true }")]
     [TestCase("StoreSets.ArchiveView", "Ownership.VolumeClaims.RevokeAsync(x, 1, \"\", default)")]
+    [TestCase("Tape.Cartridges.MountedTape", "x.RelabelAsync(null, null)")]
     [TestCase("StoreSets.StoreSet", "x.InReadOrder")]
     [TestCase("Settings.CleanSettings", "x.Keep")]
     [TestCase("string", "$\"{x}problems/{x}\"")]

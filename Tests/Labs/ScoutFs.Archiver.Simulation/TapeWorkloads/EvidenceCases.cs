@@ -33,7 +33,11 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/damage-outlasts-recovery", one => one.ForgetDamageAsync(losesCache: true)),
         Case("12-evidence/damage-lost-with-cache", one => one.ReuseAfterRecoveryAsync(isDamaged: true)),
         Case("12-evidence/reuse-after-recovery", one => one.ReuseAfterRecoveryAsync(isDamaged: false)),
-        Case("12-evidence/verify-during-reuse", one => one.InterruptReuseAsync()),
+        .. from damage in new[] { "data", "checkpoint", "backup" }
+           select Case($"12-evidence/reuse-reads/{damage}", one => one.ReuseDamagedAsync(damage)),
+        Case("12-evidence/reuse-reads/exported", one => one.ReuseWithoutSuccessorAsync()),
+        Case("12-evidence/reuse-reads/operator", one => one.ReuseInSingleDriveAsync()),
+        Case("12-evidence/loss-during-reuse", one => one.InterruptReuseAsync()),
         Case("12-evidence/later-version-unreadable", one => one.ScanOlderVersionAsync()),
         .. from damage in new[] { "data", "index" }
            from first in Steps
@@ -133,25 +137,73 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
             DamageTarget(hitsIndex: false);
         await Admin.RecoverAsync(Cache);
         _ = await ExpectAsync(0, $"tape repack {First}");
-        await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}", $"tape verify {Second}"));
-        _ = await ExpectAsync(isDamaged ? 1 : 0, $"tape verify {Second}");
         if (isDamaged)
+        {
+            await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}", $"read from {Second}"));
             _ = await ExpectAsync(0, $"tape repack {First}");
+        }
+
         _ = await ExpectAsync(0, $"tape reuse {First}");
         _ = await ExpectAsync(0, "recall ~");
     }
 
-    // The two commands take turns at the drive, so the damage is found between the check and the erasure.
+    // The cache has no record of the damage, or has lost it with a restore.
+    private async Task ReuseDamagedAsync(string damage)
+    {
+        await RepackAsync();
+        var backup = Cache.Copy();
+        if (damage == "checkpoint")
+            Admin.Guarantees.Damage(() => Room[Second].Objects[^2].IsUnreadable = true);
+        else
+            DamageTarget(hitsIndex: false);
+        if (damage == "backup")
+        {
+            _ = await ExpectAsync(1, $"tape verify {Second}");
+            World.RestoreBackup(backup);
+        }
+
+        await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}", $"read from {Second}"));
+        _ = await ExpectAsync(0, damage == "checkpoint" ? "tape flush" : $"tape repack {First}");
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        _ = await ExpectAsync(0, "recall ~");
+    }
+
+    private async Task ReuseWithoutSuccessorAsync()
+    {
+        await RepackAsync();
+        _ = Room.TryTakeOut(Room[Second]);
+        await UnchangedAsync(Room[First], () => ExpectAsync(1, $"tape reuse {First}", $"Import {Second}"));
+    }
+
+    private async Task ReuseInSingleDriveAsync()
+    {
+        await BeginAsync(new() { HasChanger = false });
+        await Admin.InsistAsync($"tape repack {First}");
+        foreach (int hours in new[] { 25, 1 })
+        {
+            Admin.Bring(Cache, Room[First]);
+            _ = await ExpectAsync(1, $"tape reuse {First}", $"Insert {Second}");
+            Admin.Bring(Cache, Room[Second]);
+            _ = await ExpectAsync(1, $"tape reuse {First}", $"Insert {First}");
+            World.Scheduler.Now += TimeSpan.FromHours(hours);
+        }
+
+        Admin.Bring(Cache, Room[First]);
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        await EndAsync();
+    }
+
+    // The successor is given up after it was read, while the old cartridge returns to the drive.
     private async Task InterruptReuseAsync()
     {
         await RepackAsync();
-        DamageTarget(hitsIndex: false);
-        Room.Mechanics = new() { Move = TimeSpan.FromSeconds(10) };
+        Room.Mechanics = new() { Move = TimeSpan.FromSeconds(30) };
         await UnchangedAsync(Room[First], async () =>
         {
-            var reuse = Admin.Start($"tape reuse {First}");
-            await World.PassAsync(TimeSpan.FromSeconds(5));
-            _ = await ExpectAsync(1, $"tape verify {Second}", "unreadable");
+            var (reuse, mounts) = (Admin.Start($"tape reuse {First}"), Room[Second].MountCount);
+            await UntilAsync(
+                5, () => Room[Second].MountCount > mounts && Drive.Cartridge != Room[Second], "no successor is read");
+            _ = await ExpectAsync(0, $"tape forget {Second}");
             await Admin.WaitAsync(reuse);
             Require(Prints(reuse, "during the check"), "reuse ignores a concurrent loss", reuse);
         });

@@ -15,7 +15,8 @@ internal sealed class SharedDriveCases(TapeAdministrator admin) : TapeHistory(ad
 
     public static IEnumerable<TapeCase> List() =>
     [
-        Case("08-shared/rewind", one => one.RewindAtEachCommandAsync()),
+        .. from line in new[] { "tape flush", $"tape verify {First}", "tape recover", "recall ~" }
+           select Case($"08-shared/rewind/{line}", one => one.RewindAtEachCommandAsync(line)),
         Case("08-shared/mode-ended-while-idle", one => one.EndAppendOnlyAsync(isWriting: false)),
         Case("08-shared/mode-ended-while-writing", one => one.EndAppendOnlyAsync(isWriting: true)),
         Case("08-shared/overwrite-left-allowed", one => one.LeaveOverwriteAllowedAsync()),
@@ -26,6 +27,7 @@ internal sealed class SharedDriveCases(TapeAdministrator admin) : TapeHistory(ad
         .. from quirk in new[] { Quirks.NoReservations, Quirks.NoAppendOnly }
            from wayOut in new[] { "confirm", "restart", "resume" }
            select Case($"08-shared/takeover/{quirk}/{wayOut}", one => one.RefuseTakeoverAsync(quirk, wayOut)),
+        Case("08-shared/missed-by-inventory", one => one.MissInInventoryAsync()),
         Case("08-shared/settings", one => one.InheritSettingsAsync()),
         Case("08-shared/key-while-writing", one => one.SetKeyWhileWritingAsync()),
         Case("08-shared/own-key", one => one.KeepKeyAsync()),
@@ -42,19 +44,26 @@ internal sealed class SharedDriveCases(TapeAdministrator admin) : TapeHistory(ad
     });
 
     // The only cartridge must stay open.
-    private async Task RewindAtEachCommandAsync()
+    private async Task RewindAtEachCommandAsync(string line)
     {
         await BeginAsync(new() { CartridgeCount = 1 });
         for (int number = 0, left = -1; left < 0; number++)
         {
-            _ = await QueueAsync(number % 8 == 0 ? 3 : 1);
+            if (line == "tape flush")
+                _ = await QueueAsync(number % 8 == 0 ? 3 : 1);
+            else if (line == "tape recover")
+                World.RestoreBackup(new(Cache.Name));
+            else if (line == "recall ~")
+                await EvictAsync();
             left = number;
             Observe(call =>
             {
                 if (call.Task.MovesTape && left-- == 0)
                     Drive.RewindForOtherProgram();
             });
-            _ = await ExpectAsync(0, "tape flush");
+            _ = await ExpectAsync(0, line);
+            Admin.Tapes.Plan(ScsiFault.None);
+            _ = await ExpectAsync(0, "tape list", " open ");
         }
 
         await EndAsync();
@@ -141,6 +150,26 @@ internal sealed class SharedDriveCases(TapeAdministrator admin) : TapeHistory(ad
         _ = await ExpectAsync(0, "tape flush");
         SwitchNode();
         await EndAsync();
+    }
+
+    // The robot holds the cartridge during one reading of the elements.
+    private async Task MissInInventoryAsync()
+    {
+        await BeginAsync();
+        var slot = Room.Find(Room[Second])!;
+        foreach (int missed in Enumerable.Range(1, 7))
+        {
+            int count = 0;
+            Observe(call =>
+            {
+                if (call is { Unit: SimChanger, Task.Operation: Operation.ModeSense }
+                    && Drive.Cartridge != Room[Second])
+                    slot.Cartridge = ++count == missed ? null : Room[Second];
+            });
+            _ = await ExpectAsync(0, $"tape verify {Second}");
+            Admin.Tapes.Plan(ScsiFault.None);
+            _ = await ExpectAsync(0, $"tape verify {First}");
+        }
     }
 
     private async Task InheritSettingsAsync()
