@@ -70,11 +70,17 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
         return this;
     }
 
-    /// <summary>The same for an action on the configured volume and archive.</summary>
-    public Command WithSession(Func<ArchiverSession, ParseResult, CancellationToken, Task<int>> run) =>
+    /// <summary>The same for an action on the configured volume, or that of an operand, and the archive. Its failures
+    /// are recorded for <c>status</c>.</summary>
+    public Command WithSession(
+        Func<ArchiverSession, ParseResult, CancellationToken, Task<int>> run, Argument<string>? volume = null) =>
         WithAction(async (parse, end) =>
         {
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue<string?>(Config), end);
-            return await run(session, parse, end);
+            await using var session = await ArchiverSession.OpenAsync(
+                host, parse.GetValue<string?>(Config), end, volume is null ? null : parse.GetRequiredValue(volume));
+            bool isDry = Options.OfType<Option<bool>>().Any(flag => flag.Name == "--dry-run" && parse.GetValue(flag));
+            return await (isDry || Name == "status"
+                ? run(session, parse, end)
+                : session.Stores.Failures.TrackAsync(session.Volume, Name, () => run(session, parse, end)));
         });
 }

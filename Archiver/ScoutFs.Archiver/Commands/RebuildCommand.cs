@@ -29,20 +29,17 @@ internal static class RebuildCommand
             + "offline until it is read. Repeat the command to resume an interrupted rebuild.");
         var into = command.AddOperand<string>(
             "VOLUME", ArgumentArity.ExactlyOne, "Directory where the new, empty volume is mounted.");
-        var config = command.AddConfig();
+        _ = command.AddConfig();
         var lost = command.AddValue<string?>(
             "--from", "FSID", "FSID of the lost volume. [default: the only one that the archive has]");
         var at = command.AddOption(TimeOption.Create(
             "Rebuild the state at a time in the retention period, such as 2026-05-01T12:00Z. [default: the latest]"));
         var join = command.AddFlag(
             "--join", "Take a share of a rebuild that is running on another node of the volume.");
-        return command.WithAction(async (parse, end) =>
-        {
-            long? time = TimeOption.Read(parse, at);
-            await using var session = await ArchiverSession.OpenAsync(
-                host, parse.GetValue(config), end, volume: parse.GetRequiredValue(into));
-            return await RunAsync(session, parse.GetValue(lost), time, parse.GetValue(join), end);
-        });
+        return command.WithSession(
+            (session, parse, end) =>
+                RunAsync(session, parse.GetValue(lost), TimeOption.Read(parse, at), parse.GetValue(join), end),
+            into);
     }
 
     private static async Task<int> RunAsync(

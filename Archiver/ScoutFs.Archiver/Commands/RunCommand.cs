@@ -84,6 +84,7 @@ internal static class RunCommand
     {
         MoverReport? report = null;
         Mover? mover = null;
+        int exitCode = ExitCodes.Success;
         await ProgressLine.RunAsync(() => Describe(report, mover), async write =>
         {
             using var log = new ArchiverLog(write, ArchiverLog.IsCaptured);
@@ -105,16 +106,23 @@ internal static class RunCommand
             foreach (string warning in PathWarnings.List(session.Settings, names))
                 report.Warn(warning);
             await RunUntilStoppedAsync(
-                end => isOnce ? session.Tapes?.RunPassAsync(own.RunOnceAsync, report, end) ?? own.RunOnceAsync(end)
+                end => isOnce
+                    ? session.Stores.Failures.TrackAsync(session.Volume, "run", () => RunOnceAsync(end))
                     : session.Tapes?.RunBesideAsync(own.RunAsync, report, end) ?? own.RunAsync(end),
                 host.Time,
                 cancellationToken);
+
+            async Task<int> RunOnceAsync(CancellationToken end)
+            {
+                await (session.Tapes?.RunPassAsync(own.RunOnceAsync, report, end) ?? own.RunOnceAsync(end));
+                bool isIncomplete = own.FailedCount > 0 || own.Copies.IsIncomplete || own.HasGaps || own.IsUnflushed;
+                return exitCode = isIncomplete ? ExitCodes.Failed : ExitCodes.Success;
+            }
         });
         if (mover is null)
             return ExitCodes.Success;
         Console.WriteLine(Describe(report, mover));
-        bool isIncomplete = mover.FailedCount > 0 || mover.Copies.IsIncomplete || mover.HasGaps || mover.IsUnflushed;
-        return isOnce && isIncomplete ? ExitCodes.Failed : ExitCodes.Success;
+        return exitCode;
     }
 
     private static string Describe(MoverReport? report, Mover? mover)

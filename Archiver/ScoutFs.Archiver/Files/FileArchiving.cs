@@ -52,6 +52,8 @@ internal sealed class FileArchiving(
         }
 
         var causes = positions.ListCauses().ToDictionary(file => file.Ino, file => file.Cause);
+        foreach (var (ino, old) in before.Where(file => causes.ContainsKey(file.Key)))
+            contents.Store.Set.Failures.NoteFile(old.Inode, causes[ino]);
         foreach (var (ino, old) in before)
         {
             if (causes.TryGetValue(ino, out string? cause))

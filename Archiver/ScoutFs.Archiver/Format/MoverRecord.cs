@@ -53,6 +53,9 @@ internal sealed record MoverRecord
     /// <summary>Its archive.exclude, sorted and in brackets; null: unknown.</summary>
     public string? Exclude { get; init; }
 
+    /// <summary>A digest of its policies; null: unknown.</summary>
+    public string? Policies { get; init; }
+
     /// <summary>Its clean.keepDays; 0 if that is omitted.</summary>
     public int KeepDays { get; init; }
 }

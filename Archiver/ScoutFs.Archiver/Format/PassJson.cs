@@ -6,6 +6,7 @@ namespace ScoutFs.Archiver.Format;
 /// <remarks>Property names are part of the format: a renamed property needs its old name in an attribute.</remarks>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(CopyOffer))]
+[JsonSerializable(typeof(FailureRecord))]
 [JsonSerializable(typeof(PassPlan))]
 [JsonSerializable(typeof(SliceRecord))]
 [JsonSerializable(typeof(ScrubState))]

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
@@ -96,6 +97,12 @@ internal sealed record ArchiveStatus
     /// <summary>The <see cref="StoreSets.DamageLedger"/>, by name.</summary>
     public IReadOnlyDictionary<string, string> Damage { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The messages of the <see cref="StoreSets.FailureLedger"/>.</summary>
+    public IReadOnlyList<string> Failures { get; init; } = [];
+
+    /// <summary>The running archivers differ in the policies that protect files.</summary>
+    public bool PoliciesDiffer { get; init; }
+
     /// <summary>The periods that were lost with a store.</summary>
     public IReadOnlyList<HistoryLoss> Losses { get; init; } = [];
 
@@ -114,8 +121,10 @@ internal sealed record ArchiveStatus
             yield return loss.Message;
         if (Gaps is [var gap, ..] && !Damage.Values.Any(text => text.Contains(gap.Message, StringComparison.Ordinal)))
             yield return $"{gap.Message} \"scoutfs-archiver run\" or \"verify\" repairs the catalogue.";
-        foreach (string hang in Hangs)
-            yield return hang;
+        foreach (string problem in Hangs.Concat(Failures))
+            yield return problem;
+        if (PoliciesDiffer)
+            yield return ReleasePolicies.Disagreement;
         foreach (string problem in NodeProblems)
             yield return $"The volume has a problem: {problem} See \"scoutfs status\".";
         if (Excludes.Count > 1)

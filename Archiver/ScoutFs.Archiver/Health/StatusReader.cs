@@ -90,6 +90,8 @@ internal sealed class StatusReader(IArchiveVolume volume, ArchiveView store, Tim
             HasLaterEpoch = life.Number != space.Fsid && life.Earlier is null,
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
             Losses = await new LostHistory(store, life.Number).ListCurrentAsync(null, cancellationToken),
+            Failures = await store.Set.Failures.ListAsync(volume, cancellationToken),
+            PoliciesDiffer = alive.Select(name => movers[name].Policies).OfType<string>().Distinct().Count() > 1,
             IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken),
             Stores = await StoreHealth.ReadAsync(store.Set, life.Number, time, cancellationToken),
             Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),

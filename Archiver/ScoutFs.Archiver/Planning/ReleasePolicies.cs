@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Settings;
@@ -12,6 +14,21 @@ namespace ScoutFs.Archiver.Planning;
 /// <remarks>They are looked up by a file's current paths each time, so nothing stored depends on them.</remarks>
 internal static class ReleasePolicies
 {
+    /// <summary>The message for archivers that differ in their <see cref="ToDigest"/>.</summary>
+    public const string Disagreement = "The archivers differ in \"release\", \"copies\" or \"stores\" of their "
+        + "policies, so they release no files. Give all nodes the same policies, and restart their archivers.";
+
+    /// <summary>A digest of the policies that forbid releases or require copies.</summary>
+    public static string ToDigest(this ReleaseSettings settings)
+    {
+        var lines = from policy in settings.Policies
+                    where policy is not { IsReleased: null, Copies: null, Stores: null }
+                    let stores = string.Join(' ', (policy.Stores ?? ["*"]).Order(StringComparer.Ordinal))
+                    select $"{policy.IsReleased} {policy.Copies} {stores} {policy.Path}\n";
+        byte[] text = Encoding.UTF8.GetBytes(string.Concat(lines.Order(StringComparer.Ordinal)));
+        return Convert.ToHexStringLower(SHA256.HashData(text).AsSpan(0, 8));
+    }
+
     /// <summary>The settings for a file of a volume.</summary>
     public static async Task<ReleaseSettings> ForFileAsync(
         this ReleaseSettings settings, IArchiveVolume volume, ulong ino, CancellationToken cancellationToken) =>

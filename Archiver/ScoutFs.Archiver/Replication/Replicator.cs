@@ -75,13 +75,20 @@ internal sealed class Replicator(
 
     /// <summary>Brings one store and the first up to date with each other.</summary>
     /// <returns>Why that failed; null when it did not.</returns>
-    public Task<string?> SyncAsync(ArchiveStore replica, bool isOwnOnly, CancellationToken cancellationToken) =>
-        TryAsync(
+    public async Task<string?> SyncAsync(ArchiveStore replica, bool isOwnOnly, CancellationToken cancellationToken)
+    {
+        string? fault = await TryAsync(
             replica,
             isOwnOnly,
             fsid => ArchivedUntil.ReplicateAsync(
                 replica, fsid, () => SyncVolumeAsync(replica, fsid, cancellationToken), cancellationToken),
             cancellationToken);
+        if (fault is null)
+            replica.Outcomes.Succeed(new(StoreRequest.Replicate));
+        else if ((replica.Fault ?? _stores.First.Fault) is null)
+            replica.Outcomes.Fail(new(StoreRequest.Replicate), new StoreException(Describe(replica, fault)));
+        return fault;
+    }
 
     /// <summary>Copies this archiver's share of the parts that a store lacks, with their data. It deletes nothing.
     /// </summary>

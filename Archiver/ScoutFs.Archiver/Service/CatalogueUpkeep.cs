@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Service;
 
@@ -80,7 +81,7 @@ internal sealed class CatalogueUpkeep(
 
             // Data whose records are still being copied back would look unused.
             if (await IsCleaningDueAsync(cancellationToken) && await stores.FillFirstAsync(cancellationToken))
-                await CleanAsync(cancellationToken);
+                _ = await store.Set.Failures.TrackAsync(volume, "clean", () => CleanAsync(cancellationToken));
         }
     }
 
@@ -116,13 +117,14 @@ internal sealed class CatalogueUpkeep(
 
     private CatalogueMerger MakeMerger() => new(store, epoch.Number, _cleaner.Damaged, time);
 
-    private async Task CleanAsync(CancellationToken cancellationToken)
+    private async Task<int> CleanAsync(CancellationToken cancellationToken)
     {
         _cleaningBegan = time.GetTimestamp();
         var result = await _cleaner.CleanAsync(epoch.Number, isDry: false, progress: null, cancellationToken);
         foreach (string notice in result.Notices)
             report.Warn(notice);
         await _cleaner.FinishAsync(epoch.Number, cancellationToken);
+        return ExitCodes.Success;
     }
 
     // The time of the last cleaning is in the store, so neither a restart nor a new leader postpones the next.

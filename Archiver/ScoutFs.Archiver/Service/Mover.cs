@@ -163,7 +163,7 @@ internal sealed class Mover : IDisposable
         }
 
         IsUnflushed = FlushTapes is not null && !await FlushTapes(cancellationToken);
-        if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
+        if (await ReleaseOnceAsync(MakeReleaser(), cancellationToken) > 0)
         {
             bool wasIncomplete = Copies.IsIncomplete;
             _ = await SettleAsync(archiver, cancellationToken);
@@ -348,6 +348,9 @@ internal sealed class Mover : IDisposable
         await WriteVolumeRecordAsync(cancellationToken);
         await MaintenanceTimes.NoteBeganAsync(_store, life.Number, _time, cancellationToken);
         (_group.MountId, _group.IsBrief) = (_volume.MountId, _isOnce);
+        _group.Exclude = $"[{string.Join(", ", _settings.Archive.Exclude.Order(StringComparer.Ordinal))}]";
+        _group.KeepDays = ArchiveRetention.DaysStatedBy(_settings.Clean);
+        _group.Policies = _settings.Release.ToDigest();
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
         _large = new LargeFileQueue(_positions);
@@ -514,6 +517,15 @@ internal sealed class Mover : IDisposable
     private Task WriteVolumeRecordAsync(CancellationToken cancellationToken) => VolumeRecord.WriteAsync(
         _store, _life!.Number, _settings.Volume, _time.GetUtcNow().ToUnixTimeSeconds(), cancellationToken);
 
+    // Any archiver may get any file, so the weakest policy would apply.
+    private async Task<int> ReleaseOnceAsync(SpaceReleaser releaser, CancellationToken cancellationToken)
+    {
+        if (!_group!.PoliciesDiffer)
+            return await releaser.ReleaseAsync(_shares, cancellationToken);
+        _report.Warn(ReleasePolicies.Disagreement);
+        return 0;
+    }
+
     private async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         var releaser = MakeReleaser();
@@ -528,7 +540,7 @@ internal sealed class Mover : IDisposable
                 await _volume.SyncAsync(cancellationToken);
             }
 
-            int count = await releaser.ReleaseAsync(_shares, cancellationToken);
+            int count = await ReleaseOnceAsync(releaser, cancellationToken);
             bool isStuck = count == 0 && recalled is not null && _recalls.Space.HasHeld;
             stuckSince = isStuck ? stuckSince ?? _time.GetTimestamp() : null;
             if (stuckSince is { } since && !await ExpectsSpaceAsync(releaser, since, cancellationToken))

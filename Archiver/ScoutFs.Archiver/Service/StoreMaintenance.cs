@@ -89,12 +89,13 @@ internal sealed class StoreMaintenance(
         }
     }
 
-    /// <summary>Repairs the copies that recalls have found bad, and saves the ledger, until it is canceled.</summary>
+    /// <summary>Repairs the copies that recalls have found bad, and saves the ledgers, until it is canceled.</summary>
     public async Task RepairAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             await Task.Delay(PollInterval, time, cancellationToken);
+            await _stores.Failures.ReviewAsync(volume, settings.Name, cancellationToken);
             await CopyRepair.SettleAsync(volume, contents, report.Warn, cancellationToken);
         }
     }

@@ -43,6 +43,12 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
     public string? Exclude { get; set; }
 
     /// <summary>As in <see cref="MoverRecord"/>.</summary>
+    public string? Policies { get; set; }
+
+    /// <summary>A mover that is alive has other <see cref="Policies"/>. Thread-safe.</summary>
+    public bool PoliciesDiffer { get; private set; }
+
+    /// <summary>As in <see cref="MoverRecord"/>.</summary>
     public int KeepDays { get; set; }
 
     /// <summary>It may exit before the timeout, so it judges records by their age. A wrong clock only repeats work.
@@ -71,7 +77,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
         var alive = new List<string> { _name };
         var dead = new List<string>();
         var helpers = new List<string>();
-        bool leadsReplication = true;
+        bool leadsReplication = true, policiesDiffer = false;
         foreach (var (name, record) in await ListAsync(store, _folder, cancellationToken))
         {
             positions.Learn(record.Positions);
@@ -93,6 +99,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             if (!record.HasEnded && !isOld && (isNew || time.GetElapsedTime(seen.Since, now) < Timeout))
             {
                 alive.Add(name);
+                policiesDiffer |= record.Policies is not null && record.Policies != Policies;
                 if (record.Format >= StoreMark.MergeFormat)
                     helpers.Add(name);
                 leadsReplication &= !record.Replicates || string.CompareOrdinal(_name, name) < 0;
@@ -111,7 +118,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             await store.FlushAsync(cancellationToken);
         foreach (string key in dead)
             await store.DiscardAsync(key, cancellationToken);
-        LeadsReplication = leadsReplication;
+        (LeadsReplication, PoliciesDiffer) = (leadsReplication, policiesDiffer);
         Helpers = helpers;
         Alive = [.. alive.Order(StringComparer.Ordinal)];
         Shares = Enumerable.Range(0, ShardAssignment.Count)
@@ -205,6 +212,7 @@ internal sealed class MoverGroup(ArchiveView store, ulong fsid, string name, Tim
             Host = store.Set.Process.Host,
             MountId = MountId,
             Exclude = Exclude,
+            Policies = Policies,
             KeepDays = KeepDays,
             ProcessId = store.Set.Process.Id,
             ArchivedUntil = ArchivedUntil,

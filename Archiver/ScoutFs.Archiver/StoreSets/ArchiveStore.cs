@@ -79,6 +79,9 @@ internal sealed class ArchiveStore : ArchiveView
     /// <inheritdoc cref="StoreWatchdog.Hang"/>
     public string? Hang => _watchdog.Hang;
 
+    /// <inheritdoc cref="StoreWatchdog.Outcomes"/>
+    public RequestOutcomes Outcomes => _watchdog.Outcomes;
+
     /// <summary>Its last check, or a read since then, has failed. Reads try it last.</summary>
     public bool HasFailed
     {

@@ -33,6 +33,7 @@ internal sealed class StoreSet : IDisposable
         TimeProvider time)
     {
         (ArchiveId, Time, Damage) = (archiveId ?? "", time, new DamageLedger(this));
+        Failures = new FailureLedger(this);
         string[] names = [.. stores.Select(store => store.Name)];
         _connections.AddRange(
             stores.Select(store => new StoreConnection(store.Location, archiveId, () => open(store))));
@@ -66,6 +67,9 @@ internal sealed class StoreSet : IDisposable
 
     /// <summary>The damage that was found in them.</summary>
     public DamageLedger Damage { get; }
+
+    /// <summary>The failures of the work on them.</summary>
+    public FailureLedger Failures { get; }
 
     /// <summary>Opens the archive of the first store that responds.</summary>
     /// <exception cref="StoreException">None does; the message is about the first.</exception>

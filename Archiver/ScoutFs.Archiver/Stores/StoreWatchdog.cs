@@ -37,6 +37,9 @@ internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, Time
     /// <summary>The store, for messages.</summary>
     public string Name => name;
 
+    /// <summary>How the watched calls have ended.</summary>
+    public RequestOutcomes Outcomes { get; } = new(time);
+
     /// <summary>There is no other store to use, so calls are only timed, without a thread switch.</summary>
     public bool IsOnlyStore { get; init; }
 

@@ -22,12 +22,12 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
 
     /// <inheritdoc/>
     public IObjectWriter Create(string key, long expectedBytes) =>
-        new Writer(inner.Create(key, expectedBytes), new Session(watchdog));
+        new Writer(inner.Create(key, expectedBytes), Begin(StoreRequest.Write, key, expectedBytes));
 
     /// <inheritdoc/>
     public async Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
     {
-        var reader = new Reader(new Session(watchdog));
+        var reader = new Reader(Begin(StoreRequest.Read, key, offset));
         try
         {
             await reader.OpenAsync(end => inner.OpenAsync(key, offset, length, end), cancellationToken);
@@ -42,13 +42,14 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
 
     /// <inheritdoc/>
     public Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken) =>
-        new Session(watchdog).GetAsync(end => inner.FindLengthAsync(key, end), isWrite: false, cancellationToken);
+        Begin(StoreRequest.Find, key)
+            .GetAsync(end => inner.FindLengthAsync(key, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredObject> ListAsync(
         string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var session = new Session(watchdog);
+        var session = Begin(StoreRequest.List, folder);
         var batches = inner.ListAsync(folder, cancellationToken).Chunk(ListBatch).GetAsyncEnumerator(cancellationToken);
         try
         {
@@ -66,7 +67,8 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
 
     /// <inheritdoc/>
     public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
-        RunAsync(end => inner.DeleteAsync(key, end), isWrite: false, cancellationToken);
+        Begin(StoreRequest.Delete, key)
+            .FinishAsync(end => inner.DeleteAsync(key, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public Task RequireAvailableAsync(CancellationToken cancellationToken) =>
@@ -82,7 +84,8 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
 
     /// <inheritdoc/>
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
-        RunAsync(end => inner.RequestRestoreAsync(key, end), isWrite: false, cancellationToken);
+        Begin(StoreRequest.Restore, key)
+            .FinishAsync(end => inner.RequestRestoreAsync(key, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) =>
@@ -102,7 +105,7 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
 
     /// <inheritdoc/>
     public Task FlushAsync(CancellationToken cancellationToken) =>
-        RunAsync(inner.FlushAsync, isWrite: true, cancellationToken);
+        Begin(StoreRequest.Flush, "").FinishAsync(inner.FlushAsync, isWrite: true, cancellationToken);
 
     /// <summary>Does nothing: the other store belongs to the code that opened it.</summary>
     public void Dispose()
@@ -112,12 +115,22 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
     private Task RunAsync(Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken) =>
         new Session(watchdog).RunAsync(call, isWrite, cancellationToken);
 
+    private Session Begin(string verb, string key, long bytes = 0) => new(watchdog, new(verb, key, bytes));
+
     // The calls on one stream, writer or listing. None starts after one was abandoned.
-    private sealed class Session(StoreWatchdog watchdog)
+    private sealed class Session(StoreWatchdog watchdog, StoreRequest? request = null)
     {
         private Task? _abandoned;
 
         public bool MayAbandon => !watchdog.IsOnlyStore;
+
+        public long BytesRead { get; set; }
+
+        public async Task FinishAsync(Func<CancellationToken, Task> call, bool isWrite, CancellationToken end)
+        {
+            await RunAsync(call, isWrite, end);
+            watchdog.Outcomes.Succeed(request!);
+        }
 
         public async Task RunAsync(
             Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken)
@@ -128,7 +141,19 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                throw new StoreException($"A request to {watchdog.Name} failed: {exception.Message}", inner: exception);
+                throw Note(new($"A request to {watchdog.Name} failed: {exception.Message}", inner: exception));
+            }
+            catch (StoreException exception)
+            {
+                _ = Note(exception);
+                throw;
+            }
+
+            StoreException Note(StoreException failure)
+            {
+                if (request is not null)
+                    watchdog.Outcomes.Fail(request with { Bytes = request.Bytes + BytesRead }, failure);
+                return failure;
             }
         }
 
@@ -207,6 +232,7 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
             {
                 await session.RunAsync(
                     async end => count = await _inner.ReadAsync(buffer, end), isWrite: false, cancellationToken);
+                session.BytesRead += count;
                 return count;
             }
 
@@ -217,6 +243,7 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
                 cancellationToken);
             own.AsSpan(0, count).CopyTo(buffer.Span);
             ArrayPool<byte>.Shared.Return(own);
+            session.BytesRead += count;
             return count;
         }
 
@@ -236,10 +263,15 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
             await session.RunAsync(end => inner.WriteAsync(bytes, end).AsTask(), isWrite: true, cancellationToken);
 
         public Task CompleteAsync(CancellationToken cancellationToken) =>
-            session.RunAsync(inner.CompleteAsync, isWrite: true, cancellationToken);
+            session.FinishAsync(inner.CompleteAsync, isWrite: true, cancellationToken);
 
-        public Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken) =>
-            session.GetAsync(inner.TryCompleteNewAsync, isWrite: true, cancellationToken);
+        public async Task<bool> TryCompleteNewAsync(CancellationToken cancellationToken)
+        {
+            bool isNew = false;
+            await session.FinishAsync(
+                async end => isNew = await inner.TryCompleteNewAsync(end), isWrite: true, cancellationToken);
+            return isNew;
+        }
 
         public ValueTask DisposeAsync() => session.CloseAsync(inner.DisposeAsync);
     }

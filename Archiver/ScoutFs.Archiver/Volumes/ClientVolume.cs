@@ -7,6 +7,7 @@ using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
@@ -123,6 +124,20 @@ internal sealed class ClientVolume : IArchiveVolume
 
         await SyncAsync(cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public async Task WriteNoteAsync(string note, string text, CancellationToken cancellationToken)
+    {
+        await SetXattrAsync(
+            InodeState.RootIno, EpochMarker.PrefixOf(_archive) + note, Encoding.UTF8.GetBytes(text), cancellationToken);
+        await SyncAsync(cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async Task<string?> ReadNoteAsync(string note, CancellationToken cancellationToken) =>
+        await RunAsync(
+            _volume.GetXattrAsync(InodeState.RootIno, EpochMarker.PrefixOf(_archive) + note, cancellationToken))
+        is { } text ? Encoding.UTF8.GetString(text) : null;
 
     /// <inheritdoc/>
     public Task SyncAsync(CancellationToken cancellationToken) => RunAsync(_volume.SyncAsync(cancellationToken));

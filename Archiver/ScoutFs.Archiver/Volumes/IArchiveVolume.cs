@@ -32,6 +32,12 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Adds a note unless it is null, removes others, and waits until the change is durable.</summary>
     Task ChangeNotesAsync(string? added, IEnumerable<string> removed, CancellationToken cancellationToken);
 
+    /// <summary>Adds a note with a text of up to 64 KiB, or replaces its text, durably.</summary>
+    Task WriteNoteAsync(string note, string text, CancellationToken cancellationToken);
+
+    /// <summary>The text of a note; null: there is no such note.</summary>
+    Task<string?> ReadNoteAsync(string note, CancellationToken cancellationToken);
+
     /// <summary>Returns when everything that was changed through this mount is durable.</summary>
     Task SyncAsync(CancellationToken cancellationToken);
 

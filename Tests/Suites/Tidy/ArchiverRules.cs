@@ -44,6 +44,7 @@ public static class ArchiverRules
             ["Replication/", "Archiving/ContainerPacker.cs", "Cleaning/ContainerReclaimer.cs"],
         ["StoreLabel.WriteAsync"] = ["Deleting/DeletionExecutor.cs"],
         ["HistoryCoverage.FolderOf"] = ["Retention/"],
+        ["IArchiveVolume.WriteNoteAsync"] = ["StoreSets/FailureLedger.cs"],
         ["DiskOwnership"] = ["Ownership/"],
         ["VolumeClaims.RevokeAsync"] = ["Ownership/Retirement.cs"],
         ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs"],

@@ -62,6 +62,19 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
         await SyncAsync(end);
     }
 
+    // The model keeps the text as a second note, which no archive lists.
+    public async Task WriteNoteAsync(string note, string text, CancellationToken end)
+    {
+        await ChangeAsync(
+            SimVolume.Root,
+            root => root with { Notes = [.. root.Notes.Where(old => old.Archive != note), (note, text)] },
+            end);
+        await ChangeNotesAsync(note, [], end);
+    }
+
+    public Task<string?> ReadNoteAsync(string note, CancellationToken end) =>
+        CallAsync<string?>(() => Root.Notes.FirstOrDefault(one => one.Archive == note).Text, end);
+
     public Task SyncAsync(CancellationToken end) => RunAsync(_volume.Commit, end);
 
     public Task<VolumeSpace> GetSpaceAsync(CancellationToken end) => CallAsync(

@@ -21,6 +21,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     private const int Block = 4096;
     private const string Mark = InodeDescription.DamagedXattr;
 
+    private readonly ConcurrentDictionary<string, string> _texts = [];
     private readonly Lock _mutex = new();
     private SortedDictionary<ulong, Inode> _inodes = [];
     private SortedDictionary<ulong, Inode> _committed = [];
@@ -312,6 +313,15 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
         return Task.CompletedTask;
     }
+
+    public Task WriteNoteAsync(string note, string text, CancellationToken cancellationToken)
+    {
+        _texts[note] = text;
+        return ChangeNotesAsync(note, [], cancellationToken);
+    }
+
+    public Task<string?> ReadNoteAsync(string note, CancellationToken cancellationToken) =>
+        Task.FromResult(_texts.GetValueOrDefault(note));
 
     public Task SyncAsync(CancellationToken cancellationToken)
     {
