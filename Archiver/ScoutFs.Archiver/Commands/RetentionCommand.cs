@@ -26,15 +26,18 @@ internal static class RetentionCommand
             "retention",
             "Shows or changes how long the archive keeps deleted and overwritten data, for all of its volumes. Only "
             + "this command shortens the period. It lists and logs what the next cleaning then deletes.");
-        var config = command.AddConfig();
+        _ = command.AddConfig();
         var days = command.AddValue<int?>(
             "--keep-days", "DAYS", "The new period. For a deleted file, it begins with the next cleaning.");
         var dryRun = command.AddFlag("--dry-run", "List what would expire, but change nothing.");
-        return command.WithAction(async (parse, cancellationToken) =>
+        days.Validators.Add(result =>
         {
-            if (parse.GetValue(days) is < 0 or > ArchiveRetention.MaxDays)
-                throw new NodeException($"--keep-days takes 0 to {ArchiveRetention.MaxDays}.", ExitCodes.Usage);
-            await using var session = await ArchiverSession.OpenAsync(host, parse.GetValue(config), cancellationToken);
+            if (result.Tokens is [var token] && int.TryParse(token.Value, out int count)
+                && count is < 0 or > ArchiveRetention.MaxDays)
+                result.AddError($"--keep-days takes 0 to {ArchiveRetention.MaxDays}.");
+        });
+        return command.WithSession(async (session, parse, cancellationToken) =>
+        {
             var (volume, store, settings) = (session.Volume, session.Store, session.Settings.Clean);
             var retention = await ArchiveRetention.FindAsync(volume, store, settings, cancellationToken);
             if (parse.GetValue(days) is { } count)

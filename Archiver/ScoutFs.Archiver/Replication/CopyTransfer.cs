@@ -4,6 +4,7 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
@@ -46,6 +47,35 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
         }
     }
 
+    // If the volume and the first store were rolled back together, and the others were unavailable when the archiver
+    // started, it has used keys again. What looks damaged is then the only copy of another file or version.
+    private async Task RequireReplaceableAsync(ArchiveStore target, CopyRecord copy, CancellationToken end)
+    {
+        if (StoreKeys.FsidOf(copy.Key) is not { } number || ArchiveKeys.InoOf(copy.Key) is not { } ino)
+            return;
+        var records = new List<InodeRecord>();
+        foreach (var store in new[] { target, target.Set.First }.Distinct())
+        {
+            await using var catalogue = await CatalogueSnapshot.TakeAsync(store, number, KeyRanges.Of([ino]), end);
+            records.AddRange(await catalogue.ReadAsync(_ => { }, end).ToListAsync(end));
+        }
+
+        // The same data has another checksum if a repair has found its holes elsewhere.
+        var others = records.Where(record => record.Copy is { } other && other.Key == copy.Key
+            && other.Sha256 != copy.Sha256 && !((other.IsMapped || copy.IsMapped)
+                && records.Exists(own => own.Copy == copy && own.Mtime == record.Mtime)));
+        foreach (var other in others.DistinctBy(record => record.Copy))
+        {
+            if (await contents.ForStore(target).FindFaultAsync(other.Copy!, end) is not null)
+                continue;
+            throw new StoreException(
+                $"{copy.Key} in {target.Name} is not replaced: it is the intact copy of other data, archived at "
+                + $"{ClockLog.TextOf(other.Time)}. The volume and the first store were rolled back together. Get the "
+                + "files from after the snapshot with \"scoutfs-archiver rebuild --at\" from the further store alone, "
+                + "and then replace that store.");
+        }
+    }
+
     private async Task<IReadOnlyList<CopyRecord>> CopyOnceAsync(
         ArchiveStore target, IReadOnlyList<CopyRecord> copies, CancellationToken cancellationToken)
     {
@@ -56,6 +86,8 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
         var copy = copies[^1];
         var sources = target.Set.InReadOrder.OrderBy(store => store == target).ToList();
         bool isNew = await target.FindLengthAsync(copy.Key, cancellationToken) is null;
+        if (!isNew)
+            await RequireReplaceableAsync(target, copy, cancellationToken);
         var maps = new List<IReadOnlyList<ContentsPiece>>();
         while (true)
         {

@@ -32,6 +32,7 @@ internal sealed class RemovalPlanner(
     private readonly UnionStore _union = new(remaining);
     private readonly Dictionary<ArchiveStore, CopyCheck> _checks = [];
     private ulong? _own;
+    private bool _hasBadCopies;
 
     /// <summary>A store that leaves cannot be read, so it may have whatever the others lack.</summary>
     public required bool IsBlind { get; init; }
@@ -41,6 +42,9 @@ internal sealed class RemovalPlanner(
 
     /// <summary>The setting archive.readBack.</summary>
     public required bool ReadsBack { get; init; }
+
+    /// <summary>The first of the remaining stores, in a set with those that leave.</summary>
+    public required ArchiveStore Receiver { get; init; }
 
     /// <summary>Called after each copy.</summary>
     public required Action Checked { get; init; }
@@ -62,6 +66,10 @@ internal sealed class RemovalPlanner(
             await CheckOfflineAsync(volume, _own!.Value, end);
         foreach (ulong number in numbers.Where(_ => !isRefused))
             await CheckRecordedAsync(number, end);
+
+        // "verify" repairs earlier versions only while damage is on record.
+        if (_hasBadCopies && volume is not null && plan.Guarded.Count > 0)
+            await Receiver.Set.Damage.DeferAsync(volume, _own!.Value, DamageLedger.BadCopies, end);
     }
 
     private async Task CompareRecordsAsync(ulong number, CancellationToken end)
@@ -105,8 +113,8 @@ internal sealed class RemovalPlanner(
 
         // A merge or a cleaning may have replaced a part since the stores were last equal.
         var merged = ours.Except(theirs).Select(PartName.Of).Where(name => name.Level > 0).ToList();
-        return theirs.Except(ours).Except(await Tombstones.ListAsync(new UnionStore([store, .. remaining]), number, end))
-            .Select(PartName.Of)
+        var deleted = await Tombstones.ListAsync(new UnionStore([store, .. remaining]), number, end);
+        return theirs.Except(ours).Except(deleted).Select(PartName.Of)
             .Any(part => !merged.Exists(name => name.Time >= part.Time && name.Range.Last >= part.Range.Last));
     }
 
@@ -172,7 +180,7 @@ internal sealed class RemovalPlanner(
 
     private async Task<string?> FindFaultAsync(CopyRecord copy, CancellationToken end)
     {
-        var faults = new List<string>();
+        var faults = new List<CopyFinding>();
         foreach (var store in remaining)
         {
             // The removal of a lost store depends on no copy, and must not wait until all data has been read.
@@ -181,14 +189,32 @@ internal sealed class RemovalPlanner(
                 : await _checks[store].InspectAsync(store, copy, isQuick: true, end);
             if (found.State == CopyState.Good)
                 return null;
-            faults.Add(found.Message);
+            faults.Add(found);
         }
+
+        if (faults[0].State == CopyState.Bad && leaving.Count > 0 && plan.Periods.Count == 0
+            && await TryRescueAsync(copy, end))
+            return null;
 
         // What is lost already is not lost by this change.
         bool isLeaving = IsBlind || await leaving.ToAsyncEnumerable().AnyAsync(
             async (store, token) =>
                 (await _checks[store].InspectAsync(store, copy, isQuick: false, token)).State != CopyState.Bad,
             end);
-        return isLeaving ? string.Join(' ', faults) : null;
+
+        if (isLeaving && plan.Periods.Count == 0 && faults.Exists(found => found.State == CopyState.Bad))
+            _hasBadCopies = true;
+        return isLeaving ? string.Join(' ', faults.Select(found => found.Message)) : null;
+    }
+
+    // No other command repairs the history of a volume that no longer exists.
+    private async Task<bool> TryRescueAsync(CopyRecord copy, CancellationToken end)
+    {
+        var transfer = new CopyTransfer(new ContentsArchive(volume!, Receiver, readsBack: true), readsBack: true);
+        if (await Attempt.OnStoreAsync(() => transfer.CopyAsync(Receiver, [copy], end)) is not null)
+            return false;
+        await Receiver.FlushAsync(end);
+        var check = _checks[remaining[0]] = _checks[remaining[0]].NewRound();
+        return (await check.VouchAsync(remaining[0], copy, end)).State == CopyState.Good;
     }
 }

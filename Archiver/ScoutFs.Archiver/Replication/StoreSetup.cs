@@ -157,8 +157,14 @@ internal sealed class StoreSetup(
         {
             Guarded = [.. names.Except(abandoned).Except(isArchived ? unread.Intersect(_replaced) : unread)],
         };
+        using var joined = new StoreSet(
+            Mark.Id,
+            [_found.First(one => one.Mark is not null).Settings, .. moved.ExceptBy(unread, store => store.Name)],
+            open,
+            time);
         var planner = new RemovalPlanner(plan, volume, remaining, leaving)
         {
+            Receiver = joined.First,
             IsBlind = unread.Length > 0,
             IsAbandoning = names.All(abandoned.Contains),
             ReadsBack = ReadsBack,

@@ -107,6 +107,10 @@ internal sealed class DamageLedger(StoreSet set)
         }
     }
 
+    /// <summary>Adds an entry on the volume, for whichever store is the first one next.</summary>
+    public Task DeferAsync(IArchiveVolume volume, ulong number, string name, CancellationToken cancellationToken) =>
+        new DeferredObjects(volume, set.First, []).WriteTextAsync(KeyOf(number, name), name, cancellationToken);
+
     /// <summary>Clears an entry. It writes nothing if there is none.</summary>
     public async Task ClearAsync(ulong number, string name, CancellationToken cancellationToken)
     {

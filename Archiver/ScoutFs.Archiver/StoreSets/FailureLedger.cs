@@ -123,9 +123,11 @@ internal sealed class FailureLedger(StoreSet set)
         var failures = new SortedDictionary<string, FailureRecord>(StringComparer.Ordinal);
         foreach (string note in await volume.ListNotesAsync(end))
         {
-            if (note.StartsWith(Prefix, StringComparison.Ordinal)
-                && StoreCalls.TryParse(await volume.ReadNoteAsync(note, end), PassJson.Default.FailureRecord) is { } one)
-                failures[note] = one;
+            string? text = note.StartsWith(Prefix, StringComparison.Ordinal)
+                ? await volume.ReadNoteAsync(note, end)
+                : null;
+            if (StoreCalls.TryParse(text, PassJson.Default.FailureRecord) is { } failure)
+                failures[note] = failure;
         }
 
         return failures;
@@ -210,7 +212,8 @@ internal sealed class FailureLedger(StoreSet set)
 
         foreach (var (note, old) in stored)
         {
-            if (isSuperseded(note, old) || (old.Request is { } asked && StoreOf(old)?.Outcomes.HasSucceeded(asked) == true)
+            if (isSuperseded(note, old)
+                || (old.Request is { } asked && StoreOf(old)?.Outcomes.HasSucceeded(asked) == true)
                 || await FindRestAsync(volume, old, end) is null)
                 await volume.ChangeNotesAsync(null, [note], end);
         }

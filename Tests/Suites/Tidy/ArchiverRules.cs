@@ -45,6 +45,8 @@ public static class ArchiverRules
         ["StoreLabel.WriteAsync"] = ["Deleting/DeletionExecutor.cs"],
         ["HistoryCoverage.FolderOf"] = ["Retention/"],
         ["IArchiveVolume.WriteNoteAsync"] = ["StoreSets/FailureLedger.cs"],
+        ["ArchiverSession.OpenAsync"] =
+            ["Commands/ArchiverCommand.cs", "Commands/RunCommand.cs", "Commands/DryRun.cs", "Explorer/", "Hosting/"],
         ["DiskOwnership"] = ["Ownership/"],
         ["VolumeClaims.RevokeAsync"] = ["Ownership/Retirement.cs"],
         ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs"],

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
@@ -16,6 +17,9 @@ internal sealed class Regressions(World world)
     [
         ("dead-archiver", 1, one => one.RunAfterDeadArchiverAsync()),
         ("power-after-exit", 1, one => one.LosePowerAfterExitAsync()),
+        ("undelete", 1, one => one.UndeleteAcrossCleaningAsync()),
+        ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
+        ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
         ("bad-sector", 1, one => one.RecallBesideBadSectorAsync()),
         ("stale-tag", 1, one => one.RecallWithStaleTagAsync()),
         ("dropped-member", 1, one => one.RollBackToDroppedMemberAsync()),
@@ -56,6 +60,54 @@ internal sealed class Regressions(World world)
     {
         Store.LosePower(_ => true);
         return ExpectAsync(0, _node.Status());
+    }
+
+    private async Task UndeleteAcrossCleaningAsync()
+    {
+        var node = _node with { KeepDays = 30 };
+        string[] early = ["d/early", "d/sub/deep", "d/again/old"];
+        foreach (string path in early.Append("d/late"))
+            Files.Write(path, Applications.SmallBytes);
+        Files.Link("small", "d/link");
+        await ExpectAsync(0, node.RunOnce());
+        await world.PassAsync(TimeSpan.FromHours(1));
+        foreach (string path in new[] { "d/early", "d/sub", "d/again", "d/link" })
+            Files.Remove(path);
+        Files.Write("d/again/new", Applications.SmallBytes);
+        await ExpectAsync(0, node.RunOnce());
+        await ExpectAsync(0, node.Clean());
+        Files.Remove("d");
+        await ExpectAsync(0, new Request(node, "restore", Node.PathOf("d"), "--all", "--to", Node.PathOf("all")));
+        var restore = await new Request(node, "restore", Node.PathOf("d")).RunAsync(world);
+        foreach (string path in early.Append("d/link"))
+        {
+            if (!restore.Job.Output.Any(line => line.Contains($"{path.Split('/')[^1]}: ", StringComparison.Ordinal)))
+                throw new ViolationException("restore omits a file silently", path);
+            if (Volume.Find($"all{path[1..]}") is null)
+                await ExpectAsync(0, new Request(node, "restore", Node.PathOf("d/again/old")));
+        }
+    }
+
+    private async Task ArchiveIntoFullStoreAsync()
+    {
+        Files.Write("new", Applications.LargeBytes);
+        Store.CapacityBytes = Store.UsedBytes + 2000;
+        await ExpectAsync(1, _node.Archive("new"));
+        world.RestoreService();
+        await ExpectAsync(0, _node.Archive("small"));
+        await ExpectAsync(1, _node.Status());
+        Files.Remove("new");
+        await ExpectAsync(0, _node.Status());
+    }
+
+    private async Task ShortenRetentionBesideServiceAsync()
+    {
+        var service = world.Start(_node with { KeepDays = 90, Mount = 1 }, ["run"]);
+        await world.PassAsync(TimeSpan.FromMinutes(1));
+        var command = await new Request(_node, "retention", "--keep-days", "1") { MayFail = true }.RunAsync(world);
+        service.Job.Kill();
+        if (command.Job.ExitCode == 0)
+            throw new ViolationException("the retention of a running archiver is shortened", $"{command}");
     }
 
     private async Task RecallBesideBadSectorAsync()

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Hosting;
 
@@ -26,7 +27,8 @@ internal sealed class RemovalPlannerTests
     }
 
     [Test]
-    public async Task Store_WithTheOnlyIntactEarlierVersion_Stays([Values] bool hasContainers, [Values] bool isKnown)
+    public async Task Store_WithTheOnlyIntactEarlierVersion_LeavesAfterARepair(
+        [Values] bool hasContainers, [Values] bool isKnown)
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers);
         await site.DamageAsync('a', 10);
@@ -34,7 +36,42 @@ internal sealed class RemovalPlannerTests
         _ = await site.RunOnceAsync();
         (site.Names, site.Earlier) = ("a", isKnown ? site.Earlier : []);
 
-        await AssertRefusedAsync(site, "file10");
+        if (!isKnown)
+        {
+            await AssertRefusedAsync(site, "file10");
+            site.Names = "ab";
+            Assert.That(await site.CommandAsync("verify"), Is.EqualTo(1));
+            site.Names = "a";
+        }
+
+        _ = await site.InitAsync();
+        Assert.That((await site.ScrubAsync()).Unrepaired, Is.Zero);
+    }
+
+    [Test]
+    public async Task FurtherStore_AfterAnUnnoticedRollbackOfAllElse_KeepsItsCopies([Values(5000, 6000)] int bytes)
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        var (rollBack, backup) = (site.Volume.TakeSnapshot(), new SimulatedStore());
+        foreach (var (name, data) in site.Disks['a'].Objects)
+            _ = await backup.WriteAsync(name, data.Length, [data], mayReplace: true, default);
+        site.Write(13);
+        _ = await site.RunOnceAsync();
+        string key = (await site.CopyOfAsync(13)).Key;
+        rollBack();
+        site.Disks['a'] = backup;
+        await site.Volume.ReopenAsync(default);
+        site.Time.Advance(TimeSpan.FromHours(1));
+        for (ulong ino = 13; ino < 17; ino++)
+        {
+            site.Volume.Write(ino, $"other{ino}", [.. Enumerable.Repeat((byte)1, bytes)]);
+            await site.ArchiveAsync();
+        }
+
+        Assert.That((await site.CopyOfAsync(13)).Key, Is.EqualTo(key));
+        Assert.That(await site.CommandAsync("verify"), Is.EqualTo(1));
+        Assert.That(site.Disks['b'].Objects[key], Is.EqualTo(SimulatedSite.DataOf(13)));
+        Assert.That(site.Disks['a'].Objects[key], Has.All.EqualTo(1));
     }
 
     [Test]
