@@ -88,6 +88,14 @@ internal static class StatusCommand
                 + $"{scrub.OnlineFiles} online files, {scrub.CorruptFiles} corrupt";
         }
 
+        foreach (var store in status.Stores.Where(store => store.Caveat is not null))
+            yield return $"Note     {store.Name}: {store.Caveat}";
+        if (status.Scrub.Unverified > 0)
+        {
+            yield return $"Note     The scrub found {status.Scrub.Unverified} cold copies that were not verified "
+                + "within a year. \"scoutfs-archiver verify --cold\" reads them.";
+        }
+
         if (status.Times.Cleaned is { } cleaned)
             yield return $"Cleaned  {cleaned:u}";
         yield return $"Movers   {(status.Alive.Count == 0 ? "none" : string.Join(", ", status.Alive))}";
@@ -129,6 +137,7 @@ internal static class StatusCommand
             ["name"] = store.Name,
             ["location"] = store.Location,
             ["fault"] = store.Fault,
+            ["caveat"] = store.Caveat,
             ["pending_parts"] = store.PendingParts,
             ["lag_seconds"] = (long)store.Lag.TotalSeconds,
             ["tape"] = store.Media is not { } media ? null : new JsonObject

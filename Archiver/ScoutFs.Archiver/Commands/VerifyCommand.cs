@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Verifying;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -25,8 +26,8 @@ internal static class VerifyCommand
             host,
             "verify",
             "Compares the volume with the catalogue, and online data and each file's newest copy in every store with "
-            + "their checksum. Repairs copies from another store or the volume where it can. Exits with status 1 when "
-            + "it found a fault.");
+            + "their checksum, unless that needs a restore or a tape. Repairs copies from another store or the volume "
+            + "where it can. Exits with status 1 when it found a fault.");
         var paths = command.AddPaths(
             ArgumentArity.ZeroOrMore, "Files or directories to verify. [default: the whole archive]");
         _ = command.AddConfig();
@@ -35,8 +36,14 @@ internal static class VerifyCommand
             "--resume", "Continue the last verification if it was interrupted, or share its work if it is running.");
         var accept = command.AddFlag(
             "--accept-loss", "Give up the history that was lost with a store, so that it is no longer a fault.");
+        var cold = command.AddFlag(
+            "--cold",
+            "Also restore the cold copies that were not verified within a year; the service bills that. Repeat it "
+            + "until it exits with status 0. For tapes, use \"tape verify\".");
         command.Validators.Add(result =>
         {
+            if (result.GetValue(cold) && result.GetValue(quick))
+                result.AddError("--quick reads no copy, so it cannot be combined with --cold.");
             if (result.GetValue(resume) && result.GetResult(paths)?.Tokens.Count > 0)
                 result.AddError("--resume applies only to the whole archive. Give no PATH.");
         });
@@ -46,6 +53,7 @@ internal static class VerifyCommand
             parse.GetValue(quick),
             parse.GetValue(resume),
             parse.GetValue(accept),
+            parse.GetValue(cold),
             cancellationToken));
     }
 
@@ -55,6 +63,7 @@ internal static class VerifyCommand
         bool isQuick,
         bool resumes,
         bool acceptsLoss,
+        bool restoresCold,
         CancellationToken cancellationToken)
     {
         session.AllowTapeWaits();
@@ -70,6 +79,7 @@ internal static class VerifyCommand
             var check = new ArchiveCheck(volume, store, number, session.Settings.Archive, Warn, time)
             {
                 IsQuick = isQuick,
+                RestoresCold = restoresCold,
                 ToleratesCorruption = true,
                 Replicator = replicator,
             };
@@ -142,10 +152,18 @@ internal static class VerifyCommand
 
         if (totals.Cold > 0)
             await Console.Error.WriteLineAsync($"{totals.Cold} copies are cold, so only their lengths were compared.");
+        if (totals.Unverified > 0)
+        {
+            await Console.Error.WriteLineAsync(
+                $"{totals.Unverified} cold copies were not verified in their store within a year. " + (restoresCold
+                    ? "Their restore was requested. Repeat this command when it has finished, within a week."
+                    : "\"scoutfs-archiver verify --cold\" restores and reads them."));
+        }
+
         if (totals.Online > 0)
             await Console.Error.WriteLineAsync($"The data of {totals.Online} online files was compared, too.");
         Console.WriteLine(Describe(totals));
-        return totals.Faults == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        return totals.Faults == 0 && !(restoresCold && totals.Unverified > 0) ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     private static string Describe(CheckTotals totals) =>

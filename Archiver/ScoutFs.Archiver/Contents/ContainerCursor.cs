@@ -38,6 +38,9 @@ internal sealed class ContainerCursor : IAsyncDisposable
     /// <summary>Where the last wanted member ends in generation 0; null: unknown.</summary>
     public long? EndOffset { get; init; }
 
+    /// <summary>The most that one request asks for, unless a member is longer; null: no limit.</summary>
+    public long? RangeBytes { get; set; }
+
     /// <summary>The verified data of a member.</summary>
     /// <exception cref="DamagedCopyException">It is not what was copied. Other members can still be read.</exception>
     /// <exception cref="StoreException">The container cannot be read. Later calls fail without a request.</exception>
@@ -81,6 +84,8 @@ internal sealed class ContainerCursor : IAsyncDisposable
         {
             await DisposeAsync();
             (position, end) = (offset, key == _container && stop <= EndOffset ? EndOffset : null);
+            if (RangeBytes is { } limit)
+                end = Math.Max(stop, offset + limit);
             _stream = new BufferedStream(
                 await _containers.OpenAsync(key, offset, end - offset, cancellationToken), BufferBytes);
         }

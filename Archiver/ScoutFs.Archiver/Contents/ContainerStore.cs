@@ -25,6 +25,9 @@ internal sealed class ContainerStore(ArchiveView store)
     /// <summary>The name of the store, for messages.</summary>
     public string Name => store.Name;
 
+    /// <inheritdoc cref="ArchiveView.Evidence"/>
+    public CopyEvidence? Evidence => store.Evidence;
+
     /// <summary>Reads and verifies one member, with a range request.</summary>
     /// <exception cref="DamagedCopyException">It is not what was copied.</exception>
     public Task<ReadOnlyMemory<byte>> ReadMemberAsync(CopyRecord copy, CancellationToken cancellationToken) =>

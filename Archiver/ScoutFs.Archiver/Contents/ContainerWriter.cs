@@ -30,6 +30,9 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
     /// <summary>The keys whose objects may be replaced, because the new container has all their intact data.</summary>
     public IReadOnlyCollection<string> Repaired { get; init; } = [];
 
+    /// <summary>The checksums of the members for which the caller has supplied zeros.</summary>
+    public HashSet<string> Lost { get; } = [];
+
     /// <summary>Writes both objects. They are durable after the next flush.</summary>
     /// <param name="files">The members. A retry enumerates them again. If that throws, no tar file is published.
     /// </param>
@@ -56,8 +59,16 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
         {
             if (readsBack)
             {
-                return await StoreRetry.OnceAsync(
-                    async () => await HasAsync(key, _hash!, cancellationToken) ? index : throw Differs());
+                var before = await StoreRetry.OnceAsync(async () =>
+                {
+                    var found = store.Evidence is null ? null : await store.AssessAsync(key, null, cancellationToken);
+                    return await HasAsync(key, _hash!, cancellationToken) ? found : throw Differs();
+                });
+                var intact = index.Select(member => member.Sha256).Except(Lost);
+                if (store.Evidence is { } evidence)
+                    await evidence.RecordAsync(key, before, intact, cancellationToken);
+                if (Lost.Count == 0)
+                    return index;
             }
         }
         catch (StoreException exception) when (exception.IsCold)
@@ -67,7 +78,9 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
                 throw Differs();
         }
 
-        await UnverifiedCopies.AddAsync(store, key, cancellationToken);
+        await (Lost.Count > 0 && store.MayBeCold
+            ? UnverifiedCopies.AddBadAsync(store, key, cancellationToken)
+            : UnverifiedCopies.AddAsync(store, key, cancellationToken));
         return index;
 
         StoreException Differs() => new($"{key} in {store.Name} differs from what was just written. Check the store.");

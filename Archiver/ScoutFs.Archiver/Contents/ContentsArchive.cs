@@ -149,6 +149,7 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
         CancellationToken cancellationToken)
     {
         bool isCompared = false;
+        Assessment? compared = null;
         if (isRepair)
         {
             await writer.CompleteAsync(cancellationToken);
@@ -164,9 +165,16 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
 
         // Data that was just compared is not read a second time.
         if (isCompared && copy.MapSha256 is not null)
+        {
+            var map = compared is null ? null : await store.AssessAsync(copy.MapKey, null, cancellationToken);
             _ = await ReadMapAsync(copy, cancellationToken);
+            if (map is not null)
+                await store.Evidence!.RecordAsync(copy.Key, compared!.And(map), [copy.Sha256], cancellationToken);
+        }
         else if (await ReadBackAsync(copy, pieces, cancellationToken) is { } fault)
+        {
             throw new StoreException($"{fault} It was written just now. Check the store.");
+        }
 
         // Another mover, or an attempt that was interrupted, may have written the same bytes.
         async Task<bool> TryPublishNewAsync()
@@ -174,6 +182,8 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
             try
             {
                 isCompared = !await writer.TryCompleteNewAsync(cancellationToken);
+                if (isCompared && copy.IsMapped && store.Evidence is not null)
+                    compared = await store.AssessAsync(copy.Key, null, cancellationToken);
                 if (isCompared)
                     await CompareAsync(copy, pieces, checksWhole: false, cancellationToken);
                 return !copy.IsMapped
@@ -196,7 +206,14 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
         try
         {
             if (readsBack)
-                return await FindFaultAsync(copy, written, cancellationToken);
+            {
+                var before = store.Evidence is null ? null : await CopyEvidence.AssessAsync(
+                    store, copy.Key, copy.IsMapped ? copy.MapKey : null, null, cancellationToken);
+                string? fault = await FindFaultAsync(copy, written, cancellationToken);
+                if (fault is null && store.Evidence is { } evidence)
+                    await evidence.RecordAsync(copy.Key, before, [copy.Sha256], cancellationToken);
+                return fault;
+            }
         }
         catch (StoreException exception) when (exception.IsCold)
         {
@@ -340,18 +357,6 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
             ? (copy with { Key = found.Key }).Keys
             : copy.Keys;
 
-    /// <summary>Why a copy must not count although it exists, as while only a cache has it; null: it may.</summary>
-    public async Task<string?> FindPlacementFaultAsync(CopyRecord copy, CancellationToken cancellationToken)
-    {
-        if (!store.Set.HasTape)
-            return null;
-        var places = new List<Placement>();
-        foreach (string key in await FindKeysAsync(copy, cancellationToken))
-            places.AddRange(await store.LocateAsync(key, cancellationToken));
-        return places.Find(place => place.Fault is not null)?.Fault
-            ?? (await IsThereAsync(copy, cancellationToken) ? null : "It has just been lost.");
-    }
-
     /// <summary>The pieces of a copy, ascending.</summary>
     /// <exception cref="StoreException">Its map cannot be read.</exception>
     /// <exception cref="DamagedCopyException">Its map is damaged.</exception>
@@ -409,6 +414,7 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
 
         if (ContentsPiece.HashOf(contents.Span) != piece.Sha256)
             throw Differs(copy);
+        store.Evidence?.AddPiece(copy, piece);
     }
 
     private DamagedCopyException Differs(CopyRecord copy) =>

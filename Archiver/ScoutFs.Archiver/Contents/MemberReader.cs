@@ -43,7 +43,10 @@ internal sealed class MemberReader(
             {
                 bool isFound = await FindAsync(generation, copy, data, cancellationToken);
                 _current = generation;
-                return isFound ? data : throw Damaged(copy, generation.Key);
+                if (!isFound)
+                    throw Damaged(copy, generation.Key);
+                containers.Evidence?.Add(generation.Key, copy);
+                return data;
             }
             catch (StoreException exception) when (exception.IsMissing)
             {

@@ -31,8 +31,7 @@ internal sealed class FileLocating(
             foreach (var store in same.Key is null ? [] : stores)
             {
                 var keys = await contents.ForStore(store).FindKeysAsync(same.First().Copy!, cancellationToken);
-                var places = await store.LocateAsync(keys[0], cancellationToken);
-                foreach (string barcode in places.Select(place => place.Barcode).OfType<string>().Distinct())
+                foreach (string barcode in (await store.LocateAsync(keys[0], cancellationToken)).Distinct())
                 {
                     isOnTape = true;
                     foreach (var (inode, _) in same)

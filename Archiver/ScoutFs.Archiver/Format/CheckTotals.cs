@@ -8,6 +8,9 @@ internal sealed record CheckTotals(long Copies = 0, long Bytes = 0, long Faults 
     /// <summary>Copies that were not read, because they need a restore.</summary>
     public long Cold { get; init; }
 
+    /// <summary>Cold copies without evidence.</summary>
+    public long Unverified { get; init; }
+
     /// <summary>An offline file has no intact copy.</summary>
     [JsonPropertyName("lost_files")]
     public bool HasLostFiles { get; init; }
@@ -31,6 +34,7 @@ internal sealed record CheckTotals(long Copies = 0, long Bytes = 0, long Faults 
         Online + (sign * other.Online))
     {
         Cold = Cold + (sign * other.Cold),
+        Unverified = Unverified + (sign * other.Unverified),
         HasLostFiles = HasLostFiles || other.HasLostFiles,
         IsIncomplete = IsIncomplete || other.IsIncomplete,
         OmitsStore = OmitsStore || other.OmitsStore,

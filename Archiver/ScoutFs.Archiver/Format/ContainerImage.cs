@@ -46,6 +46,9 @@ internal static class ContainerImage
     public static long SpaceOf(IEnumerable<MemberRecord> members) =>
         members.Sum(member => SpaceOf(member.Name, member.Bytes));
 
+    /// <summary>The length of an intact container with these members.</summary>
+    public static long LengthOf(IEnumerable<MemberRecord> members) => SpaceOf(members) + EndBytes;
+
     /// <summary>The tar entry of a member.</summary>
     public static GnuTarEntry EntryOf(MemberRecord member, Stream data) => new(TarEntryType.RegularFile, member.Name)
     {

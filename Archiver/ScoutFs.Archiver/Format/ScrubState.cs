@@ -32,6 +32,9 @@ internal sealed record ScrubState
     /// <summary>Those of the scrub before, until this one has finished.</summary>
     public long EarlierUnrepaired { get; init; }
 
+    /// <summary>Cold copies without evidence.</summary>
+    public long Unverified { get; init; }
+
     /// <summary>Online files that were compared with their checksums.</summary>
     public long OnlineFiles { get; init; }
 
@@ -65,6 +68,7 @@ internal sealed record ScrubState
         Bytes = Bytes + other.Bytes,
         Repaired = Repaired + other.Repaired,
         Unrepaired = Unrepaired + other.Unrepaired,
+        Unverified = Unverified + other.Unverified,
         OnlineFiles = OnlineFiles + other.OnlineFiles,
         CorruptFiles = CorruptFiles + other.CorruptFiles,
     };

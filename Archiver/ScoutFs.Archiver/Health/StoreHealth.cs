@@ -25,8 +25,11 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
     /// <inheritdoc cref="ReserveStore.IsSpentAsync"/>
     public bool IsFull { get; init; }
 
-    /// <inheritdoc cref="IObjectStore.FindRecoveryFaultAsync"/>
+    /// <inheritdoc cref="StoreCalls.FindRecoveryFaultAsync"/>
     public string? RecoveryFault { get; init; }
+
+    /// <inheritdoc cref="Assessment.Caveat"/>
+    public string? Caveat { get; init; }
 
     /// <summary>Its tapes; null: it has none.</summary>
     public MediaHealth? Media { get; init; }
@@ -56,10 +59,12 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
                 return health;
             try
             {
+                var assessment = await store.AssessStoreAsync(cancellationToken);
                 health = health with
                 {
                     IsFull = await store.Reserve.IsSpentAsync(cancellationToken),
-                    RecoveryFault = await store.FindRecoveryFaultAsync(cancellationToken),
+                    RecoveryFault = assessment.Fault,
+                    Caveat = assessment.Caveat,
                     Media = store.IsTape ? await store.ReadMediaHealthAsync(cancellationToken) : null,
                 };
                 var pending = store.IsFirst ? [] : await CatalogueReplicas.ListPendingAsync(

@@ -49,6 +49,7 @@ internal sealed class BulkRecall(ContentsRecall recall)
                 done(outcome);
             }
         });
+        await recall.Stores.SaveEvidenceAsync(cancellationToken);
     }
 
     private async Task<RecallOutcome> TryRecallAsync(ulong ino, CancellationToken cancellationToken)

@@ -35,6 +35,9 @@ internal sealed class ContentsRecall(IArchiveVolume volume, ContentsArchive stor
     /// <summary>Where the caller notes a file that cannot be recalled.</summary>
     public DamageLedger Damage => stores.Store.Set.Damage;
 
+    /// <summary>The stores of the archive.</summary>
+    public StoreSet Stores => stores.Store.Set;
+
     /// <summary>The source of its buffers.</summary>
     public BufferPool Buffers { get; init; } = BufferPool.Shared;
 

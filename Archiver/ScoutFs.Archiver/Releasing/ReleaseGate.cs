@@ -14,8 +14,8 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Releasing;
 
-/// <summary>The only code that releases file data. It releases a file only after it has read the required copies of
-/// exactly that version. For one batch of files; not thread-safe.</summary>
+/// <summary>The only code that releases file data. It releases a file only if the required copies of exactly
+/// that version count. For one batch of files; not thread-safe.</summary>
 /// <param name="volume">The volume.</param>
 /// <param name="stores">Says which stores are available. What it has read before does not count.</param>
 /// <param name="contents">The first store.</param>
@@ -26,10 +26,12 @@ internal sealed class ReleaseGate(
     private readonly HashSet<(ulong Ino, string Sha256)> _verified = [];
     private readonly CopyCheck _check = stores.NewRound();
     private readonly CopyCheck _sparing = stores.SparingCold();
-    private readonly Dictionary<ArchiveStore, string?> _recoveryFaults = [];
 
     // The stores that replication has not caught up with, and the files in each part that they lack.
     private Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>? _behind;
+
+    /// <inheritdoc cref="CopyCheck.Expect"/>
+    public void Expect(IEnumerable<CopyRecord> copies) => _sparing.Expect(copies);
 
     /// <summary>Checks copies until enough are verified. Bad ones are repaired, for next time.</summary>
     /// <param name="ino">The file.</param>
@@ -72,9 +74,6 @@ internal sealed class ReleaseGate(
 
         async Task<string?> WhyNotCountAsync(ArchiveStore store)
         {
-            if (available.Contains(store) && await FindRecoveryFaultAsync(store, cancellationToken) is { } fault)
-                return $"Its copy in the store \"{store.Label.Name}\" does not count. {fault}";
-
             // Data arrives before its records, without which that store alone could not rebuild the file.
             string waiting = $"Replication to the store \"{store.Label.Name}\" has not reached it yet.";
             if (_behind.TryGetValue(store, out var pending) && pending.Any(part => part.Contains(ino)))
@@ -82,7 +81,7 @@ internal sealed class ReleaseGate(
             var found = await _sparing.VouchAsync(store, copy, cancellationToken);
             if (found.State == CopyState.Good)
                 return null;
-            if (found.State == CopyState.Cold)
+            if (found.State is CopyState.Cold or CopyState.Refused)
                 return found.Message;
             if (found.State == CopyState.Unavailable)
                 return $"It needs a copy in the store \"{store.Label.Name}\", which is unavailable: {found.Message}";
@@ -107,10 +106,8 @@ internal sealed class ReleaseGate(
     {
         var findings = await _check.InspectAsync(copy, isQuick: false, cancellationToken);
         findings = await findings.ToAsyncEnumerable().Select(async (found, end) =>
-            found.State == CopyState.Good && (await FindRecoveryFaultAsync(found.Store, end)
-                ?? await contents.ForStore(found.Store).FindPlacementFaultAsync(copy, end)) is { } fault
-                ? new CopyFinding(found.Store, CopyState.Unavailable, fault)
-                : found).ToListAsync(cancellationToken);
+            found.State == CopyState.Good ? await _check.VouchAsync(found.Store, copy, end) : found)
+            .ToListAsync(cancellationToken);
         if (findings.Any(found => found.State == CopyState.Good))
             _ = _verified.Add((ino, copy.Sha256));
         if (findings.Any(found => found.State == CopyState.Bad))
@@ -126,19 +123,6 @@ internal sealed class ReleaseGate(
             && _verified.Remove((file.Inode.Ino, file.Copy.Sha256)))
             ? volume.ReleaseAsync(files, cancellationToken)
             : throw new InvalidOperationException("A file was about to be released without a verified copy.");
-
-    private async Task<string?> FindRecoveryFaultAsync(ArchiveStore store, CancellationToken cancellationToken)
-    {
-        if (!_recoveryFaults.TryGetValue(store, out string? fault))
-        {
-            var outage = await Attempt.CatchAsync(
-                async () => fault = await store.FindRecoveryFaultAsync(cancellationToken),
-                exception => exception is StoreException && !store.IsFirst);
-            _recoveryFaults[store] = fault ??= outage?.Message;
-        }
-
-        return fault;
-    }
 
     // The files were described before this, so the parts that name their copies are listed.
     private async Task<Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>> FindBehindAsync(

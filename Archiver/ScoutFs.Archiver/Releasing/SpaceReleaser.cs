@@ -18,7 +18,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Releasing;
 
 /// <summary>Releases archived files when the volume is filling up. Not thread-safe.</summary>
-/// <remarks>A file is released only right after its required copies have been read and verified, and only if they match
+/// <remarks>A file is released only if <see cref="ReleaseGate"/> has accepted its copies, and only if they match
 /// its current data. The release names the data_version, so it fails if the file changes at the last moment.</remarks>
 internal sealed class SpaceReleaser(
     IArchiveVolume volume,
@@ -87,8 +87,10 @@ internal sealed class SpaceReleaser(
     {
         if (await IsRefusedAsync(cancellationToken))
             return;
-        var indexed = files.Where(file => file.Tag?.Copy is not null).Select(file => new IndexedFile(
-            ReleaseIndex.ClassOf(file.Tag!.Copy!.Size), (ulong)Math.Max(file.Tag.Used, 0), file.Inode.Ino));
+        var indexed = files.Where(file => file.Tag?.Copy is not null)
+            .OrderBy(file => file.Tag!.Copy!.Key, StringComparer.Ordinal).ThenBy(file => file.Tag!.Copy!.Offset)
+            .Select(file => new IndexedFile(
+                ReleaseIndex.ClassOf(file.Tag!.Copy!.Size), (ulong)Math.Max(file.Tag.Used, 0), file.Inode.Ino));
         var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
         await Parallel.ForEachAsync(
             indexed.Chunk(FilesOfCall),
@@ -354,17 +356,25 @@ internal sealed class SpaceReleaser(
     {
         var gate = new ReleaseGate(volume, check, contents, _backlog);
         var found = await DescribeAsync(files, cancellationToken);
-        var releases = new Dictionary<ulong, FileRelease>();
+        var plans = new List<(FileRelease Release, ReleaseSettings Policy)>();
         var (examined, planned) = (0, 0UL);
         foreach (var file in files.TakeWhile(_ => planned < wanted))
         {
             examined++;
             if (!IsHeld(file.Ino) && found.TryGetValue(file.Ino, out var now)
-                && await PlanAsync(file, now, settings, gate, cancellationToken) is { } release)
+                && await TryAsync(file.Ino, () => PlanAsync(file, now, settings, cancellationToken)) is { } plan)
             {
-                releases[file.Ino] = release;
-                planned += release.FreedBlocks;
+                plans.Add(plan);
+                planned += plan.Release.FreedBlocks;
             }
+        }
+
+        var releases = new Dictionary<ulong, FileRelease>();
+        gate.Expect(plans.Select(plan => plan.Release.Copy));
+        foreach (var (release, policy) in plans)
+        {
+            if (await TryAsync(release.Inode.Ino, () => HasCopiesAsync(release, policy, gate, cancellationToken)))
+                releases[release.Inode.Ino] = release;
         }
 
         await NoteDataSeqsAsync([.. releases.Keys.Select(ino => found[ino])], cancellationToken);
@@ -420,57 +430,66 @@ internal sealed class SpaceReleaser(
         Attempt.OrDefaultAsync(
             () => _settings.ForFileAsync(volume, ino, cancellationToken), VolumeCallException.IsOfInode);
 
-    private async Task<FileRelease?> PlanAsync(
-        IndexedFile file,
-        InodeDescription found,
-        ReleaseSettings? settings,
-        ReleaseGate gate,
-        CancellationToken cancellationToken)
+    private async Task<(FileRelease Release, ReleaseSettings Policy)?> PlanAsync(
+        IndexedFile file, InodeDescription found, ReleaseSettings? settings, CancellationToken cancellationToken)
     {
         string attribute = ReleaseIndex.AttributeOf(file.SizeClass, file.Used);
         var (inode, tag) = (found.Inode, found.Tag);
+        bool isCurrent = tag is not null && ReleaseIndex.AttributeOf(tag) == attribute;
+        if (!isCurrent || inode.OnlineBlocks == 0)
+        {
+            await volume.RemoveXattrAsync(file.Ino, attribute, cancellationToken);
+            return null;
+        }
+
+        bool isExcluded = await _excluded.CoversAsync(volume, found, cancellationToken);
+        var policy = await (settings ?? _settings).ForFileAsync(volume, file.Ino, cancellationToken);
+        if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, time.GetUtcNow())
+            is not null || inode.OnlineBlocks <= policy.KeptBlocks)
+        {
+            // A file whose data has changed returns with its new copy, and must not be left out then.
+            if (isExcluded || policy.KeptBy is not null || inode.Size < policy.MinSize
+                || inode.OnlineBlocks <= policy.KeptBlocks)
+                _kept.Add(file.Ino);
+            else if (!found.HasNewVersion)
+                _recent.Add(file.Ino);
+            return null;
+        }
+
+        return (new FileRelease(inode, tag!.Copy!, found.Released, attribute, policy.KeptBlocks), policy);
+    }
+
+    private async Task<bool> HasCopiesAsync(
+        FileRelease release, ReleaseSettings policy, ReleaseGate gate, CancellationToken cancellationToken)
+    {
+        ulong ino = release.Inode.Ino;
+        if (await gate.WhyNotReleaseAsync(ino, release.Copy, policy, WarnFaultAsync, cancellationToken)
+            is not { } reason)
+            return true;
+        _lackingCopies.Add(ino);
+        if (reason.Length > 0)
+            report.Warn($"A file is not released. {reason}");
+        return false;
+
+        async Task WarnFaultAsync(string fault) =>
+            report.Warn($"{await volume.NameAsync(ino, cancellationToken)} {fault}");
+    }
+
+    // A file that fails must not prevent the release of the others.
+    private async Task<T?> TryAsync<T>(ulong ino, Func<Task<T>> step)
+    {
         try
         {
-            bool isCurrent = tag is not null && ReleaseIndex.AttributeOf(tag) == attribute;
-            if (!isCurrent || inode.OnlineBlocks == 0)
-            {
-                await volume.RemoveXattrAsync(file.Ino, attribute, cancellationToken);
-                return null;
-            }
-
-            bool isExcluded = await _excluded.CoversAsync(volume, found, cancellationToken);
-            var policy = await (settings ?? _settings).ForFileAsync(volume, file.Ino, cancellationToken);
-            if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, time.GetUtcNow())
-                is not null || inode.OnlineBlocks <= policy.KeptBlocks)
-            {
-                // A file whose data has changed returns with its new copy, and must not be left out then.
-                if (isExcluded || policy.KeptBy is not null || inode.Size < policy.MinSize
-                    || inode.OnlineBlocks <= policy.KeptBlocks)
-                    _kept.Add(file.Ino);
-                else if (!found.HasNewVersion)
-                    _recent.Add(file.Ino);
-                return null;
-            }
-
-            if (await gate.WhyNotReleaseAsync(file.Ino, tag!.Copy!, policy, WarnFaultAsync, cancellationToken)
-                is not { } reason)
-                return new FileRelease(inode, tag.Copy!, found.Released, attribute, policy.KeptBlocks);
-            _lackingCopies.Add(file.Ino);
-            if (reason.Length > 0)
-                report.Warn($"A file is not released. {reason}");
-            return null;
+            return await step();
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
         {
-            return null;
+            return default;
         }
         catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
         {
-            report.Warn($"Inode {file.Ino} cannot be released: {exception.Message}");
-            return null;
+            report.Warn($"Inode {ino} cannot be released: {exception.Message}");
+            return default;
         }
-
-        async Task WarnFaultAsync(string fault) =>
-            report.Warn($"{await volume.NameAsync(file.Ino, cancellationToken)} {fault}");
     }
 }

@@ -142,12 +142,19 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
             throw;
         }
 
+        if (target.MayBeCold && !isNew && writer.Lost.Count == 0)
+        {
+            await target.FlushAsync(cancellationToken);
+            await UnverifiedCopies.ClearBadAsync(target, key, cancellationToken);
+        }
+
         return intact;
 
         // The sources are closed before the target, which is one of them, is replaced.
         async IAsyncEnumerable<(MemberRecord, ReadOnlyMemory<byte>)> ReadMembersAsync()
         {
             intact.Clear();
+            writer.Lost.Clear();
             await using var cursors = new ContainerCursors(container);
             foreach (var member in index)
             {
@@ -160,6 +167,7 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
                 catch (Exception exception) when (ArchiveReader.IsLoss(exception))
                 {
                     data = new byte[member.Bytes];
+                    _ = writer.Lost.Add(member.Sha256);
                 }
 
                 yield return (member, data);

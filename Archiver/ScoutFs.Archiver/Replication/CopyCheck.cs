@@ -18,30 +18,25 @@ namespace ScoutFs.Archiver.Replication;
 /// <remarks>An outage of the first store is thrown. Another store that fails is left out from then on.</remarks>
 internal sealed class CopyCheck
 {
+    private const int MaxContainers = 64;
+
     private readonly ContentsArchive _contents;
     private readonly BandwidthLimit? _limit;
     private readonly ConcurrentDictionary<ArchiveStore, string> _unavailable;
-    private readonly ConcurrentDictionary<ArchiveStore, ContentsArchive> _rounds = new();
+    private readonly ConcurrentDictionary<ArchiveStore, SharedLoad<string?>> _storeFaults = new();
+    private readonly ConcurrentDictionary<(ArchiveStore, string, bool), SharedLoad<ObjectCheck>> _containers = new();
     private readonly ConcurrentDictionary<(ArchiveStore, string), bool> _indexes = new();
-
-    // The last container that was asked about in each store, and whether it is cold.
-    private readonly ConcurrentDictionary<ArchiveStore, (string Key, bool IsCold)> _cold = new();
-
-    // The same, with the checksums of its members; none if it has the wrong length.
-    private readonly ConcurrentDictionary<ArchiveStore, (string Key, HashSet<string> Members)> _wholeContainers = new();
-
-    // The same on tape, with its verdict.
-    private readonly ConcurrentDictionary<ArchiveStore,
-    (string Key, HashSet<string> Members, CopyFinding Finding)> _taped = new();
 
     // Parallel repairs of one container would each write all of it.
     private readonly ConcurrentDictionary<(ArchiveStore, string), Task> _repairs = new();
+
+    private volatile ILookup<string, CopyRecord>? _expected;
 
     private CopyCheck(
         ContentsArchive contents, BandwidthLimit? limit, ConcurrentDictionary<ArchiveStore, string> away) =>
         (_contents, _limit, _unavailable) = (contents, limit, away);
 
-    /// <summary>Copies that a read would warm are checked only by their length, too.</summary>
+    /// <summary>Copies that a read would warm are read only if they have changed.</summary>
     public bool SparesCold { get; init; }
 
     /// <summary>All stores.</summary>
@@ -79,26 +74,31 @@ internal sealed class CopyCheck
     public void Omit(ArchiveStore store, string reason) => _unavailable[store] = reason;
 
     /// <summary>Checks a copy in one store, by its checksum or only by its length.</summary>
-    public async Task<CopyFinding> InspectAsync(
-        ArchiveStore store, CopyRecord copy, bool isQuick, CancellationToken cancellationToken)
-    {
-        if (_unavailable.TryGetValue(store, out string? reason))
-            return new CopyFinding(store, CopyState.Unavailable, reason);
-        try
+    public Task<CopyFinding> InspectAsync(
+        ArchiveStore store, CopyRecord copy, bool isQuick, CancellationToken cancellationToken) =>
+        ExamineAsync(store, copy, isQuick, async stored =>
         {
-            return await ReadAsync(store, copy, isQuick, cancellationToken);
-        }
-        catch (Exception exception) when (exception is StoreException or IOException && Stores.All.Count > 1)
-        {
-            // One unreadable object does not make its store unavailable.
-            bool isAway = await store.CheckAsync(cancellationToken) is not null;
-            if (isAway && store.IsFirst)
-                throw;
-            if (isAway)
-                Omit(store, exception.Message);
-            return new CopyFinding(store, CopyState.Unavailable, exception.Message);
-        }
-    }
+            if (isQuick)
+                return FindingOf(store, await stored.FindLengthFaultAsync(copy, cancellationToken));
+            bool isSpared = SparesCold && stored is { Found.IsCold: true, HasChanged: false };
+            var found = await ReadAsync(store, stored, copy, isSpared, cancellationToken);
+            if (found.State == CopyState.Bad)
+                return found;
+
+            // A rule for the whole store is reported once, not for each copy.
+            if (stored.Found is { IsExpiring: true } && await FindStoreFaultAsync(store, cancellationToken) is null)
+                return Refuse(store, stored.Found.Fault!);
+            if (found.State == CopyState.Good || store.Evidence is null
+                || await stored.HasEvidenceAsync(copy, cancellationToken))
+                return found;
+            if (stored.HasChanged)
+            {
+                found = Refuse(store, $"{stored.Key} is cold, and was replaced or copied since it was verified. Run "
+                    + "\"scoutfs-archiver verify --cold\", and keep all former stores until that succeeds.");
+            }
+
+            return found with { LacksEvidence = true };
+        }, cancellationToken);
 
     /// <summary>Checks a copy in all available stores; with several, also the index of its container.</summary>
     public async Task<IReadOnlyList<CopyFinding>> InspectAsync(
@@ -121,35 +121,36 @@ internal sealed class CopyCheck
         return findings;
     }
 
-    /// <summary>Checks a copy for a release. A cold one is good without being read if it was verified before. Otherwise
-    /// it is read, or its restore is requested.</summary>
-    public async Task<CopyFinding> VouchAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
-    {
-        if (!store.IsTape)
-            return await VouchForDataAsync(store, copy, cancellationToken);
+    /// <summary>Announces the next calls of <see cref="VouchAsync"/>, so that each container is read once.</summary>
+    public void Expect(IEnumerable<CopyRecord> copies) =>
+        _expected = copies.Where(copy => copy.IsMember).ToLookup(copy => copy.Key);
 
-        // One verdict stands for all members of a container.
-        if (_taped.TryGetValue(store, out var known) && known.Key == copy.Key && known.Members.Contains(copy.Sha256))
-            return known.Finding;
-        _ = _wholeContainers.TryRemove(store, out _);
-        var found = await VouchForDataAsync(store, copy, cancellationToken);
-        if (found.State != CopyState.Good)
-            return found;
-        try
+    /// <summary>Decides whether a copy counts, so that other data may be given up for it. It does if the store knows no
+    /// fault, and this version was read intact: now, or as its evidence shows. A cold copy is restored if necessary.
+    /// </summary>
+    /// <returns><see cref="CopyState.Good"/> only if it counts.</returns>
+    public Task<CopyFinding> VouchAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken) =>
+        ExamineAsync(store, copy, isQuick: false, async stored =>
         {
-            if (await _contents.ForStore(store).FindPlacementFaultAsync(copy, cancellationToken) is { } fault)
-                found = new(
-                    store, CopyState.Cold, $"Its copy in the store \"{store.Label.Name}\" does not count. {fault}");
-        }
-        catch (Exception exception) when (exception is StoreException or IOException)
-        {
-            return new CopyFinding(store, CopyState.Unavailable, exception.Message);
-        }
+            if (await FindStoreFaultAsync(store, cancellationToken) is { } storeFault)
+                return Refuse(store, storeFault);
 
-        if (_wholeContainers.TryGetValue(store, out var whole))
-            _taped[store] = (copy.Key, whole.Members, found);
-        return found;
-    }
+            // "status" sees only the rules for the whole store by itself.
+            if (stored.Found is { IsExpiring: true })
+                Stores.Damage.Note(DamageLedger.BadCopies);
+            if (stored.Found?.Fault is { } fault)
+                return Refuse(store, fault);
+            if (await stored.HasEvidenceAsync(copy, cancellationToken))
+                return new CopyFinding(store, CopyState.Good);
+            await stored.ReadAheadAsync(_expected?[copy.Key] ?? [], cancellationToken);
+            var found = await ReadAsync(store, stored, copy, isSpared: false, cancellationToken);
+            if (found.State == CopyState.Cold)
+                return await RestoreAsync(store, copy, cancellationToken);
+            store.Restores.Remove(copy.Key);
+            return found.State == CopyState.Good && stored.Found is null
+                ? Refuse(store, "It was replaced while it was being checked. Try again.")
+                : found;
+        }, cancellationToken);
 
     /// <summary>Turns the finding of a cold copy into a fault if that copy was found bad before.</summary>
     public async Task<CopyFinding> RecallDamageAsync(CopyFinding found, CopyRecord copy, CancellationToken end) =>
@@ -200,118 +201,91 @@ internal sealed class CopyCheck
         || await ContainerTransfer.FindIndexAsync(store, current.Key, cancellationToken) is not null
         || await store.FindLengthAsync(current.Key, cancellationToken) is null;
 
-    private async Task<CopyFinding> VouchForDataAsync(
-        ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
-    {
-        var found = await InspectAsync(store, copy, isQuick: false, cancellationToken);
-        if (found.State != CopyState.Cold)
-        {
-            store.Restores.Remove(copy.Key);
-            return found;
-        }
+    private static CopyFinding FindingOf(ArchiveStore store, string? fault) =>
+        new(store, fault is null ? CopyState.Good : CopyState.Bad, fault ?? "");
 
+    private static CopyFinding Refuse(ArchiveStore store, string fault) =>
+        new(store, CopyState.Refused, $"Its copy in the store \"{store.Label.Name}\" does not count. {fault}");
+
+    private static async Task<CopyFinding> ReadAsync(
+        ArchiveStore store, ObjectCheck stored, CopyRecord copy, bool isSpared, CancellationToken cancellationToken)
+    {
+        string reason = $"{copy.Key} in {store.Name} is cold.";
         try
         {
-            if (await WasVerifiedAsync(store, copy, cancellationToken))
-                return new CopyFinding(store, CopyState.Good);
-            found = await new CopyCheck(_contents, _limit, _unavailable)
-                .InspectAsync(store, copy, isQuick: false, cancellationToken);
-            if (found.State != CopyState.Cold)
-                store.Restores.Remove(copy.Key);
-            else if (store.Restores.TryAdd(copy.Key))
-                await _contents.ForStore(store).RequestRestoreAsync(copy, cancellationToken);
+            if (!isSpared)
+                return FindingOf(store, await stored.FindFaultAsync(copy, cancellationToken));
         }
-        catch (Exception exception) when (exception is StoreException or IOException)
+        catch (StoreException exception) when (exception.IsCold)
         {
-            store.Restores.Remove(copy.Key);
+            reason = exception.Message;
+        }
+
+        return await stored.FindLengthFaultAsync(copy, cancellationToken) is { } fault
+            ? FindingOf(store, fault)
+            : new CopyFinding(store, CopyState.Cold, reason);
+    }
+
+    private async Task<CopyFinding> ExamineAsync(
+        ArchiveStore store,
+        CopyRecord copy,
+        bool isQuick,
+        Func<ObjectCheck, Task<CopyFinding>> examine,
+        CancellationToken cancellationToken)
+    {
+        if (_unavailable.TryGetValue(store, out string? reason))
+            return new CopyFinding(store, CopyState.Unavailable, reason);
+        try
+        {
+            if (_containers.Count > MaxContainers)
+                _containers.Clear();
+            var id = (store, copy.Key, isQuick);
+            var found = await examine(await (copy.IsMember
+                ? _containers.GetOrAdd(id, _ => new(OpenAsync)).GetAsync(cancellationToken)
+                : OpenAsync(cancellationToken)));
+
+            // The caller will repair it.
+            if (found.State == CopyState.Bad)
+                _ = _containers.TryRemove(id, out _);
+            return found;
+        }
+        catch (Exception exception) when (exception is StoreException or IOException && Stores.All.Count > 1)
+        {
+            // One unreadable object does not make its store unavailable.
+            bool isAway = await store.CheckAsync(cancellationToken) is not null;
+            if (isAway && store.IsFirst)
+                throw;
+            if (isAway)
+                Omit(store, exception.Message);
             return new CopyFinding(store, CopyState.Unavailable, exception.Message);
         }
 
-        return found.State != CopyState.Cold ? found : found with
-        {
-            Message = $"Its copy in {store.Name} is cold, and was not verified before. It is restored to be checked.",
-        };
+        Task<ObjectCheck> OpenAsync(CancellationToken end) => ObjectCheck.BeginAsync(
+            store,
+            _contents.ForStore(_limit is null ? store : new ThrottledStore(Stores, store, _limit, false)),
+            copy,
+            readsEvidence: !isQuick,
+            end);
     }
 
-    // Earlier releases wrote no notes, so the setting counts too.
-    private async Task<bool> WasVerifiedAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
+    private Task<string?> FindStoreFaultAsync(ArchiveStore store, CancellationToken cancellationToken) =>
+        _storeFaults.GetOrAdd(store, one => new(one.FindRecoveryFaultAsync)).GetAsync(cancellationToken);
+
+    private async Task<CopyFinding> RestoreAsync(ArchiveStore store, CopyRecord copy, CancellationToken end)
     {
-        string key = await FindKeyAsync(store, copy, cancellationToken);
-        if (!_contents.ReadsBack || await UnverifiedCopies.ContainsAsync(store, key, cancellationToken))
-            return false;
-
-        if (!copy.IsMember)
-            return true;
-
-        // Only its index tells whether a container has the member, and its whole length. An encrypted one that lacks
-        // a byte of its padding has lost its last chunk.
-        if (!_wholeContainers.TryGetValue(store, out var known) || known.Key != key)
+        if (store.Restores.TryAdd(copy.Key)
+            && await Attempt.OnStoreAsync(() => _contents.ForStore(store).RequestRestoreAsync(copy, end)) is { } fault)
         {
-            var index = await ContainerTransfer.FindIndexAsync(store, key, cancellationToken) ?? [];
-            bool isWhole = await store.FindLengthAsync(key, cancellationToken)
-                == ContainerImage.SpaceOf(index) + ContainerImage.EndBytes;
-            _wholeContainers[store] = known = (key, isWhole ? [.. index.Select(member => member.Sha256)] : []);
+            store.Restores.Remove(copy.Key);
+            return new CopyFinding(store, CopyState.Unavailable, fault.Message);
         }
 
-        return known.Members.Contains(copy.Sha256);
-    }
-
-    // If its repair fails, a damaged object must not count for a release after it has gone cold.
-    private async Task DistrustAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
-    {
-        if (store.MayBeCold && await _contents.ForStore(store).IsThereAsync(copy, cancellationToken))
-        {
-            string key = await FindKeyAsync(store, copy, cancellationToken);
-            await UnverifiedCopies.AddBadAsync(store, key, cancellationToken);
-        }
+        return new CopyFinding(
+            store,
+            CopyState.Cold,
+            $"Its copy in {store.Name} is cold, and was not verified there recently. It is restored to be checked.");
     }
 
     private async Task<string> FindKeyAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken) =>
         (await _contents.ForStore(store).FindKeysAsync(copy, cancellationToken))[0];
-
-    private async Task<bool> IsColdAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
-    {
-        if (!store.MayBeCold)
-            return false;
-        if (!_cold.TryGetValue(store, out var known) || known.Key != copy.Key)
-        {
-            string key = await FindKeyAsync(store, copy, cancellationToken);
-            _cold[store] = known = (copy.Key, await store.IsColdAsync(key, cancellationToken));
-        }
-
-        return known.IsCold;
-    }
-
-    private async Task<CopyFinding> ReadAsync(
-        ArchiveStore store, CopyRecord copy, bool isQuick, CancellationToken cancellationToken)
-    {
-        var contents = _rounds.GetOrAdd(
-            store,
-            one =>
-                _contents.ForStore(
-                    _limit is null ? one : new ThrottledStore(Stores, one, _limit, false)).ForOneRound());
-        var there = new CopyFinding(store, CopyState.Good);
-        if (!isQuick && SparesCold && await IsColdAsync(store, copy, cancellationToken))
-            (there, isQuick) = (new CopyFinding(store, CopyState.Cold, $"{copy.Key} in {store.Name} is cold."), true);
-        try
-        {
-            if (!isQuick)
-            {
-                if (await contents.FindFaultAsync(copy, cancellationToken) is not { } fault)
-                    return there;
-
-                // The damage is the fault to report.
-                _ = await Attempt.OnStoreAsync(() => DistrustAsync(store, copy, cancellationToken));
-                return new CopyFinding(store, CopyState.Bad, fault);
-            }
-        }
-        catch (StoreException exception) when (exception.IsCold)
-        {
-            there = new CopyFinding(store, CopyState.Cold, exception.Message);
-        }
-
-        return await contents.IsThereAsync(copy, cancellationToken)
-            ? there
-            : new CopyFinding(store, CopyState.Bad, $"{copy.Key} is missing in {store.Name}.");
-    }
 }

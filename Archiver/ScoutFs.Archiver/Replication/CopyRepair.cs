@@ -61,7 +61,8 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
         var left = new List<(CopyFinding Found, CopyFinding Repair)>();
         foreach (var found in findings)
         {
-            if (found.State == CopyState.Unavailable && !check.Unavailable.ContainsKey(found.Store))
+            if (found.State is CopyState.Unavailable or CopyState.Refused
+                && !check.Unavailable.ContainsKey(found.Store))
                 faults.Add((found.Message, false));
             if (found.State != CopyState.Bad)
                 continue;

@@ -14,4 +14,7 @@ internal enum CopyState
 
     /// <summary>The store is unavailable.</summary>
     Unavailable,
+
+    /// <summary>It may be intact, but does not count, as when the store will delete it.</summary>
+    Refused,
 }

@@ -97,6 +97,7 @@ internal sealed class StoreMaintenance(
             await Task.Delay(PollInterval, time, cancellationToken);
             await _stores.Failures.ReviewAsync(volume, settings.Name, cancellationToken);
             await CopyRepair.SettleAsync(volume, contents, report.Warn, cancellationToken);
+            await _stores.SaveEvidenceAsync(cancellationToken);
         }
     }
 

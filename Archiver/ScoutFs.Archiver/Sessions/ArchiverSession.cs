@@ -155,6 +155,9 @@ internal sealed class ArchiverSession(
             Warn($"Damage in the archive was not repaired: {exception.Message} Run \"scoutfs-archiver verify\".");
         }
 
+        // Lost evidence costs only a read.
+        await Stores.SaveEvidenceAsync(timeout.Token).WaitAsync(timeout.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (Tapes is not null)
             await Tapes.DisposeAsync();
         Volume.Dispose();

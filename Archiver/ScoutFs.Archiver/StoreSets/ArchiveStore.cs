@@ -44,9 +44,13 @@ internal sealed class ArchiveStore : ArchiveView
         Reserve = new ReserveStore(new WatchedStore(store, _watchdog), settings.Reserve, _time);
         _unthrottled = new SegmentedStore(Reserve, _time);
         _background = limit is null ? _unthrottled : new ThrottledStore(set, _unthrottled, limit, isUrgent: false);
+
+        // The mover of a tape store records its own reads. Those of the archiver reach only the cache.
+        if (MayBeCold && !IsTape)
+            Evidence = new CopyEvidence(this, settings.IsDirectory ? "" : settings.Location, _time);
         ForRecall = limit is null
             ? this
-            : new ThrottledStore(set, _unthrottled, limit, isUrgent: true) { IsTape = IsTape };
+            : new ThrottledStore(set, _unthrottled, limit, isUrgent: true) { IsTape = IsTape, Evidence = Evidence };
     }
 
     /// <summary>Its name in the configuration, and the label that it must have.</summary>
@@ -153,14 +157,19 @@ internal sealed class ArchiveStore : ArchiveView
             await Tombstones.WriteAsync(_unthrottled, key, cancellationToken);
         if (MayBeCold && StoreKeys.IsOfContents(key))
             await UnverifiedCopies.ForgetAsync(_unthrottled, key, cancellationToken);
+        if (Evidence is not null && ObjectKind.Data.Has(key))
+            await Evidence.ForgetAsync(key, cancellationToken);
     }
 
     /// <inheritdoc/>
-    public override async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
-        IsCold || (MayBeCold && await base.IsColdAsync(key, cancellationToken));
+    public override async Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) =>
+        await _unthrottled.AssessAsync(key, knownVersion, cancellationToken) is { } found
+            ? found with { IsCold = IsCold || found.IsCold }
+            : null;
 
     /// <inheritdoc/>
-    public override async Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken) =>
+    public override async Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken) =>
         IsTape ? await base.LocateAsync(key, cancellationToken) : [];
 
     /// <inheritdoc/>

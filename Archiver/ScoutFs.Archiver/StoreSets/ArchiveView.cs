@@ -18,6 +18,9 @@ internal abstract class ArchiveView(StoreSet set) : ForwardingStore
     /// <summary>It is one store, whose file data is on tape.</summary>
     public bool IsTape { get; init; }
 
+    /// <summary>The reads that count later; null if none does, as in a directory that is not cold.</summary>
+    public CopyEvidence? Evidence { get; init; }
+
     /// <summary>Its changes reach no store.</summary>
     public virtual bool IsDryRun => false;
 

@@ -128,7 +128,8 @@ internal sealed class DamageLedger(StoreSet set)
     {
         LostFiles => "The archive lacks the data of offline files: copies are missing or damaged. Keep all former "
             + "stores and backups, and run \"scoutfs-archiver verify\", which names the files.",
-        BadCopies => "Copies are missing or damaged, and were not repaired. \"scoutfs-archiver verify\" names them.",
+        BadCopies => "Copies are missing or damaged, and were not repaired, or are at risk. "
+            + "\"scoutfs-archiver verify\" names them.",
         Catalogue => "The catalogue is damaged. Run \"scoutfs-archiver verify\".",
         _ => "A further store is full. Add space, and run \"scoutfs-archiver clean\".",
     };

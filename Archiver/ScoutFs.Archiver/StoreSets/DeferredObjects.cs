@@ -91,6 +91,11 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
         HasDeferred ? Task.CompletedTask : source.FlushAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public override Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) =>
+        source.AssessAsync(key, knownVersion, cancellationToken);
+
+    /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(source);
 
     // A note is an xattr, so its key is untrusted.

@@ -78,5 +78,10 @@ internal sealed class DryRunView(ArchiveView store, ScratchFile written) : Archi
         Task.CompletedTask;
 
     /// <inheritdoc/>
+    public override Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) =>
+        store.AssessAsync(key, knownVersion, cancellationToken);
+
+    /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(store);
 }

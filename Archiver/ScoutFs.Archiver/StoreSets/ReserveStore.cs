@@ -73,6 +73,11 @@ internal sealed class ReserveStore(
     }
 
     /// <inheritdoc/>
+    public override Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) =>
+        inner.AssessAsync(key, knownVersion, cancellationToken);
+
+    /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
 
     /// <inheritdoc/>

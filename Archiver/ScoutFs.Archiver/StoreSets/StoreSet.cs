@@ -115,6 +115,10 @@ internal sealed class StoreSet : IDisposable
         }
     }
 
+    /// <inheritdoc cref="CopyEvidence.SaveAsync"/>
+    public Task SaveEvidenceAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        All.Select(store => store.Evidence?.SaveAsync(cancellationToken) ?? Task.CompletedTask));
+
     /// <inheritdoc/>
     public void Dispose() => _connections.ForEach(connection => connection.Close());
 }

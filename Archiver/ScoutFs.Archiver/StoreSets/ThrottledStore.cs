@@ -30,6 +30,11 @@ internal sealed class ThrottledStore(StoreSet set, IObjectStore inner, Bandwidth
     }
 
     /// <inheritdoc/>
+    public override Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) =>
+        inner.AssessAsync(key, knownVersion, cancellationToken);
+
+    /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
 
     /// <inheritdoc/>

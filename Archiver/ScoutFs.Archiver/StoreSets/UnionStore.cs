@@ -81,5 +81,10 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : ArchiveVi
         Task.WhenAll(stores.Select(store => store.FlushAsync(cancellationToken)));
 
     /// <inheritdoc/>
+    public override Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("Only one store can vouch for a copy.");
+
+    /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(stores[0]);
 }

@@ -7,8 +7,9 @@ namespace ScoutFs.Archiver.StoreSets;
 
 /// <summary>Notes of the data objects that were not read back when they were written, or were found bad later.
 /// </summary>
-/// <remarks>Every other object has been verified, so a release may trust it once it is cold. Only stores that may be
-/// cold have notes. They are outside contents/, and stay until a repair or deletion.</remarks>
+/// <remarks>A "bad" note overrides all <see cref="CopyEvidence"/>. On tape, and for archivers before 1.3.0, any note
+/// makes a release read the object. Only stores that may be cold have notes, which stay until a repair or deletion.
+/// </remarks>
 internal static class UnverifiedCopies
 {
     private const string Bad = "bad\n";
@@ -42,5 +43,5 @@ internal static class UnverifiedCopies
     public static Task ForgetAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
         store.DiscardAsync(KeyOf(key), cancellationToken);
 
-    private static string KeyOf(string key) => key.Replace("/contents/", "/unverified/", StringComparison.Ordinal);
+    private static string KeyOf(string key) => ObjectKind.Unverified.KeyFor(key);
 }

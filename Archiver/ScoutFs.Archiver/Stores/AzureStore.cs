@@ -77,6 +77,26 @@ internal sealed class AzureStore : ITieredStore
         {
             IsPending = found.ArchiveStatus is not null || found.BlobCopyStatus == CopyStatus.Pending,
             HasFailed = found.BlobCopyStatus is CopyStatus.Failed or CopyStatus.Aborted,
+            Expires = found.ExpiresOn == default ? null : found.ExpiresOn,
+        };
+    }
+
+    /// <inheritdoc/>
+    public async Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken)
+    {
+        if (await FindAsync(key, cancellationToken) is not { } found)
+            return null;
+        string? fault = found.Expires is { } expiry
+            ? $"Azure will delete {key} on {expiry:yyyy-MM-dd}. Remove the blob's expiry time."
+            : null;
+        return new Assessment(found.Bytes, found.Version is "" ? null : found.Version, fault)
+        {
+            IsCold = found.Tier != BlobTier.Hot,
+            IsChecksummed = true,
+            IsExpiring = fault is not null,
+            Caveat = "The account's lifecycle rules cannot be read through the Blob service. Check in the Azure portal "
+                + "that no rule deletes current blobs of the archive.",
         };
     }
 

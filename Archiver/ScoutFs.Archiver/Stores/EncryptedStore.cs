@@ -53,9 +53,15 @@ internal sealed class EncryptedStore(IObjectStore inner, string keyFile, SecretF
             .Select(found => found with { Bytes = LengthOf(found.Key, found.Bytes) });
 
     /// <inheritdoc/>
-    public override async Task<string?> FindRecoveryFaultAsync(CancellationToken cancellationToken) =>
-        await Keyring.Holders.FindFaultAsync(cancellationToken)
-            ?? await Inner.FindRecoveryFaultAsync(cancellationToken);
+    public override async Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken)
+    {
+        if (await Inner.AssessAsync(key, knownVersion, cancellationToken) is not { } found)
+            return null;
+        return key == StoreMark.Key
+            ? found with { Fault = found.Fault ?? await Keyring.Holders.FindFaultAsync(cancellationToken) }
+            : found with { Bytes = LengthOf(key, found.Bytes) };
+    }
 
     /// <inheritdoc/>
     protected override async ValueTask<IObjectWriter> CreateAsync(

@@ -53,19 +53,16 @@ internal abstract class ForwardingStore : IObjectStore
         await (await GetInnerAsync(cancellationToken)).RequireAvailableAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public virtual async Task<string?> FindRecoveryFaultAsync(CancellationToken cancellationToken) =>
-        await (await GetInnerAsync(cancellationToken)).FindRecoveryFaultAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public virtual async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
-        await (await GetInnerAsync(cancellationToken)).IsColdAsync(key, cancellationToken);
+    /// <remarks>Abstract, because a wrapper that changes keys, bytes or risks must not inherit an answer.</remarks>
+    public abstract Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken);
 
     /// <inheritdoc/>
     public virtual async Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
         await (await GetInnerAsync(cancellationToken)).RequestRestoreAsync(key, cancellationToken);
 
     /// <inheritdoc/>
-    public virtual async Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken) =>
+    public virtual async Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken) =>
         await (await GetInnerAsync(cancellationToken)).LocateAsync(key, cancellationToken);
 
     /// <inheritdoc/>

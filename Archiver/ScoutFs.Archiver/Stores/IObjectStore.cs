@@ -52,20 +52,20 @@ internal interface IObjectStore : IDisposable
     /// point.</summary>
     Task RequireAvailableAsync(CancellationToken cancellationToken);
 
-    /// <summary>Why its objects might be unreadable after the loss of all hosts, so that they must not count for a
-    /// release; null if there is no such reason.</summary>
-    Task<string?> FindRecoveryFaultAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
-
-    /// <summary>Whether reading an object needs a restore, costs a retrieval fee, or moves it to a more expensive tier.
-    /// This call does none of that. False if there is no such object.</summary>
-    Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) => Task.FromResult(false);
+    /// <summary>Says whether an object can count as a copy, now and in the future, without reading it.</summary>
+    /// <param name="key">Its name. <see cref="StoreMark.Key"/> stands for what all objects depend on, such as the
+    /// store's key and lifecycle rules; a copy counts only if that does too.</param>
+    /// <param name="knownVersion">The version that the caller has verified, or null.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>Null if there is no such object.</returns>
+    Task<Assessment?> AssessAsync(string key, string? knownVersion, CancellationToken cancellationToken);
 
     /// <summary>Requests that an object in a cold storage class becomes readable. It may be repeated.</summary>
     Task RequestRestoreAsync(string key, CancellationToken cancellationToken);
 
-    /// <summary>Where an object is on removable media. Empty if there is no such object, or no such media.</summary>
-    Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<Placement>>([]);
+    /// <summary>The barcodes of the media that have an object. Empty if no removable medium has it.</summary>
+    Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
 
     /// <summary>The state of its removable media; null if it has none.</summary>
     Task<MediaHealth?> ReadMediaHealthAsync(CancellationToken cancellationToken) => Task.FromResult<MediaHealth?>(null);

@@ -46,6 +46,9 @@ internal sealed record BlobState(long Bytes, string Version, BlobTier Tier, Date
     /// <summary>It is the target of a copy that has failed.</summary>
     public bool HasFailed { get; init; }
 
+    /// <summary>When the service will delete it; null: it has no expiry time.</summary>
+    public DateTimeOffset? Expires { get; init; }
+
     /// <summary>A read returns its data.</summary>
     public bool IsReadable => Tier != BlobTier.Archive && !IsPending && !HasFailed;
 }

@@ -51,7 +51,7 @@ internal sealed class KeyHolders(IObjectStore store, Func<CancellationToken, Val
         return holders;
     }
 
-    /// <inheritdoc cref="IObjectStore.FindRecoveryFaultAsync"/>
+    /// <inheritdoc cref="StoreCalls.FindRecoveryFaultAsync"/>
     public async Task<string?> FindFaultAsync(CancellationToken cancellationToken) =>
         await ListAsync(cancellationToken) is var holders && holders.Exists(holder => holder.Counts) ? null
         : (holders.Find(holder => !holder.IsIntact) is { } damaged

@@ -10,7 +10,7 @@ internal sealed class ObjectKind
 {
     /// <summary>The rows that other code names.</summary>
     public static readonly ObjectKind Label, Reserve, SetupProbe, Data, Map, Manifest, Index, Forward, Part, Receipt,
-        Damaged, Unverified, Verified, Heir, Rebuilt, Problem, Restore, Deleted;
+        Damaged, Unverified, Verified, Heir, Rebuilt, Problem, Restore, Deleted, Volume;
 
     private const string AnyVolume = "*/";
 
@@ -26,7 +26,7 @@ internal sealed class ObjectKind
         Label = new("scoutfs-store", Role.Bookkeeping, Rewrite.Never, OnTape.EveryBundle),
         new("keys/", Role.Bookkeeping, Rewrite.Never, OnTape.EveryBundle),
         new("retention/", Role.Bookkeeping, Rewrite.Never, OnTape.EveryBundle),
-        new("index/", Role.Bookkeeping, Rewrite.InPlace, OnTape.EveryBundle),
+        Volume = new("index/", Role.Bookkeeping, Rewrite.InPlace, OnTape.EveryBundle),
         Reserve = new("reserve", Role.Bookkeeping, Rewrite.InPlace, OnTape.No),
         SetupProbe = new("probe-", Role.Bookkeeping, Rewrite.Never, OnTape.No),
         new("unfinished/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),

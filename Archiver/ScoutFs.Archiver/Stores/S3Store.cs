@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -19,6 +20,7 @@ internal sealed class S3Store : IObjectStore
 {
     // How long a restored object stays readable.
     private const int RestoreDays = 7;
+    private const int MaxUploaded = 1000;
 
     // Each includes the retries of the SDK.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
@@ -29,8 +31,12 @@ internal sealed class S3Store : IObjectStore
     private readonly AmazonS3Client _client;
     private readonly S3Location _place;
     private readonly S3Versions _versions;
+    private readonly S3Lifecycle _lifecycle;
     private readonly MarkWitness _mark;
     private readonly bool _isSlow;
+
+    // The ETags of recent uploads of file data, until their read-back.
+    private readonly ConcurrentDictionary<string, string> _uploaded = new(StringComparer.Ordinal);
 
     // The service has refused If-None-Match.
     private volatile bool _lacksConditions;
@@ -67,6 +73,7 @@ internal sealed class S3Store : IObjectStore
         }
 
         _client = new AmazonS3Client(credentials, configuration);
+        _lifecycle = new S3Lifecycle(this, _client, place);
         _versions = new S3Versions(this, _client, place);
     }
 
@@ -155,9 +162,29 @@ internal sealed class S3Store : IObjectStore
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => _mark.RequireAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
-        await TryHeadAsync(key, cancellationToken) is { } found && ColdClasses.Contains(found.StorageClass?.Value)
-        && (found.RestoreExpiration is null || found.RestoreInProgress == true);
+    public async Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken)
+    {
+        if (await TryHeadAsync(key, cancellationToken) is not { } found)
+            return null;
+        var (fault, caveat) = key == StoreMark.Key ? await _lifecycle.JudgeAsync(cancellationToken) : default;
+        if (found.Expiration is { } expiry)
+            fault ??= BucketRule.DescribeExpiry(expiry.RuleId, $"{key} on {expiry.ExpiryDate:yyyy-MM-dd}");
+
+        // A proxy may remove the ETag from the responses to reads. The service still compares a known one.
+        string? version = found.ETag is { Length: > 0 } ? found.ETag : null;
+        if (version is null && (_uploaded.TryRemove(key, out string? etag) ? etag : knownVersion) is { } known
+            && await TryHeadAsync(key, cancellationToken, known) is not null)
+            version = known;
+        return new Assessment(found.ContentLength, version, fault)
+        {
+            IsCold = ColdClasses.Contains(found.StorageClass?.Value)
+                && (found.RestoreExpiration is null || found.RestoreInProgress == true),
+            IsChecksummed = true,
+            IsExpiring = fault is not null,
+            Caveat = caveat,
+        };
+    }
 
     /// <inheritdoc/>
     public async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
@@ -264,17 +291,26 @@ internal sealed class S3Store : IObjectStore
     private static HttpStatusCode? StatusOf(Exception exception) =>
         (exception.InnerException as AmazonS3Exception)?.StatusCode;
 
-    private async Task<GetObjectMetadataResponse?> TryHeadAsync(string key, CancellationToken cancellationToken)
+    private async Task<GetObjectMetadataResponse?> TryHeadAsync(
+        string key, CancellationToken cancellationToken, string? etag = null)
     {
-        var request = new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
-        try
+        var request = new GetObjectMetadataRequest
         {
-            return await CallAsync("find", key, end => _client.GetObjectMetadataAsync(request, end), cancellationToken);
-        }
-        catch (StoreException exception) when (StatusOf(exception) == HttpStatusCode.NotFound)
-        {
-            return null;
-        }
+            BucketName = _place.Bucket,
+            Key = _place.Prefix + key,
+            EtagToMatch = etag,
+        };
+        return await Attempt.OrDefaultAsync(
+            () => CallAsync("find", key, end => _client.GetObjectMetadataAsync(request, end), cancellationToken),
+            exception => StatusOf(exception) is HttpStatusCode.NotFound or HttpStatusCode.PreconditionFailed);
+    }
+
+    private void NoteUploaded(string key, string? etag)
+    {
+        if (_uploaded.Count >= MaxUploaded)
+            _uploaded.Clear();
+        if (etag is { Length: > 0 } && StoreKeys.IsOfContents(key))
+            _uploaded[key] = etag;
     }
 
     // The request gets the value of If-None-Match. Services other than Amazon's may refuse that header or silently
@@ -453,12 +489,13 @@ internal sealed class S3Store : IObjectStore
                     UseChunkEncoding = false,
                     IfNoneMatch = ifNoneMatch,
                 };
-                _ = await Whole!.SendAsync((body, md5) =>
+                var stored = await Whole!.SendAsync((body, md5) =>
                 {
                     (whole.InputStream, whole.MD5Digest) = (body, md5);
                     return store.UploadAsync(
                         key, end => store._client.PutObjectAsync(whole, end), cancellationToken);
                 });
+                store.NoteUploaded(key, stored.ETag);
                 return;
             }
 
@@ -470,13 +507,14 @@ internal sealed class S3Store : IObjectStore
                 PartETags = [.. Parts.Select((etag, index) => new PartETag(index + 1, etag))],
                 IfNoneMatch = ifNoneMatch,
             };
-            _ = await store.CallAsync(
+            var completed = await store.CallAsync(
                 "complete",
                 key,
                 end => store._client.CompleteMultipartUploadAsync(request, end),
                 cancellationToken,
                 UploadTimeout);
             _uploadId = null;
+            store.NoteUploaded(key, completed.ETag);
         }
     }
 }

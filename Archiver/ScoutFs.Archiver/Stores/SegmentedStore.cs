@@ -4,6 +4,8 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
@@ -105,10 +107,28 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
     }
 
     /// <inheritdoc/>
-    public override async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
-        await inner.IsColdAsync(key, cancellationToken)
-        || (IsFileData(key) && await FindManifestAsync(key, cancellationToken) is { } manifest
-            && await inner.IsColdAsync(manifest.SegmentOf(key, 0), cancellationToken));
+    public override async Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken)
+    {
+        var plain = await inner.AssessAsync(key, knownVersion, cancellationToken);
+        if (plain is not null || !IsFileData(key) || await FindManifestAsync(key, cancellationToken) is not { } manifest
+            || await inner.AssessAsync(SegmentManifest.KeyOf(key), null, cancellationToken) is not { } whole)
+            return plain;
+
+        whole = whole with { Bytes = 0 };
+        for (long number = 0; number * manifest.SegmentBytes < manifest.Bytes; number++)
+        {
+            if (await inner.AssessAsync(manifest.SegmentOf(key, number), null, cancellationToken) is not { } segment)
+                return null;
+            whole = whole.And(segment);
+            string? digest = whole.Version is null
+                ? null
+                : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(whole.Version)));
+            whole = whole with { Bytes = whole.Bytes + segment.Bytes, Version = digest };
+        }
+
+        return whole;
+    }
 
     /// <inheritdoc/>
     public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
@@ -118,9 +138,9 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
     }
 
     /// <inheritdoc/>
-    public override async Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken)
+    public override async Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken)
     {
-        var places = new List<Placement>();
+        var places = new List<string>();
         var segments = await FindSegmentsAsync(key, cancellationToken);
         foreach (string own in segments?.Append(SegmentManifest.KeyOf(key)) ?? [key])
             places.AddRange(await inner.LocateAsync(own, cancellationToken));

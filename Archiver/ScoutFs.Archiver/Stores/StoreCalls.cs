@@ -133,6 +133,19 @@ internal static class StoreCalls
         return hash.GetHashAndReset();
     }
 
+    /// <summary>Assesses what all objects of a store depend on.</summary>
+    public static async Task<Assessment> AssessStoreAsync(this IObjectStore store, CancellationToken end) =>
+        await store.AssessAsync(StoreMark.Key, null, end)
+        ?? throw new StoreException($"{store.Name} has no {StoreMark.Key}. Check that the store is available.");
+
+    /// <summary>Why its objects might not be recoverable, so that none counts; null: there is no such reason.</summary>
+    public static async Task<string?> FindRecoveryFaultAsync(this IObjectStore store, CancellationToken end) =>
+        (await store.AssessStoreAsync(end)).Fault;
+
+    /// <inheritdoc cref="Assessment.IsCold"/>
+    public static async Task<bool> IsColdAsync(this IObjectStore store, string key, CancellationToken end) =>
+        await store.AssessAsync(key, null, end) is { IsCold: true };
+
     /// <summary>Lists the keys in a folder, without the folder.</summary>
     public static ValueTask<List<string>> ListNamesAsync(
         this IObjectStore store, string folder, CancellationToken cancellationToken) =>

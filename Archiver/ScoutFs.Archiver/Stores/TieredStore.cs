@@ -73,8 +73,9 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
     }
 
     /// <inheritdoc/>
-    public override async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
-        await blobs.FindAsync(key, cancellationToken) is { Tier: not BlobTier.Hot };
+    public override Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) =>
+        blobs.AssessAsync(key, knownVersion, cancellationToken);
 
     /// <inheritdoc/>
     public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)

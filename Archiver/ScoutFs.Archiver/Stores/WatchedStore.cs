@@ -75,12 +75,9 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         RunAsync(inner.RequireAvailableAsync, isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<string?> FindRecoveryFaultAsync(CancellationToken cancellationToken) =>
-        new Session(watchdog).GetAsync(inner.FindRecoveryFaultAsync, isWrite: false, cancellationToken);
-
-    /// <inheritdoc/>
-    public Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
-        new Session(watchdog).GetAsync(end => inner.IsColdAsync(key, end), isWrite: false, cancellationToken);
+    public Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) => new Session(watchdog).GetAsync(
+        end => inner.AssessAsync(key, knownVersion, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
@@ -92,7 +89,7 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         RunAsync(end => inner.DropUnfinishedAsync(before, end), isWrite: true, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken) =>
         new Session(watchdog).GetAsync(end => inner.LocateAsync(key, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>

@@ -126,8 +126,26 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     }
 
     /// <inheritdoc/>
-    public override async Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) =>
-        TapeKeys.IsEvictable(key) && await Cache.FindAsync(key, cancellationToken) is not null;
+    public override async Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken)
+    {
+        if (!TapeKeys.IsVersioned(key))
+            return await Inner.AssessAsync(key, knownVersion, cancellationToken);
+        if (await Cache.FindAsync(key, cancellationToken) is not { } entry)
+            return null;
+        var cached = new Assessment(
+            entry.Bytes, entry.Version, "It is not on tape yet. \"scoutfs-archiver tape flush\" writes it now.")
+        {
+            IsCold = TapeKeys.IsEvictable(key),
+        };
+        if (await Cache.LocateAsync(entry.Version, cancellationToken) is not var (place, cartridge))
+            return await Cache.ExistsAsync(entry, cancellationToken) ? cached : null;
+        return cached with
+        {
+            Fault = cartridge.IsTrusted ? null : cartridge.FindProblem() ?? "Its cartridge was repacked.",
+            IsReadBack = !place.IsUnread,
+        };
+    }
 
     /// <inheritdoc/>
     public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
@@ -138,20 +156,16 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     }
 
     /// <inheritdoc/>
-    public override async Task<IReadOnlyList<Placement>> LocateAsync(string key, CancellationToken cancellationToken)
+    public override async Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken)
     {
         if (await Cache.FindAsync(key, cancellationToken) is not { } entry)
             return [];
         if (await Cache.LocateAsync(entry.Version, cancellationToken) is { Cartridge: var cartridge })
-        {
-            string? fault = cartridge.IsTrusted ? null : cartridge.FindProblem() ?? "Its cartridge was repacked.";
-            return [new(cartridge.Barcode, fault)];
-        }
-
-        if (await Cache.ExistsAsync(entry, cancellationToken))
-            return [new(null, "It is not on tape yet. \"scoutfs-archiver tape flush\" writes it now.")];
-        var lost = await Cache.FindPlaceAsync(entry.Version, cancellationToken);
-        return lost is null ? [] : [new(lost.Barcode, $"It is lost on {lost.Barcode}.")];
+            return [cartridge.Barcode];
+        return !await Cache.ExistsAsync(entry, cancellationToken)
+            && await Cache.FindPlaceAsync(entry.Version, cancellationToken) is { } lost
+                ? [lost.Barcode]
+                : [];
     }
 
     /// <inheritdoc/>

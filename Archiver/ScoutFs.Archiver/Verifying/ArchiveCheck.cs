@@ -35,6 +35,9 @@ internal sealed class ArchiveCheck(
     private readonly ExcludedPaths _excluded = new(settings.Exclude);
     private readonly HashSet<string> _gaps = [];
 
+    // Each requests the restore of a container only once.
+    private readonly ConcurrentDictionary<ArchiveStore, ContentsArchive> _restorers = [];
+
     // Bad copies of deleted files and earlier versions. They are repaired last.
     private readonly ConcurrentDictionary<(ulong Ino, CopyRecord Copy), IReadOnlyList<CopyFinding>> _earlier = [];
 
@@ -56,6 +59,7 @@ internal sealed class ArchiveCheck(
     private long _countRepaired;
     private long _onlineCount;
     private long _coldCount;
+    private long _unverifiedCount;
 
     // Set from any thread, and never reset.
     private bool _hasLostFiles;
@@ -63,6 +67,9 @@ internal sealed class ArchiveCheck(
 
     /// <summary>Copies are checked by their length only, and online data is not read.</summary>
     public bool IsQuick { get; init; }
+
+    /// <summary>The restore of cold copies without evidence is requested, earlier versions included.</summary>
+    public bool RestoresCold { get; init; }
 
     /// <summary>The inodes of a corrupt leaf are reported as faults. Otherwise the check fails, so that an automatic
     /// repair is repeated later.</summary>
@@ -89,6 +96,7 @@ internal sealed class ArchiveCheck(
     public CheckTotals Totals => new(CountCopies, _bytes, FaultCount, RepairedCount, _onlineCount)
     {
         Cold = _coldCount,
+        Unverified = _unverifiedCount,
         HasLostFiles = _hasLostFiles,
         IsIncomplete = _isIncomplete,
         OmitsStore = _copies?.Unavailable.Count > 0,
@@ -181,7 +189,7 @@ internal sealed class ArchiveCheck(
                 var last = catalogue.Current[^1];
 
                 // The damage on record may be in any version, and only a check that has read it may clear it.
-                if (_hasKnownLosses)
+                if (_hasKnownLosses || RestoresCold)
                 {
                     var replaced = await InodeRecords.ListReplacedAsync(volume, catalogue.Current, cancellationToken);
                     foreach (var old in catalogue.Current.Select(one => one.Copy).Except(
@@ -204,6 +212,7 @@ internal sealed class ArchiveCheck(
     {
         foreach (var (store, fault) in _copies!.Unavailable.Where(_ => Replicator is not null))
             Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
+        await store.Set.SaveEvidenceAsync(cancellationToken);
         if (RepairedCount > 0)
             _ = await SyncAsync(cancellationToken);
     }
@@ -408,7 +417,7 @@ internal sealed class ArchiveCheck(
     private async Task CheckEarlierAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
     {
         var findings = await InspectAsync(copy, isRecorded: true, cancellationToken);
-        if (findings.Any(found => found.State is CopyState.Bad or CopyState.Unavailable))
+        if (findings.Any(found => found.IsFault))
             _earlier[(ino, copy)] = findings;
     }
 
@@ -438,6 +447,15 @@ internal sealed class ArchiveCheck(
         _ = Interlocked.Add(ref _copyCount, findings.Count);
         _ = Interlocked.Add(ref _coldCount, findings.Count(found => found.State == CopyState.Cold));
         _ = Interlocked.Add(ref _bytes, findings.Count * (long)copy.Bytes);
+        foreach (var found in findings.Where(found => found.LacksEvidence))
+        {
+            _ = Interlocked.Increment(ref _unverifiedCount);
+            if (RestoresCold)
+            {
+                await _restorers.GetOrAdd(found.Store, one => _contents.ForStore(one))
+                    .RequestRestoreAsync(copy, cancellationToken);
+            }
+        }
 
         // A cold copy is not read, which must not pass for the end of a known loss.
         return _hasKnownLosses
@@ -452,7 +470,8 @@ internal sealed class ArchiveCheck(
             .RepairAsync(_copies!, ino, copy, findings, cancellationToken);
         foreach (var (message, isRepaired) in faults)
             Report($"{await volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
-        return (current, faults.Any(fault => !fault.IsRepaired));
+        return (current, faults.Count(fault => !fault.IsRepaired)
+            > findings.Count(found => found.State == CopyState.Refused));
     }
 
     private async Task<IReadOnlyDictionary<ArchiveStore, string>> SyncAsync(CancellationToken cancellationToken) =>

@@ -245,7 +245,7 @@ internal sealed class Scrubber(
         foreach (var copy in records.Reverse().Select(record => record.Copy).OfType<CopyRecord>().Except(replaced))
         {
             var findings = await check.InspectAsync(copy, isQuick: false, cancellation);
-            if (findings.Any(found => found.State is CopyState.Bad or CopyState.Unavailable))
+            if (findings.Any(found => found.IsFault))
             {
                 // Cleaning may have deleted the copy, after replacing the parts.
                 if (_doubted != ino && await catalogue.IsOutdatedAsync(cancellation))
@@ -261,6 +261,7 @@ internal sealed class Scrubber(
             _state = _state with
             {
                 Copies = _state.Copies + findings.Count,
+                Unverified = _state.Unverified + findings.Count(found => found.LacksEvidence),
                 Bytes = _state.Bytes + (findings.Count * (long)copy.Bytes),
             };
         }

@@ -36,6 +36,9 @@ public struct Statx
     [FieldOffset(80)]
     public StatxTimestamp Btime;
 
+    [FieldOffset(96)]
+    public StatxTimestamp Ctime;
+
     [FieldOffset(112)]
     public StatxTimestamp Mtime;
 

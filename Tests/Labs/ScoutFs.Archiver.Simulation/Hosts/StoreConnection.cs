@@ -60,6 +60,22 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
         return found?.Stored.Length;
     }
 
+    // Damage to a bucket or a cold directory stands for an overwrite by another program, so it changes the version.
+    public async Task<Assessment?> AssessAsync(string key, string? knownVersion, CancellationToken cancellationToken)
+    {
+        if (Find(key, await BeginAsync("stat", key, cancellationToken)) is not { } found)
+            return null;
+
+        // This is all that a release checks of a copy with evidence.
+        if (store.Tier is not null)
+            _ = command.Opened.Add(found);
+        return new Assessment(found.Stored.Length, $"{found.Version}.{found.DamagedAt}", Fault: null)
+        {
+            IsCold = StateOf(found).Tier != BlobTier.Hot,
+            IsChecksummed = store.Tier is not null,
+        };
+    }
+
     public async IAsyncEnumerable<StoredObject> ListAsync(
         string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -24,7 +24,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
     {
         var site = await BeginAsync(names);
         foreach (var disk in site.Disks.Values)
-            Freeze(disk);
+            disk.Freeze();
         Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
         Assert.That(site.Disks.Values.SelectMany(disk => disk.Restores), Is.Empty);
     }
@@ -34,7 +34,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
     {
         var site = await BeginAsync("a");
         await site.Disks['a'].WriteTextAsync((await site.CopyOfAsync(10)).Key, "cut", None);
-        Freeze(site.Disks['a']);
+        site.Disks['a'].Freeze();
         _ = await site.ReleaseAsync();
         Assert.That(site.Volume.Read(10), Is.Not.Null);
         Assert.That(site.Said, Has.Some.Contain("copied again"));
@@ -46,7 +46,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
         var site = await BeginAsync("a");
         var (disk, key) = (site.Disks['a'], (await site.CopyOfAsync(10)).Key);
         _ = await disk.WriteAsync(key, 0, [disk.Objects[key][..^cut]], mayReplace: true, None);
-        Freeze(disk);
+        disk.Freeze();
 
         _ = await site.ReleaseAsync();
 
@@ -61,12 +61,12 @@ internal sealed class ColdStoreTests(bool hasContainers)
         _ = await site.ReleaseAsync();
         var disk = site.Disks[names[^1]];
         if (isColdImmediately)
-            Freeze(disk);
+            disk.Freeze();
         site.Archive = site.Archive with { ReadsBack = isColdImmediately };
         site.Write(13);
         site.Write(14);
         Assert.That(await site.RunOnceAsync());
-        Freeze(disk);
+        disk.Freeze();
         Assert.That(await site.ReleaseAsync(), Is.Zero);
         Assert.That(disk.Restores, Has.Count.EqualTo(hasContainers ? 1 : 2));
 
@@ -86,7 +86,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
         await site.DamageAsync('a', 10);
         var check = await CopyCheck.BeginAsync(site.Contents, null, None);
         _ = await check.InspectAsync(await site.CopyOfAsync(10), isQuick: false, None);
-        Freeze(site.Disks['a']);
+        site.Disks['a'].Freeze();
         _ = await site.ReleaseAsync();
         Assert.That(site.Volume.Read(10), Is.Not.Null);
     }
@@ -97,7 +97,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
         var site = await BeginAsync("a");
         await site.DamageAsync('a', 10);
         Assert.That((await site.VerifyAsync()).Repaired, Is.Positive);
-        Freeze(site.Disks['a']);
+        site.Disks['a'].Freeze();
 
         _ = await site.ReleaseAsync();
 
@@ -111,7 +111,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
         _ = await site.ReleaseAsync();
         await site.DamageAsync('a', 10);
         Assert.That((await site.VerifyAsync()).Faults, Is.Positive);
-        Freeze(site.Disks['a']);
+        site.Disks['a'].Freeze();
         Assert.That((await site.VerifyAsync()).Faults, Is.Positive);
         Assert.That(
             (await DamageLedger.ListAsync(
@@ -148,20 +148,6 @@ internal sealed class ColdStoreTests(bool hasContainers)
         Assert.That(restores.TryAdd("1"));
     }
 
-    private static void Freeze(SimulatedStore disk)
-    {
-        disk.IsTiered = true;
-        disk.Opening = key =>
-        {
-            if (StoreKeys.IsOfContents(key) && disk.Objects.ContainsKey(key))
-                throw new StoreException("InvalidObjectState.") { IsCold = true };
-        };
-    }
-
-    private async Task<SimulatedSite> BeginAsync(string names)
-    {
-        var site = await SimulatedSite.BeginAsync(names, hasContainers);
-        site.Bucket = new S3Location(null, "region", "simulated", "");
-        return site;
-    }
+    private Task<SimulatedSite> BeginAsync(string names) =>
+        SimulatedSite.BeginAsync(names, hasContainers, isBucket: true);
 }

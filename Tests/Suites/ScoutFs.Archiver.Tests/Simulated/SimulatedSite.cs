@@ -71,7 +71,7 @@ internal sealed class SimulatedSite
 
     /// <summary>The first store, as a new process has it.</summary>
     public ContentsArchive Contents =>
-        new(Volume, new StoreSet(_archiveId, Settings, Open, TimeProvider.System).First, readsBack: true);
+        new(Volume, new StoreSet(_archiveId, Settings, Open, StoreTime).First, readsBack: true);
 
     public ArchiverSettings MoverSettings => new()
     {
@@ -84,17 +84,20 @@ internal sealed class SimulatedSite
         Clean = Clean,
     };
 
+    // The evidence in a bucket ages with the calendar.
+    private TimeProvider StoreTime => Bucket is null ? TimeProvider.System : new PauselessTime(Time);
+
     private StoreSettings[] Settings =>
         [.. Names.Select(
             name => new StoreSettings($"/{name}", Bucket, "", "") { Name = $"{name}", Reserve = Reserve })];
 
     /// <summary>Makes a site that requires a copy in each store, with the files 10, 11 and 12 in all of them.</summary>
     public static async Task<SimulatedSite> BeginAsync(
-        string names, bool hasContainers, int format = StoreMark.CurrentFormat)
+        string names, bool hasContainers, int format = StoreMark.CurrentFormat, bool isBucket = false)
     {
-        var site = new SimulatedSite { Names = names };
+        var site = new SimulatedSite { Names = names, Bucket = isBucket ? new(null, "region", "bucket", "") : null };
         foreach (char name in names)
-            site.Disks[name] = new SimulatedStore();
+            site.Disks[name] = new SimulatedStore { IsChecksummed = isBucket };
         site.Archive = site.Archive with { SmallFileSize = hasContainers ? 1UL << 20 : 0 };
         site.Release = site.Release with { Copies = names.Length };
         _ = await site.InitAsync();
@@ -287,6 +290,10 @@ internal sealed class SimulatedSite
             foreach (var found in names.Where(found => !hasWorked || disk.Objects.ContainsKey(found.Key)))
                 yield return found;
         }
+
+        public override async Task<Assessment?> AssessAsync(
+            string key, string? knownVersion, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
 
         protected override async ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken)
         {

@@ -14,6 +14,7 @@ namespace ScoutFs.Archiver.Tests.Simulated;
 internal sealed class SimulatedStore : IObjectStore
 {
     private readonly Lock _mutex = new();
+    private readonly ConditionalWeakTable<byte[], string> _versions = [];
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
 
     public string Name => "memory";
@@ -41,6 +42,14 @@ internal sealed class SimulatedStore : IObjectStore
     /// <summary>All objects report a storage class in which reads are costly.</summary>
     public bool IsTiered { get; set; }
 
+    public bool IsChecksummed { get; set; }
+
+    /// <summary>Decides by its key whether a lifecycle rule will delete an object.</summary>
+    public Func<string, bool> Expires { get; set; } = _ => false;
+
+    /// <summary>The length of each range of file data that was opened.</summary>
+    public List<int> Downloads { get; } = [];
+
     public bool DeniesDeleting { get; set; }
 
     public IReadOnlyDictionary<string, byte[]> Objects => _objects;
@@ -58,6 +67,8 @@ internal sealed class SimulatedStore : IObjectStore
             if (!_objects.TryGetValue(key, out byte[]? bytes))
                 throw new StoreException($"There is no {key}.", isMissing: true);
             int end = length is { } limit ? (int)Math.Min(offset + limit, bytes.Length) : bytes.Length;
+            if (StoreKeys.IsOfContents(key))
+                Downloads.Add(end - (int)offset);
             return Task.FromResult<Stream>(new MemoryStream(bytes[Math.Min((int)offset, end)..end], writable: false));
         }
     }
@@ -102,7 +113,24 @@ internal sealed class SimulatedStore : IObjectStore
 
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<bool> IsColdAsync(string key, CancellationToken cancellationToken) => Task.FromResult(IsTiered);
+    // Each write has an array of its own, so damage within that array is silent. Some tests write no mark.
+    public Task<Assessment?> AssessAsync(string key, string? knownVersion, CancellationToken cancellationToken)
+    {
+        lock (_mutex)
+        {
+            Count();
+            if ((_objects.GetValueOrDefault(key) ?? (key == StoreMark.Key ? [] : null)) is not { } bytes)
+                return Task.FromResult<Assessment?>(null);
+            string? fault = Expires(key) ? BucketRule.DescribeExpiry("old", key) : null;
+            string version = _versions.GetValue(bytes, _ => $"{Guid.NewGuid():n}");
+            return Task.FromResult<Assessment?>(new(bytes.Length, version, fault)
+            {
+                IsCold = IsTiered && StoreKeys.IsOfContents(key),
+                IsChecksummed = IsChecksummed,
+                IsExpiring = fault is not null,
+            });
+        }
+    }
 
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
     {
@@ -132,6 +160,17 @@ internal sealed class SimulatedStore : IObjectStore
                 foreach (var (key, bytes) in backup)
                     _objects[key] = bytes;
             }
+        };
+    }
+
+    /// <summary>Moves all file data to a class that needs a restore.</summary>
+    public void Freeze()
+    {
+        IsTiered = true;
+        Opening = key =>
+        {
+            if (StoreKeys.IsOfContents(key) && _objects.ContainsKey(key))
+                throw new StoreException("InvalidObjectState.") { IsCold = true };
         };
     }
 

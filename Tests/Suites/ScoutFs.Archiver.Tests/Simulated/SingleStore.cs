@@ -28,6 +28,10 @@ internal static class SingleStore
     {
         public override string Name => store.Name;
 
+        public override async Task<Assessment?> AssessAsync(
+            string key, string? knownVersion, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+
         protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(store);
     }
 }

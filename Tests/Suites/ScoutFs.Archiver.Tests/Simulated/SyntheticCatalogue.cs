@@ -77,6 +77,10 @@ internal sealed class SyntheticCatalogue : ForwardingStore
             yield return found;
     }
 
+    public override async Task<Assessment?> AssessAsync(
+        string key, string? knownVersion, CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken)
     {
         Cost = Cost with { Requests = Cost.Requests + 1 };

@@ -288,6 +288,10 @@ internal sealed class EncryptedStoreTests : IDisposable
 
     private sealed class DelayedStore(IObjectStore inner) : OwningStore(inner)
     {
+        public override async Task<Assessment?> AssessAsync(
+            string key, string? knownVersion, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+
         public Task Trip { get; set; } = Task.CompletedTask;
 
         protected override async ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken)

@@ -46,11 +46,12 @@ internal sealed class TapeStoreTests
         await _store.WriteTextAsync(Key, "old", default);
         var old = await PlaceAsync(Key, CartridgeState.Open);
         Assert.That(await _store.TryWriteNewTextAsync(Key, "new", default), Is.False);
-        Assert.That(await _store.LocateAsync(Key, default), Is.EqualTo([new Placement("T1", null)]));
+        Assert.That(await _store.LocateAsync(Key, default), Is.EqualTo(["T1"]));
+        Assert.That(await _store.AssessAsync(Key, null, default) is { Fault: null, IsReadBack: true });
 
         await _store.WriteTextAsync(Key, "new", default);
 
-        Assert.That((await _store.LocateAsync(Key, default)).Single().Fault, Does.Contain("not on tape"));
+        Assert.That((await _store.AssessAsync(Key, null, default))!.Fault, Does.Contain("not on tape"));
         Assert.That(await _cache.IsDeadAsync(old, default));
     }
 
@@ -92,8 +93,8 @@ internal sealed class TapeStoreTests
         foreach (var (index, entry) in queued.Index())
         {
             _ = await PlaceAsync(entry.Key, CartridgeState.Open);
-            var places = await store.LocateAsync(Key, default);
-            Assert.That(places.Count(place => place.Fault is not null), Is.EqualTo(3 - index));
+            Assert.That(await store.LocateAsync(Key, default), Has.Count.EqualTo(index + 1));
+            Assert.That((await store.AssessAsync(Key, null, default))!.Fault is null, Is.EqualTo(index == 3));
         }
     }
 

@@ -124,6 +124,10 @@ internal sealed class WatchedStoreTests
                 ? Task.FromResult<Stream>(new Reader(this))
                 : base.OpenAsync(key, offset, length, cancellationToken);
 
+        public override async Task<Assessment?> AssessAsync(
+            string key, string? knownVersion, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+
         protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(disk);
 
         private sealed class Reader(Hanging store) : ReadOnlyStream

@@ -89,6 +89,10 @@ internal sealed class DriveMaintenanceTests
     {
         public override string Name => inner.Name;
 
+        public override async Task<Assessment?> AssessAsync(
+            string key, string? knownVersion, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+
         protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
 
         protected override async ValueTask WriteAsync(

@@ -1,0 +1,182 @@
+using System;
+using System.Linq;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Recalling;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Replication;
+
+/// <summary>When a copy in a bucket counts, and what that costs.</summary>
+[TestFixture(false)]
+[TestFixture(true)]
+internal sealed class CopyEvidenceTests(bool hasContainers)
+{
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
+    private SimulatedSite _site = null!;
+
+    private SimulatedStore Bucket => _site.Disks['a'];
+
+    [SetUp]
+    public async Task BeginAsync()
+    {
+        _site = await SimulatedSite.BeginAsync("a", hasContainers, isBucket: true);
+        Bucket.Downloads.Clear();
+    }
+
+    [Test]
+    public async Task Release_AfterTheReadBack_DownloadsOnlyFromAStoreWithoutChecksums([Values] bool isChecksummed)
+    {
+        Bucket.IsChecksummed = isChecksummed;
+        Assert.That(await _site.ReleaseAsync(), Is.EqualTo(3));
+        Assert.That(Bucket.Downloads, isChecksummed ? Is.Empty : Is.Not.Empty);
+    }
+
+    [Test]
+    public async Task Release_WithOldEvidence_DownloadsEachByteOnce()
+    {
+        for (ulong ino = 13; ino < 113; ino++)
+            _site.Volume.Write(ino, $"file{ino}", [.. Enumerable.Repeat((byte)ino, 20_000)]);
+        _ = await _site.RunOnceAsync();
+        _site.Time.Advance(CopyEvidence.Lifetime + Day);
+        Bucket.Downloads.Clear();
+
+        Assert.That(await _site.ReleaseAsync(), Is.EqualTo(103));
+
+        Assert.That(Bucket.Downloads.Sum() / 2_015_000.0, Is.InRange(1, 1.05));
+        Assert.That(Bucket.Downloads, Has.Count.AtMost(hasContainers ? 4 : 103));
+    }
+
+    [Test]
+    public async Task Recall_LongAfterTheReadBack_RenewsTheEvidenceOfThatFileOnly()
+    {
+        _ = await _site.ReleaseAsync();
+        _site.Time.Advance(CopyEvidence.Lifetime + Day);
+        await new BulkRecall(new ContentsRecall(_site.Volume, _site.Contents))
+            .RecallManyAsync(await _site.Volume.DescribeAsync([10], default), 1, _ => { }, default);
+
+        Assert.That((await IsProvenAsync(10), await IsProvenAsync(11)), Is.EqualTo((true, false)));
+    }
+
+    [Test]
+    public async Task Release_OfAnOverwrittenCopy_KeepsTheFile([Values] bool isCold)
+    {
+        await OverwriteAsync();
+        Bucket.IsTiered = isCold;
+        _ = await _site.ReleaseAsync();
+        Assert.That(_site.Volume.Read(10), Is.Not.Null);
+    }
+
+    [Test]
+    public async Task Release_OfAColdCopyWithoutValidEvidence_ReadsIt([Values("moved", "old", "lost")] string cause)
+    {
+        await _site.DamageAsync('a', 10);
+        Bucket.IsTiered = true;
+        if (cause == "moved")
+            _site.Bucket = _site.Bucket! with { Bucket = "other" };
+        else if (cause == "old")
+            _site.Time.Advance(CopyEvidence.ColdLifetime + Day);
+        else
+            Bucket.Damage(ObjectKind.Verified.KeyFor((await _site.CopyOfAsync(10)).Key));
+
+        _ = await _site.ReleaseAsync();
+
+        Assert.That(_site.Volume.Read(10), Is.Not.Null);
+    }
+
+    [Test]
+    public async Task Release_OfExpiringCopies_KeepsTheFiles([Values] bool isRuleVisible)
+    {
+        Bucket.Expires = key => (key == StoreMark.Key) == isRuleVisible;
+        Assert.That(await _site.ReleaseAsync(), Is.Zero);
+        Assert.That(_site.Said, Has.Some.Contain("lifecycle rule"));
+    }
+
+    [Test]
+    public async Task Status_WithARuleAddedAfterTheRelease_IsUnhealthyUntilItIsRemoved([Values] bool isRuleVisible)
+    {
+        _ = await _site.ReleaseAsync();
+        Bucket.Expires = key => (key == StoreMark.Key) == isRuleVisible;
+        _ = await _site.ScrubAsync();
+        Assert.That((await _site.CommandAsync("status"), await _site.CommandAsync("verify")), Is.EqualTo((1, 1)));
+
+        Bucket.Expires = _ => false;
+        Assert.That((await _site.CommandAsync("verify"), await _site.CommandAsync("status")), Is.EqualTo((0, 0)));
+    }
+
+    [Test]
+    public async Task Scrub_OfAnOverwrittenColdCopy_ReportsIt()
+    {
+        _ = await _site.ReleaseAsync();
+        await OverwriteAsync();
+        Bucket.Freeze();
+        Assert.That((await _site.ScrubAsync()).Unrepaired, Is.Positive);
+        Assert.That(Bucket.Restores, Is.Empty);
+    }
+
+    [Test]
+    public async Task VerifyCold_OfCopiesOfAnEarlierRelease_GivesThemEvidence()
+    {
+        foreach (string key in Bucket.Objects.Keys.Where(ObjectKind.Verified.Has).ToList())
+            await Bucket.DeleteAsync(key, default);
+        Bucket.Freeze();
+        Assert.That((await _site.ScrubAsync()).Unverified, Is.EqualTo(3));
+        Assert.That((await _site.CommandAsync("verify"), Bucket.Restores.Count), Is.EqualTo((0, 0)));
+
+        Assert.That(await _site.CommandAsync("verify --cold"), Is.EqualTo(1));
+        Assert.That(Bucket.Restores, Has.Count.EqualTo(hasContainers ? 1 : 3));
+        Bucket.Opening = _ => { };
+        Assert.That(await _site.CommandAsync("verify --cold"), Is.Zero);
+
+        Bucket.Freeze();
+        Assert.That(await _site.ReleaseAsync(), Is.EqualTo(3));
+    }
+
+    [Test]
+    public async Task VerifyQuick_OfACopyThatLacksOnlyItsEnd_Fails([Values(1, 512)] int cut)
+    {
+        string key = (await _site.CopyOfAsync(10)).Key;
+        _ = await Bucket.WriteAsync(key, 0, [Bucket.Objects[key][..^cut]], mayReplace: true, default);
+        Assert.That(await _site.CommandAsync("verify --quick"), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Replication_OfALostFile_GivesItNoEvidence()
+    {
+        _ = await _site.ReleaseAsync();
+        await _site.DamageAsync('a', 10);
+        (_site.Names, _site.Disks['b']) = ("ab", new SimulatedStore { IsChecksummed = true });
+        _ = await _site.InitAsync();
+        _ = await _site.ReplicateAsync();
+        Assert.That((await IsProvenAsync(10), await IsProvenAsync(11)), Is.EqualTo((false, true)));
+    }
+
+    [Test]
+    public async Task Clean_OfExpiredCopies_DeletesTheirEvidence()
+    {
+        Assert.That(Bucket.Objects.Keys.Where(ObjectKind.Verified.Has), Is.Not.Empty);
+        for (ulong ino = 10; ino < 13; ino++)
+            _site.Volume.Delete(ino);
+        await _site.CleanAsync();
+        Assert.That(Bucket.Objects.Keys.Where(ObjectKind.Verified.Has), Is.Empty);
+    }
+
+    // In the last store.
+    private async Task<bool> IsProvenAsync(ulong ino)
+    {
+        var store = _site.Contents.Store.Set.All[^1];
+        CopyRecord copy = await _site.CopyOfAsync(ino);
+        return await store.Evidence!.FindAsync(copy.Key, default) is { } note
+            && store.Evidence.Proves(note, (await store.AssessAsync(copy.Key, null, default))!, copy);
+    }
+
+    private async Task OverwriteAsync()
+    {
+        string key = (await _site.CopyOfAsync(10)).Key;
+        _ = await Bucket.WriteAsync(key, 0, [new byte[Bucket.Objects[key].Length]], mayReplace: true, default);
+    }
+}
