@@ -235,7 +235,8 @@ internal sealed class CatalogueMerger(ArchiveView store, ulong fsid, DamagedPart
     {
         // Null: the plan is damaged.
         public static Merge? Of(SharedPass pass) => pass.Plan.Subject.Split('\n') is [var result, .. var sources]
-            && PartName.TryParse($"///{result}.jsonl.gz") is { } name && PartName.IsIndexedRun(name.Run)
+            && PartName.TryParse($"{ArchiveKeys.Catalogue(0)}{result}.jsonl.gz") is { } name
+            && PartName.IsIndexedRun(name.Run)
             && sources.All(source => PartName.TryParse(source) is not null)
                 ? new Merge(name.Level, name.Run, sources)
                 : null;
