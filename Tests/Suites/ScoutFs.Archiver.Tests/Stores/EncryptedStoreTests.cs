@@ -58,6 +58,20 @@ internal sealed class EncryptedStoreTests : IDisposable
     }
 
     [Test]
+    public async Task AgeFile_ForSeveralRecipients_IsReadAndAuthenticated()
+    {
+        byte[] bytes = RandomNumberGenerator.GetBytes(3 * Chunk);
+        string own = _host.KeyOf(MemorySecrets.KeyFile).Recipient;
+        byte[] stored = await RunAgeAsync($"-r {AgeIdentity.New().Recipient} -r {own}", bytes);
+        await PutAsync("key", stored);
+
+        Assert.That((await ReadAsync("key")).SequenceEqual(bytes));
+        Assert.That((await ReadAsync("key", Chunk + 5)).SequenceEqual(bytes.AsSpan(Chunk + 5)));
+        stored[40] = (byte)(stored[40] == 'A' ? 'B' : 'A');
+        await AssertDamagedAsync(stored);
+    }
+
+    [Test]
     public void Cipher_WithoutThePlatform_IsTheSame([Values(0, 100, Chunk)] int length)
     {
         byte[] key = RandomNumberGenerator.GetBytes(32), plain = RandomNumberGenerator.GetBytes(length);
