@@ -180,7 +180,14 @@ if scoutfs-archiver verify >output.log 2>&1; then echo "The damage was not found
 for name in large sparse marker-name; do grep -m 1 "$name.*repaired from another store" output.log; done
 enter "scoutfs-archiver verify"
 
-touch "${large%/contents/*}"
+# The script does not guess among several volumes, and accepts every key file that prove-key does.
+if (
+manual how-to/encrypt-a-store "Recover files without the archiver"
+); then exit 1; fi
+grep 'Set FSID' output.log
+FSID=$(basename "${large%/contents/*}")
+sed 's/.*/  \L&\r/' /mnt/usb/vault.key.*.recovery | iconv -t UTF-16 >edited
+cp edited /mnt/usb/vault.key.*.recovery
 manual how-to/encrypt-a-store "Recover files without the archiver"
 for name in large sparse marked/marker-name-7; do cmp "expected/$name" "recovered/$(stat -c %i "/mnt/new/$name")"; done
 open "$(ls -S /backup/vault/volumes/*/contents/tar/* | head -n 1)" | tar -xO marked/marker-name-7 | grep marker-text-7
