@@ -30,13 +30,13 @@ internal sealed class RestoreGuard(
     public async Task RunAsync(Func<Task> restore, CancellationToken cancellationToken)
     {
         ulong seq = await volume.GetCommittedSeqAsync(cancellationToken);
-        var lease = new RestoreLease($"{ArchiveKeys.Restores(source)}{UniqueIds.New():n}", number, seq, 0);
+        var lease = new RestoreLease(NewKey(), number, seq, 0);
         using var end = new CancellationTokenSource();
         var renewing = Task.CompletedTask;
         try
         {
             await RenewAsync(lease, cancellationToken);
-            renewing = KeepAsync(lease, end.Token);
+            renewing = KeepAsync(end.Token);
             await restore();
         }
         finally
@@ -50,19 +50,25 @@ internal sealed class RestoreGuard(
             else if (source == number)
                 await Attempt.OnStoreAsync(() => lease.WriteAsync(store, CancellationToken.None));
         }
+
+        async Task KeepAsync(CancellationToken token)
+        {
+            for (int count = 1; ; count++)
+            {
+                await Task.Delay(BetweenRenewals, time, token);
+
+                // A versioned store may be unable to delete the versions of one key. The earlier lease expires.
+                if (count % RewritingStore.MaxVersions == 0)
+                    lease = lease with { Key = NewKey() };
+
+                // After a failure, the stored lease stays valid until it expires.
+                await Attempt.OnStoreAsync(() => RenewAsync(lease, token));
+            }
+        }
     }
+
+    private string NewKey() => $"{ArchiveKeys.Restores(source)}{UniqueIds.New():n}";
 
     private Task RenewAsync(RestoreLease lease, CancellationToken cancellationToken) =>
         (lease with { Until = (time.GetUtcNow() + Duration).ToUnixTimeSeconds() }).WriteAsync(store, cancellationToken);
-
-    private async Task KeepAsync(RestoreLease lease, CancellationToken end)
-    {
-        while (true)
-        {
-            await Task.Delay(BetweenRenewals, time, end);
-
-            // After a failure, the stored lease stays valid until it expires.
-            await Attempt.OnStoreAsync(() => RenewAsync(lease, end));
-        }
-    }
 }

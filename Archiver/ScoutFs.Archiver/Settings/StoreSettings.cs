@@ -46,8 +46,17 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
 
     /// <summary>Connects to its medium.</summary>
     /// <exception cref="StoreException">The directory or the credentials are missing.</exception>
-    public IObjectStore Open(TimeProvider time) =>
-        Azure is not null ? new TieredStore(new AzureStore(new(Azure, new())), Azure.Tier ?? BlobTier.Hot, time)
-        : Bucket is null ? new DirectoryStore(Directory)
-        : new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile), isSlow: IsCold);
+    public IObjectStore Open(TimeProvider time)
+    {
+        if (Azure is not null)
+        {
+            var blobs = new AzureStore(new(Azure, new()));
+            return new RewritingStore(new TieredStore(blobs, Azure.Tier ?? BlobTier.Hot, time), blobs.Versions, time);
+        }
+
+        if (Bucket is null)
+            return new RewritingStore(new DirectoryStore(Directory), null, time);
+        var bucket = new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile), isSlow: IsCold);
+        return new RewritingStore(bucket, bucket.Versions, time);
+    }
 }

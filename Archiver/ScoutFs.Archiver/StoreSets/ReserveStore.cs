@@ -125,7 +125,8 @@ internal sealed class ReserveStore(
         }
         catch (StoreException)
         {
-            await inner.WriteTextAsync(Key, "", cancellationToken);
+            if (!await inner.IsReserveSpentAsync(cancellationToken))
+                await inner.WriteTextAsync(Key, "", cancellationToken);
             throw;
         }
     }

@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Text;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net;
@@ -11,6 +12,7 @@ using Azure.Core.Pipeline;
 using Azure.Identity;
 using Azure.Storage;
 using Azure.Storage.Blobs;
+using Azure.Storage.Blobs.Models;
 using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
@@ -75,11 +77,30 @@ internal sealed class AzureConnection(AzureLocation place, SecretFiles files, Ht
         }
     }
 
+    /// <summary>Lists blobs. Only an empty marker ends the listing; an empty page does not.</summary>
+    public IAsyncEnumerable<BlobItem> ListAsync(
+        string folder, GetBlobsOptions options, CancellationToken cancellationToken) => Paging.ReadAsync(
+        $"{folder} in {place.Url}",
+        async at =>
+        {
+            var page = await CallAsync(
+                "list",
+                folder,
+                (container, end) => container.GetBlobsAsync(options, end).AsPages(at.Token).FirstAsync(end).AsTask(),
+                cancellationToken);
+            var next = new Paging.Marker(null, page.ContinuationToken);
+            return new Paging.Page<BlobItem>(page.Values, next != default, next);
+        },
+        blob => $"{blob.Name} {blob.VersionId}");
+
     private string Explain(string code) => code switch
     {
         "BlobNotFound" => "it does not exist",
         "ContainerNotFound" => "there is no such container. Create it, or correct azure.url",
         "BlobArchived" or "BlobBeingRehydrated" => "it is in the archive tier",
+        "BlobImmutableDueToPolicy" or "BlobImmutableDueToLegalHold" =>
+            "it is immutable. The archiver rewrites its state, which a container-level policy or legal hold forbids. "
+            + "Use a container with version-level immutability",
         "ServerBusy" or "OperationTimedOut" =>
             "the account is throttled. If this persists, lower the store's bandwidth",
         "AuthorizationPermissionMismatch" => "the credentials lack the permission",

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -29,7 +28,14 @@ internal sealed class AzureStore : ITieredStore
     {
         (_service, _mark) = (service, new MarkWitness(this));
         _prefix = $"{new BlobUriBuilder(service.Place.Url).BlobName?.Trim('/')}/".TrimStart('/');
+        Versions = new AzureVersions(this, service, _prefix);
     }
+
+    /// <summary>The versions of its objects.</summary>
+    public ObjectVersions Versions { get; }
+
+    /// <inheritdoc cref="ObjectVersions.Notice"/>
+    public string? Notice => Versions.Notice;
 
     /// <inheritdoc/>
     public string Name => $"{_service.Place.Url}";
@@ -101,26 +107,11 @@ internal sealed class AzureStore : ITieredStore
     }
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<StoredObject> ListAsync(
-        string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var options = new GetBlobsOptions { Prefix = _prefix + folder, Traits = BlobTraits.Metadata };
-        string? next = null;
-        do
-        {
-            var page = await _service.CallAsync(
-                "list",
-                folder,
-                (container, end) => container.GetBlobsAsync(options, end).AsPages(next).FirstAsync(end).AsTask(),
-                cancellationToken);
-
-            // An account with a hierarchical namespace also lists its directories.
-            foreach (var found in page.Values.Where(blob => blob.Metadata?.ContainsKey("hdi_isfolder") != true))
-                yield return new StoredObject(found.Name[_prefix.Length..], found.Properties.ContentLength ?? 0);
-            next = page.ContinuationToken;
-        }
-        while (!string.IsNullOrEmpty(next));
-    }
+    /// <remarks>An account with a hierarchical namespace also lists its directories.</remarks>
+    public IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken cancellationToken) =>
+        _service.ListAsync(folder, new() { Prefix = _prefix + folder, Traits = BlobTraits.Metadata }, cancellationToken)
+            .Where(blob => blob.Metadata?.ContainsKey("hdi_isfolder") != true)
+            .Select(found => new StoredObject(found.Name[_prefix.Length..], found.Properties.ContentLength ?? 0));
 
     /// <inheritdoc/>
     public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
@@ -161,8 +152,9 @@ internal sealed class AzureStore : ITieredStore
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
         SetTierAsync(key, BlobTier.Hot, cancellationToken);
 
-    /// <summary>Does nothing: Azure drops uncommitted blocks after a week.</summary>
-    public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>Deletes old versions. Azure itself drops uncommitted blocks after a week.</summary>
+    public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) =>
+        Versions.SweepAsync(before, cancellationToken);
 
     /// <inheritdoc/>
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -217,6 +209,15 @@ internal sealed class AzureStore : ITieredStore
             await RequireAvailableAsync(cancellationToken);
             throw;
         }
+    }
+
+    // An immutable container must not become an archive. A SAS token may not read its policy, so this tries it out.
+    private async Task RequireRewritableAsync(CancellationToken cancellationToken)
+    {
+        string probe = $"{StoreKeys.Probe}{UniqueIds.New():n}";
+        await this.WriteTextAsync(probe, "written\n", cancellationToken);
+        await this.WriteTextAsync(probe, "rewritten\n", cancellationToken);
+        _ = await this.DiscardAsync(probe, cancellationToken);
     }
 
     private sealed class Writer(AzureStore store, string key, long expectedBytes) : PartWriter(expectedBytes)
@@ -291,6 +292,8 @@ internal sealed class AzureStore : ITieredStore
             await EndPartsAsync(cancellationToken);
             if (_refusal is not null)
                 throw _refusal;
+            if (key == StoreMark.Key)
+                await store.RequireRewritableAsync(cancellationToken);
 
             // Premium accounts refuse any tier.
             var tier = store._service.Place.Tier is null ? default(AccessTier?) : AccessTier.Hot;
@@ -301,7 +304,7 @@ internal sealed class AzureStore : ITieredStore
                 return;
             }
 
-            _ = await Whole.SendAsync((body, md5) =>
+            var done = await Whole.SendAsync((body, md5) =>
             {
                 var options = new BlobUploadOptions
                 {
@@ -311,6 +314,7 @@ internal sealed class AzureStore : ITieredStore
                 };
                 return SendAsync((blob, end) => blob.UploadAsync(body, options, end), cancellationToken);
             });
+            store.Versions.OnWritten(done.Value.VersionId);
         }
     }
 }

@@ -9,8 +9,8 @@ namespace ScoutFs.Archiver.Stores;
 internal sealed class ObjectKind
 {
     /// <summary>The rows that other code names.</summary>
-    public static readonly ObjectKind Label, Reserve, SetupProbe, Data, Map, Manifest, Index, Forward, Part, Receipt,
-        Damaged, Unverified, Verified, Heir, Rebuilt, Problem, Restore, Deleted, Volume;
+    public static readonly ObjectKind Label, Volume, Reserve, SetupProbe, Rotated, Data, Map, Manifest, Index, Forward,
+        Part, Receipt, Damaged, Unverified, Verified, Heir, Rebuilt, Announced, Problem, Restore, Deleted;
 
     private const string AnyVolume = "*/";
 
@@ -26,9 +26,10 @@ internal sealed class ObjectKind
         Label = new("scoutfs-store", Role.Bookkeeping, Rewrite.Never, OnTape.EveryBundle),
         new("keys/", Role.Bookkeeping, Rewrite.Never, OnTape.EveryBundle),
         new("retention/", Role.Bookkeeping, Rewrite.Never, OnTape.EveryBundle),
-        Volume = new("index/", Role.Bookkeeping, Rewrite.InPlace, OnTape.EveryBundle),
+        Volume = new("index/", Role.Bookkeeping, Rewrite.Rotating, OnTape.EveryBundle),
         Reserve = new("reserve", Role.Bookkeeping, Rewrite.InPlace, OnTape.No),
         SetupProbe = new("probe-", Role.Bookkeeping, Rewrite.Never, OnTape.No),
+        Rotated = new("rotated/", Role.Bookkeeping, Rewrite.InPlace, OnTape.No),
         new("unfinished/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
         new("tiering/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
         new("rehydrated/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
@@ -51,7 +52,7 @@ internal sealed class ObjectKind
         new("*/history/", Role.Bookkeeping, Rewrite.Never, OnTape.NewCheckpoint),
         new("*/quota", Role.Bookkeeping, Rewrite.InPlace, OnTape.NewCheckpoint),
         Rebuilt = new("*/rebuilt", Role.Bookkeeping, Rewrite.InPlace, OnTape.NewCheckpoint),
-        new("*/announced", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
+        Announced = new("*/announced", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         new("*/claims/", Role.Bookkeeping, Rewrite.Seldom, OnTape.Checkpoint),
         new("*/clock", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         new("*/movers/", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),

@@ -4,7 +4,6 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net;
-using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Amazon;
@@ -30,8 +29,8 @@ internal sealed class S3Store : IObjectStore
 
     private readonly AmazonS3Client _client;
     private readonly S3Location _place;
-    private readonly S3Versions _versions;
     private readonly S3Lifecycle _lifecycle;
+    private readonly S3Listings _listings;
     private readonly MarkWitness _mark;
     private readonly bool _isSlow;
 
@@ -74,14 +73,18 @@ internal sealed class S3Store : IObjectStore
 
         _client = new AmazonS3Client(credentials, configuration);
         _lifecycle = new S3Lifecycle(this, _client, place);
-        _versions = new S3Versions(this, _client, place);
+        _listings = new S3Listings(this, _client, place);
+        Versions = new S3Versions(this, _client, place);
     }
 
     /// <inheritdoc/>
     public string Name => $"s3://{_place.Bucket}/{_place.Prefix}";
 
-    /// <inheritdoc cref="S3Versions.Notice"/>
-    public string? Notice => _versions.Notice;
+    /// <summary>The versions of its objects.</summary>
+    public ObjectVersions Versions { get; }
+
+    /// <inheritdoc cref="ObjectVersions.Notice"/>
+    public string? Notice => Versions.Notice;
 
     /// <summary>How long a download may be silent before the rest is requested again.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(20);
@@ -124,24 +127,9 @@ internal sealed class S3Store : IObjectStore
     }
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<StoredObject> ListAsync(
-        string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var request = new ListObjectsV2Request { BucketName = _place.Bucket, Prefix = _place.Prefix + folder };
-        do
-        {
-            var response = await CallAsync(
-                "list", folder, end => _client.ListObjectsV2Async(request, end), cancellationToken);
-
-            // The SDK takes any well-formed web page for an empty list.
-            if (response.IsTruncated is null && response.S3Objects is null or [])
-                await RequireAvailableAsync(cancellationToken);
-            foreach (var found in response.S3Objects ?? [])
-                yield return new StoredObject(found.Key[_place.Prefix.Length..], found.Size ?? 0);
-            request.ContinuationToken = response.NextContinuationToken;
-        }
-        while (request.ContinuationToken is not null);
-    }
+    public IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken cancellationToken) =>
+        _listings.ListObjectsAsync(folder, cancellationToken)
+            .Select(found => new StoredObject(found.Key[_place.Prefix.Length..], found.Size ?? 0));
 
     /// <inheritdoc/>
     public async Task DeleteAsync(string key, CancellationToken cancellationToken)
@@ -152,7 +140,7 @@ internal sealed class S3Store : IObjectStore
         // An earlier version of a damaged object may be intact.
         if (string.Equals(done.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase)
             && (StoreKeys.DamagedOf(key) is not { } aside || await FindLengthAsync(aside, cancellationToken) is null))
-            await _versions.PurgeAsync(key, cancellationToken);
+            await Versions.PurgeAsync(key, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -209,23 +197,15 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc/>
     public async Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken)
     {
-        await _versions.DropStateAsync(before, cancellationToken);
-        var request = new ListMultipartUploadsRequest { BucketName = _place.Bucket, Prefix = _place.Prefix };
-        while (true)
+        await Versions.SweepAsync(before, cancellationToken);
+        var uploads = await _listings.ListUploadsAsync(cancellationToken).Where(IsOwn).ToListAsync(cancellationToken);
+        foreach (var upload in uploads)
         {
-            var response = await CallAsync(
-                "list", "uploads", end => _client.ListMultipartUploadsAsync(request, end), cancellationToken);
-            foreach (var upload in (response.MultipartUploads ?? []).Where(IsOwn))
-            {
-                var begun = upload.Initiated ?? await FindFirstPartAsync(upload, cancellationToken);
-                if (begun?.ToUniversalTime() < before)
-                    _ = await AbortAsync(upload.Key, upload.UploadId, cancellationToken);
-            }
-
-            var next = (response.NextKeyMarker, response.NextUploadIdMarker);
-            if (response.IsTruncated != true || next == (request.KeyMarker, request.UploadIdMarker))
-                return;
-            (request.KeyMarker, request.UploadIdMarker) = next;
+            // Some services do not report when a multipart upload was initiated.
+            var begun = upload.Initiated ?? await _listings.ListPartsAsync(upload, cancellationToken)
+                .Select(part => part.LastModified).MinAsync(null, cancellationToken);
+            if (begun?.ToUniversalTime() < before)
+                _ = await AbortAsync(upload.Key, upload.UploadId, cancellationToken);
         }
 
         // Other programs may share the bucket. Only contents and the catalogue are large enough for parts.
@@ -258,6 +238,7 @@ internal sealed class S3Store : IObjectStore
                 "NoSuchBucket" => $"there is no bucket {_place.Bucket}",
                 "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "the service rejects the credentials",
                 "AccessDenied" => "the credentials lack the permission",
+                "MaxVersionsExceeded" => "it has too many versions. Delete its noncurrent ones, or raise the limit",
                 "InvalidObjectState" => "it is in a cold storage class",
                 "PermanentRedirect" or "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException"
                     or "MovedPermanently" or "Moved" =>
@@ -270,6 +251,7 @@ internal sealed class S3Store : IObjectStore
                 $"Cannot {action} {key} in {Name}: {reason} ({code}).", code == "NoSuchKey", exception)
             {
                 IsCold = code == "InvalidObjectState",
+                MayBeVersionLimit = S3Versions.MayBeLimit(exception),
                 IsDenied = code == "AccessDenied",
                 IsFull = exception.StatusCode == HttpStatusCode.InsufficientStorage
                     || code.Contains("Quota", StringComparison.Ordinal),
@@ -365,20 +347,6 @@ internal sealed class S3Store : IObjectStore
             await RequireAvailableAsync(cancellationToken);
             throw;
         }
-    }
-
-    // Some services do not report when a multipart upload was initiated.
-    private async Task<DateTime?> FindFirstPartAsync(MultipartUpload upload, CancellationToken cancellationToken)
-    {
-        var request = new ListPartsRequest
-        {
-            BucketName = _place.Bucket,
-            Key = upload.Key,
-            UploadId = upload.UploadId,
-        };
-        var response = await CallAsync(
-            "list parts of", upload.Key, end => _client.ListPartsAsync(request, end), cancellationToken);
-        return (response.Parts ?? []).Select(part => part.LastModified).Min();
     }
 
     private Task<AbortMultipartUploadResponse> AbortAsync(
@@ -496,6 +464,7 @@ internal sealed class S3Store : IObjectStore
                         key, end => store._client.PutObjectAsync(whole, end), cancellationToken);
                 });
                 store.NoteUploaded(key, stored.ETag);
+                store.Versions.OnWritten(stored.VersionId);
                 return;
             }
 

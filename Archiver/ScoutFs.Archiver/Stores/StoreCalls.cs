@@ -106,8 +106,12 @@ internal static class StoreCalls
         }
         catch (StoreException exception) when (exception.IsFull)
         {
-            _ = await store.DiscardAsync(StoreKeys.Reserve, end);
-            await store.WriteTextAsync(StoreKeys.Reserve, "", end);
+            if (!await store.IsReserveSpentAsync(end))
+            {
+                _ = await store.DiscardAsync(StoreKeys.Reserve, end);
+                await store.WriteTextAsync(StoreKeys.Reserve, "", end);
+            }
+
             spent?.Invoke();
             return await write();
         }

@@ -24,6 +24,9 @@ internal sealed class StoreException(string message, bool isMissing = false, Exc
     /// <summary>The object exceeds the size limit of the service or filesystem.</summary>
     public bool IsTooLarge { get; init; }
 
+    /// <summary>The cause may be that the object has as many versions as the service allows.</summary>
+    public bool MayBeVersionLimit { get; init; }
+
     /// <summary>The key is taken by an object with other bytes.</summary>
     public bool IsConflict { get; init; }
 

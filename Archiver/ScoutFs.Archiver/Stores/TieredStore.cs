@@ -30,7 +30,7 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
     private volatile string? _notice;
 
     /// <inheritdoc/>
-    public override string? Notice => _notice;
+    public override string? Notice => _notice is null ? blobs.Notice : $"{_notice} {blobs.Notice}".TrimEnd();
 
     /// <inheritdoc/>
     public override async Task<Stream> OpenAsync(

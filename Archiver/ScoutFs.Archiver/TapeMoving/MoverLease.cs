@@ -75,14 +75,22 @@ internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeP
     /// <summary>Renews it until it is lost, which is thrown.</summary>
     public async Task KeepAsync(CancellationToken end)
     {
-        while (true)
+        // The first text of the next number. It stays the same, so a write whose response was lost can be repeated.
+        string? next = null;
+        for (long count = 1; ; count++)
         {
             await Task.Delay(RenewInterval, time, end);
             Require();
             long began = time.GetTimestamp();
             _ = await Attempt.OnStoreAsync(async () =>
             {
-                _ = await cache.WriteAsync($"{Folder}{_number}", NewBeat(), end);
+                // A versioned cache may be unable to delete the versions of one key.
+                if (next is not null || count % RewritingStore.MaxVersions == 0 || !await TryRewriteAsync(end))
+                {
+                    await AdvanceAsync(next ??= NewBeat(), end);
+                    next = null;
+                }
+
                 _isHeld &= await FindLastAsync(end) == _number;
                 Require();
                 Volatile.Write(ref _renewedAt, began);
@@ -103,6 +111,20 @@ internal sealed class MoverLease(TapeCache cache, ProcessIdentity process, TimeP
     }
 
     private string NewBeat() => $"{process.Host} {process.Id} {UniqueIds.New():n}\n";
+
+    private Task<bool> TryRewriteAsync(CancellationToken end) => Attempt.OrDefaultAsync(
+        () => cache.WriteAsync($"{Folder}{_number}", NewBeat(), end),
+        exception => exception is StoreException { MayBeVersionLimit: true });
+
+    // The holder competes for the next number like any other process.
+    private async Task AdvanceAsync(string beat, CancellationToken end)
+    {
+        _isHeld &= await cache.WriteAsync($"{Folder}{_number + 1}", beat, end, mayReplace: false);
+        Require();
+        await cache.Medium.FlushAsync(end);
+        _number++;
+        _ = await Attempt.OnStoreAsync(() => cache.Medium.DiscardAsync($"{Folder}{_number - 2}", end));
+    }
 
     private async Task<long> FindLastAsync(CancellationToken end) =>
         (await cache.Medium.ListNumbersAsync<long>(Folder, end)).DefaultIfEmpty().Max();

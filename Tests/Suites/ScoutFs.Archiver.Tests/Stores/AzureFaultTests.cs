@@ -128,6 +128,59 @@ internal sealed class AzureFaultTests
         Assert.That(service.Bodies[0], Does.Contain("client_id=app").And.Contain("client_secret="));
     }
 
+    [Test]
+    public async Task Listing_ThatRepeatsItsMarker_Fails()
+    {
+        using var service = new Service(_ => Page("", "next"));
+        var failure = await Attempt.OnStoreAsync(() => service.Open().ListNamesAsync("", default).AsTask());
+        Assert.That(failure?.Message, Does.Contain("repeats a continuation token"));
+    }
+
+    [Test]
+    public async Task Rewrite_WithVersioning_DeletesTheOldestVersions([Values] bool isDenied)
+    {
+        string versions = string.Concat(Enumerable.Range(1, 4).Select(id =>
+            $"<Blob><Name>reserve</Name><VersionId>{id}</VersionId>"
+            + (id == 4 ? "<IsCurrentVersion>true</IsCurrentVersion>" : "") + "<Properties/></Blob>"));
+        using var service = new Service(request => (request.Method.Method, request.RequestUri!.Query) switch
+        {
+            ("PUT", _) => Reply(201, "x-ms-version-id:4"),
+            ("GET", var query) when query.Contains("marker=", StringComparison.Ordinal) => Page(versions, ""),
+            ("GET", _) => Page("", "next"),
+            (_, var query) when !isDenied && query.Contains("versionid=1", StringComparison.Ordinal) => Reply(202),
+            _ => Error(403, "AuthorizationPermissionMismatch"),
+        });
+        service.Secrets.Files[Place.CredentialsFile] = "sv=2025-11-05&sig=old";
+        var blobs = new AzureStore(new(Place, service.Secrets, new HttpClientTransport(service)));
+        using var store = new RewritingStore(blobs, blobs.Versions, TimeProvider.System);
+
+        await store.WriteTextAsync("reserve", "", default);
+
+        Assert.That(service.Methods, Is.EqualTo(["PUT", "GET", "GET", "DELETE"]));
+        Assert.That(store.Notice is not null, Is.EqualTo(isDenied));
+    }
+
+    [Test]
+    public async Task Mark_InAnImmutableContainer_IsNotWritten()
+    {
+        var keys = new HashSet<string>();
+        using var service = new Service(request =>
+            keys.Add(request.RequestUri!.Segments[^1]) ? Reply(201) : Error(409, "BlobImmutableDueToPolicy"));
+
+        var failure = await Attempt.OnStoreAsync(() => service.Open().WriteTextAsync(StoreMark.Key, "{}", default));
+
+        Assert.That(failure?.Message, Does.Contain("version-level immutability"));
+        Assert.That(keys, Does.Not.Contain(StoreMark.Key));
+    }
+
+    private static HttpResponseMessage Page(string blobs, string next)
+    {
+        var response = Reply(200);
+        response.Content = new StringContent(
+            $"<EnumerationResults><Blobs>{blobs}</Blobs><NextMarker>{next}</NextMarker></EnumerationResults>");
+        return response;
+    }
+
     private static HttpResponseMessage Error(int status, string code) => Reply(status, $"x-ms-error-code:{code}");
 
     private static HttpResponseMessage Reply(int status, params string[] headers)

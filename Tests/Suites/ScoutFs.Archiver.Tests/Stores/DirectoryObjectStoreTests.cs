@@ -9,6 +9,7 @@ namespace ScoutFs.Archiver.Tests.Stores;
 [TestFixture("encrypted")]
 [TestFixture("watched")]
 [TestFixture("reserve")]
+[TestFixture("rewriting")]
 [TestFixture("segmented")]
 [TestFixture("tape")]
 [TestFixture("throttled")]

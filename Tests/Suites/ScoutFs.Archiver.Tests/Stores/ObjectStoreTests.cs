@@ -32,6 +32,7 @@ internal abstract class ObjectStoreTests(string wrapper)
             "encrypted" => await new MemorySecrets().EncryptAsync(_medium),
             "watched" => new WatchedStore(_medium, new("test", () => Task.FromResult<string?>(null), time)),
             "reserve" => new ReserveStore(_medium, (1024, 1024), time),
+            "rewriting" => new RewritingStore(_medium, null, time),
             "tape" => new TapeStore(_medium, TimeSpan.Zero, time),
             "segmented" => new SegmentedStore(_medium, time),
             _ => new StoreSet(null, [new("/a", null, "", "") { BytesPerSecond = 1 << 30 }], _ => _medium, time).First,
@@ -69,35 +70,35 @@ internal abstract class ObjectStoreTests(string wrapper)
         [Values(0, 1, PartWriter.MinPartBytes, (2 * PartWriter.MinPartBytes) + 12345)] int length)
     {
         byte[] bytes = Bytes(length);
-        await WriteAsync("a/b/c", bytes);
-        Assert.That(await _store.FindLengthAsync("a/b/c", CancellationToken.None), Is.EqualTo(length));
-        Assert.That((await ReadAsync("a/b/c", 0, null)).SequenceEqual(bytes), "The contents differ");
+        await WriteAsync("tiering/b/c", bytes);
+        Assert.That(await _store.FindLengthAsync("tiering/b/c", CancellationToken.None), Is.EqualTo(length));
+        Assert.That((await ReadAsync("tiering/b/c", 0, null)).SequenceEqual(bytes), "The contents differ");
         await _store.FlushAsync(CancellationToken.None);
         if (length > 1)
-            Assert.That(await ReadAsync("a/b/c", length - 1, 1), Is.EqualTo(bytes[^1..]));
+            Assert.That(await ReadAsync("tiering/b/c", length - 1, 1), Is.EqualTo(bytes[^1..]));
     }
 
     [Test]
     public async Task Object_Unfinished_DoesNotExist([Values(10, PartWriter.MinPartBytes + 10)] int length)
     {
         string[] before = await ListAsync("");
-        await WriteAsync("key", [1, 2, 3]);
-        await using (var writer = _store.Create("key", length))
+        await WriteAsync("probe-key", [1, 2, 3]);
+        await using (var writer = _store.Create("probe-key", length))
             await writer.WriteAsync(Bytes(length), CancellationToken.None);
-        Assert.That(await ReadAsync("key", 0, null), Is.EqualTo(new byte[] { 1, 2, 3 }), "The old one stays");
-        Assert.That(await ListAsync(""), Is.EquivalentTo([.. before, "key"]));
+        Assert.That(await ReadAsync("probe-key", 0, null), Is.EqualTo(new byte[] { 1, 2, 3 }), "The old one stays");
+        Assert.That(await ListAsync(""), Is.EquivalentTo([.. before, "probe-key"]));
     }
 
     [Test]
     public async Task Rest_OfAnInterruptedObject_IsDropped()
     {
         // Never disposed, as when the program dies.
-        var writer = _store.Create("volumes/abc/key", 1 << 30);
+        var writer = _store.Create("volumes/abc/due/key", 1 << 30);
         await writer.WriteAsync(Bytes(PartWriter.MinPartBytes + (2 << 20)), CancellationToken.None);
-        await WriteAsync("volumes/abc/other", [1]);
+        await WriteAsync("volumes/abc/due/other", [1]);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddDays(-1), CancellationToken.None);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);
-        Assert.That(await ListAsync("volumes/abc/"), Is.EqualTo(["volumes/abc/other"]));
+        Assert.That(await ListAsync("volumes/abc/"), Is.EqualTo(["volumes/abc/due/other"]));
         if (DropsUnfinished)
             Assert.That(async () => await writer.CompleteAsync(CancellationToken.None), Throws.Exception);
         AssertNoRemains((await ListAsync("")).Length);
@@ -106,38 +107,38 @@ internal abstract class ObjectStoreTests(string wrapper)
     [Test]
     public async Task Objects_AreListedByFolder_AndDeleted()
     {
-        foreach (string key in new[] { "x/1", "x/y/2", "xy/3" })
+        foreach (string key in new[] { "tiering/x/1", "tiering/x/y/2", "tiering/xy/3" })
             await WriteAsync(key, [1]);
-        Assert.That(await ListAsync("x/"), Is.EquivalentTo(["x/1", "x/y/2"]));
-        await _store.DeleteAsync("x/1", CancellationToken.None);
-        await _store.DeleteAsync("x/1", CancellationToken.None);
-        Assert.That(await ListAsync("x/"), Is.EqualTo(["x/y/2"]));
-        Assert.That(await _store.FindLengthAsync("x/1", CancellationToken.None), Is.Null);
-        var missing = await Assert.ThrowsAsync<StoreException>(() => ReadAsync("x/1", 0, null));
+        Assert.That(await ListAsync("tiering/x/"), Is.EquivalentTo(["tiering/x/1", "tiering/x/y/2"]));
+        await _store.DeleteAsync("tiering/x/1", CancellationToken.None);
+        await _store.DeleteAsync("tiering/x/1", CancellationToken.None);
+        Assert.That(await ListAsync("tiering/x/"), Is.EqualTo(["tiering/x/y/2"]));
+        Assert.That(await _store.FindLengthAsync("tiering/x/1", CancellationToken.None), Is.Null);
+        var missing = await Assert.ThrowsAsync<StoreException>(() => ReadAsync("tiering/x/1", 0, null));
         Assert.That(missing.IsMissing);
     }
 
     [Test]
     public async Task Object_Replaced_IsTheNewOne()
     {
-        await WriteAsync("key", [1, 2, 3]);
-        await WriteAsync("key", [4]);
-        Assert.That(await ReadAsync("key", 0, null), Is.EqualTo(new byte[] { 4 }));
+        await WriteAsync("probe-key", [1, 2, 3]);
+        await WriteAsync("probe-key", [4]);
+        Assert.That(await ReadAsync("probe-key", 0, null), Is.EqualTo(new byte[] { 4 }));
     }
 
     [Test]
     public async Task Object_CreatedExclusively_ReplacesNone([Values(10, PartWriter.MinPartBytes + 10)] int length)
     {
-        Assert.That(await _store.TryWriteNewTextAsync("key", "old", CancellationToken.None));
-        foreach (string key in new[] { "key", "other" })
+        Assert.That(await _store.TryWriteNewTextAsync("probe-key", "old", CancellationToken.None));
+        foreach (string key in new[] { "probe-key", "probe-other" })
         {
             await using var writer = _store.Create(key, length);
             await writer.WriteAsync(Bytes(length), CancellationToken.None);
-            Assert.That(await writer.TryCompleteNewAsync(CancellationToken.None), Is.EqualTo(key == "other"));
+            Assert.That(await writer.TryCompleteNewAsync(CancellationToken.None), Is.EqualTo(key == "probe-other"));
         }
 
-        Assert.That(await _store.ReadTextAsync("key", CancellationToken.None), Is.EqualTo("old"));
-        Assert.That(await _store.FindLengthAsync("other", CancellationToken.None), Is.EqualTo(length));
+        Assert.That(await _store.ReadTextAsync("probe-key", CancellationToken.None), Is.EqualTo("old"));
+        Assert.That(await _store.FindLengthAsync("probe-other", CancellationToken.None), Is.EqualTo(length));
         AssertNoRemains((await ListAsync("")).Length);
     }
 

@@ -29,19 +29,20 @@ internal sealed class S3ObjectStoreTests(string wrapper) : ObjectStoreTests(wrap
     {
         const string Versioned = "versioned";
         const string Data = "volumes/0000000000000abc/contents/0/a.1";
+        const string Index = "index/0000000000000abc.json";
         const string Beat = "volumes/0000000000000abc/movers/one.json";
         using var client = Server!.OpenClient();
         _ = await client.PutBucketAsync(Versioned);
         _ = await client.PutBucketVersioningAsync(
             new() { BucketName = Versioned, VersioningConfig = new() { Status = VersionStatus.Enabled } });
         using var store = Server.OpenStore(Versioned, "");
-        foreach (string key in new[] { Data, Data, Data + "0", Data + "0", Beat, Beat, Beat })
+        foreach (string key in new[] { Data, Data, Data + "0", Data + "0", Beat, Beat, Beat, Index })
             await store.WriteTextAsync(key, "text", CancellationToken.None);
         await store.DeleteAsync(Data, CancellationToken.None);
         await store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);
         Assert.That(
             (await client.ListVersionsAsync(Versioned)).Versions.Select(version => version.Key),
-            Is.EquivalentTo([Data + "0", Data + "0", Beat]));
+            Is.EquivalentTo([Data + "0", Data + "0", Beat, Index]));
     }
 
     protected override IObjectStore OpenMedium() => Server!.OpenStore(Bucket, Prefix);

@@ -66,6 +66,8 @@ internal sealed class ScriptedS3 : IDisposable
         var lines = new List<string>();
         while (await reader.ReadLineAsync(cancellationToken) is { Length: > 0 } line)
             lines.Add(line);
+        if (lines.Contains("Expect: 100-continue"))
+            await stream.WriteAsync("HTTP/1.1 100 Continue\r\n\r\n"u8.ToArray(), cancellationToken);
         string? length = lines.FirstOrDefault(line => line.StartsWith(LengthHeader, StringComparison.Ordinal));
         if (int.TryParse(length?[LengthHeader.Length..], out int count) && count > 0)
         {
