@@ -54,6 +54,10 @@ internal sealed class Invocation : ArchiverHost
     /// <summary>The fault that has happened.</summary>
     public Fault Suffered { get; set; }
 
+    public bool HasMetFullStore { get; set; }
+
+    public bool HasMetColdMetadata { get; set; }
+
     public int CallCount { get; set; }
 
     /// <summary>The keys that its listings have returned.</summary>
@@ -73,15 +77,15 @@ internal sealed class Invocation : ArchiverHost
 
     public override ArchiverSettings ReadSettings(string? file) => Settings;
 
-    public override ArchiverSettings? RecallSettings(string archiveId) => null;
+    public override ArchiverSettings? RecallSettings(string archiveId) =>
+        World.Configurations.GetValueOrDefault(Node.Name);
 
-    public override void RememberSettings(string archiveId, string file)
-    {
-    }
+    public override void RememberSettings(string archiveId, string file) => World.Configurations[Node.Name] = Settings;
 
     public override IObjectStore OpenMedium(StoreSettings settings)
     {
-        var store = World.Site.Stores.First(store => store.Name == settings.Name);
+        var store = World.Site.Media.FirstOrDefault(store => Node.Describe(store).Location == settings.Location)
+            ?? throw new StoreException($"{settings.Location} does not exist.");
         store.MayBeProven |= Args[0] == "prove-key";
         var connection = new StoreConnection(this, store);
         return store.Tier is { } tier ? new TieredStore(connection, tier, Time) : connection;
@@ -99,6 +103,10 @@ internal sealed class Invocation : ArchiverHost
 
     public override Task RequireOffVolumeAsync(string store, string volume, CancellationToken cancellationToken) =>
         Task.CompletedTask;
+
+    /// <summary>Whether a line of its output has all of some texts.</summary>
+    public bool Prints(params string[] texts) =>
+        Job.Output.Exists(line => texts.All(text => line.Contains(text, StringComparison.Ordinal)));
 
     public override string ToString() =>
         $"{Job.Name} \"{string.Join(' ', Args)}\" exit {Job.ExitCode}: {string.Join(" | ", Job.Output.TakeLast(4))}";

@@ -41,16 +41,20 @@ internal sealed record Node(int Volume, int Mount)
 
     public static string PathOf(string path) => Path.Join(MountPoint, path);
 
+    public StoreSettings Describe(SimStore store) => new($"/simulated/{store.Location}", null, "", "")
+    {
+        Name = store.Name,
+        Reserve = (ReserveBytes, ReserveBytes),
+        KeyFile = store.IsEncrypted ? SimSecrets.PathOf(KeyName ?? store.Name) : null,
+        Tape = store.Tape,
+        Azure = store.Tier is null ? null : new(new Uri($"simulated:{store.Location}"), default, ""),
+        Bucket = store.IsBucket ? new(null, "", store.Location, "") : null,
+        IsCold = store.IsGateway,
+    };
+
     public ArchiverSettings ToSettings(IEnumerable<SimStore> media)
     {
-        var stores = media.Select(store => new StoreSettings($"/simulated/{store.Name}", null, "", "")
-        {
-            Name = store.Name,
-            Reserve = (ReserveBytes, ReserveBytes),
-            KeyFile = store.IsEncrypted ? SimSecrets.PathOf(KeyName ?? store.Name) : null,
-            Tape = store.Tape,
-            Azure = store.Tier is null ? null : new(new Uri($"simulated:{store.Name}"), default, ""),
-        }).ToList();
+        var stores = media.Select(Describe).ToList();
         int percent = ReleasesEagerly ? 0 : 90;
         var interval = TimeSpan.FromDays(Maintains ? 1 : 0);
         return new ArchiverSettings

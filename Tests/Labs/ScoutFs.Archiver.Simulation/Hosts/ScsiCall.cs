@@ -9,7 +9,7 @@ internal sealed record ScsiCall(Invocation Command, SimUnit Unit, ScsiTask Task)
     public bool Admits(ScsiFault fault) => fault switch
     {
         ScsiFault.ReadError => Task.Operation is Operation.Read or Operation.Space,
-        ScsiFault.WriteError => Task.IsWrite,
+        ScsiFault.WriteError or ScsiFault.Rewind => Task.IsWrite,
         ScsiFault.Corrupt => Task.Operation == Operation.Write,
         _ => true,
     };

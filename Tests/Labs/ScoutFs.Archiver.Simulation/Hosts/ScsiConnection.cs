@@ -86,6 +86,8 @@ internal sealed class ScsiConnection(Invocation command, TapeSite site) : IScsiB
             unit.Reset(fault == ScsiFault.PowerCycle);
         else if (fault == ScsiFault.WriteError)
             ((SimDrive)unit).FailsNextWrite = true;
+        else if (fault == ScsiFault.Rewind)
+            ((SimDrive)unit).RewindForOtherProgram();
         else if (fault == ScsiFault.Kill)
             command.Job.Kill();
         else if (fault == ScsiFault.Signal)

@@ -40,4 +40,7 @@ internal enum ScsiFault
 
     /// <summary>The hosts, stores and devices lose power.</summary>
     PowerLoss,
+
+    /// <summary>Another program on the same host rewinds the tape just before it, without a unit attention.</summary>
+    Rewind,
 }

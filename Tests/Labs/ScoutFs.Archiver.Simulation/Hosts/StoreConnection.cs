@@ -38,7 +38,11 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
             if (Find(key, fault, offset, length) is not { } found)
                 return Task.FromException<Stream>(new StoreException($"{Name} has no {key}.", isMissing: true));
             if (StateOf(found).Tier == BlobTier.Archive)
+            {
+                command.HasMetColdMetadata |= !ManualRecovery.IsFileData(key);
                 return Task.FromException<Stream>(new StoreException($"{key} is archived.") { IsCold = true });
+            }
+
             _ = command.Opened.Add(found);
             int end = (int)Math.Min(found.Stored.Length, offset + (length ?? int.MaxValue));
             return Task.FromResult<Stream>(new Reader(found, (int)Math.Min(offset, end), end, () =>
@@ -67,12 +71,18 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
             return null;
 
         // This is all that a release checks of a copy with evidence.
-        if (store.Tier is not null)
+        if (!store.IsDirectory)
             _ = command.Opened.Add(found);
-        return new Assessment(found.Stored.Length, $"{found.Version}.{found.DamagedAt}", Fault: null)
+        var (fault, caveat) = key == StoreMark.Key && store is { HidesRule: false, Rule: { } rule }
+            ? BucketRule.Judge([new("rule", rule.Prefix, rule.Deletes)], "")
+            : default;
+        fault ??= store.Rule?.Expires(key) == true ? BucketRule.DescribeExpiry("rule", key) : null;
+        return new Assessment(found.Stored.Length, $"{found.Version}.{found.DamagedAt}", fault)
         {
             IsCold = StateOf(found).Tier != BlobTier.Hot,
-            IsChecksummed = store.Tier is not null,
+            IsChecksummed = !store.IsDirectory,
+            IsExpiring = fault is not null,
+            Caveat = caveat,
         };
     }
 
@@ -118,7 +128,7 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
         if (store[target] is not null)
             return;
         store.Write(
-            target, new(source.Stored, -1) { Written = World.Scheduler.Now, Version = store.History.Count + 1 });
+            target, new(source.Stored, -1) { Written = World.Scheduler.Now, Version = store.NextVersion });
         store.Tiers = store.Tiers.SetItem(store.History.Count, (BlobTier.Hot, World.Scheduler.Now + RehydrationTime));
         _ = fault == Fault.LostReply ? throw Outage() : Find(target, fault);
     }
@@ -140,8 +150,12 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
     public Task RequireAvailableAsync(CancellationToken cancellationToken) =>
         BeginAsync("probe", "", cancellationToken);
 
-    public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
-        BeginAsync("probe", key, cancellationToken);
+    public async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
+    {
+        _ = await BeginAsync("probe", key, cancellationToken);
+        if (store.IsBucket && store.IsCold(key))
+            store.Tiers = store.Tiers.SetItem(store[key]!.Version, (default, World.Scheduler.Now + RehydrationTime));
+    }
 
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) =>
         BeginAsync("probe", "", cancellationToken);
@@ -173,13 +187,13 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
     private IEnumerable<(string Key, SimObject? Before)> ChangesOf(string verb, string key) => store.History.Where(
         change => verb == "list" ? change.Key.StartsWith(key, StringComparison.Ordinal) : change.Key == key);
 
-    // Azure is strongly consistent, so it gives no stale answers.
+    // Object stores are strongly consistent, so they give no stale answers.
     private StoreCall Describe(string verb, string key) => new(
         Name,
         verb,
         key,
         verb == "list" ? store.List(key).Any() : store[key] is not null,
-        store.Tier is null && ChangesOf(verb, key).Any());
+        store.IsDirectory && ChangesOf(verb, key).Any());
 
     private SimObject? Find(string key, Fault fault, long offset = 0, long? length = null)
     {
@@ -229,7 +243,11 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
 
         // Even an empty object or a replacement needs space.
         if (store.UsedBytes + bytes.Length >= store.CapacityBytes)
+        {
+            command.HasMetFullStore = true;
             throw new StoreException($"Cannot write {key}: {Name} is full.") { IsFull = true };
+        }
+
         bool isPublished = mayReplace || store[key] is null;
         if (isPublished)
         {
@@ -239,7 +257,7 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
             {
                 Bytes = Decrypt(key, bytes),
                 Written = World.Scheduler.Now,
-                Version = store.History.Count + 1,
+                Version = store.NextVersion,
             });
             _ = Find(key, fault);
             if (store == World.Site.Stores[0] && key.Contains("/reached/", StringComparison.Ordinal))

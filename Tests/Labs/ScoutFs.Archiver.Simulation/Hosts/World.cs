@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
@@ -58,6 +59,17 @@ internal sealed class World
     public IEnumerable<Invocation> Running => _started.Where(command => command.Job.IsAlive);
 
     public bool AreStoresWorking => Site.Stores.All(store => store is { IsDown: false, CapacityBytes: null });
+
+    /// <summary>No fault has left a lasting effect that could make a command fail.</summary>
+    public bool IsIntact =>
+        Damaged is [] && !Guarantees.HasExcusedLoss && Tapes is not { FaultCount: > 0 } && !HasFrozenObjects;
+
+    /// <summary>A lifecycle rule has moved objects to a class that needs a restore.</summary>
+    public bool HasFrozenObjects => Site.Stores.Exists(
+        store => store.IsBucket && store.Objects.Values.Any(found => store.IsFrozen(found, Scheduler.Now)));
+
+    /// <summary>By the name of the node, the configuration of its last <c>init</c>.</summary>
+    public Dictionary<string, ArchiverSettings> Configurations { get; } = [];
 
     public Invocation Start(Node node, string[] args, (int, Fault) plan = default, List<StoreCall>? calls = null)
     {

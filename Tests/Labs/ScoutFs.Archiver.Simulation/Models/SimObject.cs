@@ -24,6 +24,10 @@ internal sealed class SimObject(byte[] bytes, int volume)
 
     public bool IsUnreadable { get; private init; }
 
+    /// <summary>The same bytes, as another program writes them again.</summary>
+    public SimObject CopyAs(int version, DateTimeOffset time) =>
+        new(Stored, Volume) { Bytes = Bytes, Written = time, Version = version, DamagedAt = DamagedAt };
+
     public SimObject Damage(int offset, bool isUnreadable)
     {
         byte[] damaged = [.. Stored];

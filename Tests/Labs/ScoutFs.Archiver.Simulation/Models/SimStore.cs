@@ -18,6 +18,25 @@ internal sealed class SimStore(string name)
 
     public string Name { get; } = name;
 
+    public string Location { get; set; } = name;
+
+    public bool IsBucket { get; set; }
+
+    /// <summary>It is configured as cold, although it serves every read.</summary>
+    public bool IsGateway { get; set; }
+
+    public bool IsDirectory => !IsBucket && Tier is null;
+
+    public LifecycleRule? Rule { get; set; }
+
+    /// <summary>The credentials may not read the rule. Only the responses for its objects announce it.</summary>
+    public bool HidesRule { get; set; }
+
+    /// <summary>Its intact copies will still be readable after the loss of all hosts.</summary>
+    public bool IsRecoverable => MayBeProven || !IsEncrypted;
+
+    public int NextVersion => History.Count + 1;
+
     public SortedList<string, SimObject> Objects { get; private set; } = new(StringComparer.Ordinal);
 
     /// <summary>Every change, with the object that it replaced.</summary>
@@ -84,6 +103,10 @@ internal sealed class SimStore(string name)
 
     public bool IsCold(string key) => this[key] is { } found && Tiers.GetValueOrDefault(found.Version).Tier != default;
 
+    /// <summary>Whether an object needs a restore, or is still being restored at some time.</summary>
+    public bool IsFrozen(SimObject found, DateTimeOffset time) =>
+        Tiers.TryGetValue(found.Version, out var last) && (last.Tier == BlobTier.Archive || last.Since > time);
+
     public bool IsDurable(string key) =>
         !_durable.ContainsKey(key) && (Assemble is null || !_durable.ContainsKey(Pointers + key));
 
@@ -95,7 +118,7 @@ internal sealed class SimStore(string name)
         _ = _durable.TryAdd(key, this[key]);
         History.Add((key, this[key]));
         Replace(key, value);
-        if (Tier is not null)
+        if (!IsDirectory)
             Flush();
     }
 
@@ -111,6 +134,10 @@ internal sealed class SimStore(string name)
     }
 
     public void Flush() => _durable.Clear();
+
+    public override string ToString() =>
+        $"{Name} ({(IsEncrypted ? "encrypted " : "")}{(IsGateway ? "cold " : "")}"
+        + $"{(IsBucket ? "bucket" : Tier is null ? "directory" : "container")}{(Tape is null ? "" : " and tape")})";
 
     /// <summary>Undoes the unflushed changes of some keys.</summary>
     public void LosePower(Func<string, bool> isUndone)

@@ -14,6 +14,11 @@ internal sealed class Site(Scheduler scheduler)
 
     public List<SimStore> Stores { get; private init; } = [];
 
+    /// <summary>Stores that no configuration names, but whose data the administrator still keeps.</summary>
+    public List<SimStore> Detached { get; } = [];
+
+    public IEnumerable<SimStore> Media => Stores.Concat(Detached);
+
     /// <summary>By <see cref="SimVolume.Id"/>.</summary>
     public List<SimVolume> Volumes { get; private init; } = [];
 

@@ -90,16 +90,18 @@ internal sealed class Guarantees(Site site)
             _ = Lost.Add((volume.Id, copy));
     }
 
-    public void CheckRelease(SimInode file, Copy copy, int requiredCount)
+    /// <summary>A copy must be intact and durable, and no rule from before the command's start may expire it.</summary>
+    public void CheckRelease(SimInode file, Copy copy, int requiredCount, DateTimeOffset start)
     {
         int count = site.Stores.Count(
             store => ManualRecovery.Locate(store, copy, file.Content!) is { } key && store.IsDurable(key)
-                && (store.MayBeProven || !store.IsEncrypted));
+                && store.IsRecoverable
+                && !(store is { Tape: null, Rule: { } rule } && rule.Since <= start && rule.Expires(key)));
         if (count < requiredCount && !Unprotected.Contains(file.Content!))
         {
             site.Scheduler.Fail(
                 "a file was released without its copies",
-                $"inode {file.Ino}: {count} of {requiredCount} stores have {copy.Key} intact and durable");
+                $"inode {file.Ino}: {count} of {requiredCount} stores have {copy.Key} intact and lasting");
         }
     }
 
@@ -118,7 +120,7 @@ internal sealed class Guarantees(Site site)
             : null;
 
     private bool IsReadable(Copy copy, Content content) =>
-        site.Stores.Any(store => ManualRecovery.Locate(store, copy, content) is not null);
+        site.Media.Any(store => ManualRecovery.Locate(store, copy, content) is not null);
 
     private void Review(bool isExcused)
     {
@@ -172,7 +174,7 @@ internal sealed class Guarantees(Site site)
     {
         var restorable = new HashSet<(ulong, Content)>();
         var recorded = new HashSet<FileVersion>();
-        foreach (var store in site.Stores)
+        foreach (var store in site.Media)
         {
             foreach (var (part, line) in ManualRecovery.ListRecords(store))
             {

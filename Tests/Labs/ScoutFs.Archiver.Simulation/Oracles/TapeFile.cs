@@ -70,7 +70,7 @@ internal sealed class TapeFile
 
     private byte[] Decrypt(Site site, string key, byte[] bytes)
     {
-        if (site.Stores.Find(store => store.Name == Store) is not { IsEncrypted: true }
+        if (site.Media.FirstOrDefault(store => store.Name == Store) is not { IsEncrypted: true }
             || !key.StartsWith("volumes/", StringComparison.Ordinal))
             return bytes;
         byte[]? plain = ManualDecryption.TryRead(bytes, site.Secrets.Files[SimSecrets.PathOf(Store!)]);

@@ -31,7 +31,7 @@ internal sealed record Request(Node Node, params string[] Args)
             throw new ViolationException($"{Args[0]} --dry-run changes something", $"{command}");
         if (command.Job.ExitCode == 0)
             Accept(command);
-        else if (!MayFail && IsUndisturbed(command))
+        else if (!MayFail && IsUndisturbed(command) && !TapeSteps.AsksForService(command))
             throw new ViolationException($"{Args[0]} fails without a reason", $"{command}");
         return command;
 
@@ -43,7 +43,7 @@ internal sealed record Request(Node Node, params string[] Args)
         RanAlone: true,
         Suffered: Fault.None,
         Volume.Problems: [],
-        World: { AreStoresWorking: true, Damaged: [], Guarantees.HasExcusedLoss: false },
+        World: { AreStoresWorking: true, IsIntact: true },
     };
 
     private void Accept(Invocation command)

@@ -6,7 +6,6 @@ using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
-using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
 
@@ -27,7 +26,7 @@ internal static class Requests
         MayFail = true,
         Refute = command =>
             from file in FilesOf(command, path)
-            where command.RanAlone && file.Offline == 0 && Prints(command, $"\"ino\":{file.Ino},", "\"released\"")
+            where command.RanAlone && file.Offline == 0 && command.Prints($"\"ino\":{file.Ino},", "\"released\"")
             select $"inode {file.Ino} is online",
     };
 
@@ -66,7 +65,7 @@ internal static class Requests
         new(node, "versions", "--json", Node.PathOf(path))
         {
             Refute = command => !command.World.Guarantees.Retained.Contains(version)
-                || command.World.Site.Contents.Any(one => one.Value == version.Content && Prints(command, one.Key))
+                || command.World.Site.Contents.Any(one => one.Value == version.Content && command.Prints(one.Key))
                 ? []
                 : [$"{version} is not listed"],
         };
@@ -82,6 +81,20 @@ internal static class Requests
         new(node, "restore", Node.PathOf(path), "--at", state.At, "--to", Node.PathOf(target))
         {
             Refute = command => state.ListMissing(path + "/", command.Volume, target + "/"),
+        };
+
+    /// <summary>Restores a deleted tree. Each retained file must come back, unless the output names it.</summary>
+    public static Request Undelete(this Node node, string tree, SimVolume before) =>
+        new(node, "restore", Node.PathOf(tree))
+        {
+            MayFail = true,
+            Refute = command =>
+                from file in before.Files
+                where command.World.Guarantees.Retained.Contains(new(node.Volume, file.Ino, file.Content!))
+                from path in before.PathsOf(file)
+                where path.StartsWith(tree + "/", StringComparison.Ordinal)
+                    && command.Volume.Find(path)?.Content != file.Content && !command.Prints(path)
+                select $"{path} is neither restored nor named",
         };
 
     /// <summary>Rebuilds the state of a checkpoint: by its time, or because nothing has changed since.</summary>
@@ -107,7 +120,7 @@ internal static class Requests
             return;
         foreach (string key in before.Where(key => !key.EndsWith(".map", StringComparison.Ordinal)))
         {
-            if (store.Data[key] is null != Prints(dry, key))
+            if (store.Data[key] is null != dry.Prints(key))
                 throw new ViolationException("clean differs from its dry run", $"{key}; {dry}; {real}");
         }
     }
@@ -117,9 +130,6 @@ internal static class Requests
         other.Args[0] != "run" || other.Node.Mount == command.Node.Mount
         || (other.Job.ExitCode == 0 && other.Suffered == Fault.None && !other.IsService)
         || (command.World.ClockErrors.Count == 0 && other.Job.ExitTime < command.Job.StartTime.AddMinutes(-1)));
-
-    private static bool Prints(Invocation command, params string[] words) =>
-        command.Job.Output.Any(line => words.All(word => line.Contains(word, StringComparison.Ordinal)));
 
     private static IEnumerable<SimInode> FilesOf(Invocation command, string path) => command.Volume.Files.Where(
         file => path.Length == 0 || command.Volume.PathsOf(file).Contains(path));
@@ -142,11 +152,18 @@ internal static class Requests
             && !command.World.Guarantees.IsExcused(file.Content!)
         from store in command.World.Site.Stores
         where ManualRecovery.Locate(store, ManualRecovery.CopyOf(copy), file.Content!) is null
-            && !(store.Tier == BlobTier.Archive && store.IsCold(copy.Key) && Prints(command, "copies are cold"))
+            && !(store[copy.Key] is { } found && store.IsFrozen(found, command.Job.StartTime)
+                && command.Prints("copies are cold"))
         select $"{store.Name} has no intact {copy.Key} for inode {file.Ino}";
 
     private static IEnumerable<string> ListKnownProblems(Invocation status) => status.Volume.Problems
         .Concat(status.World.Site.Stores.Where(store => store.IsDown).Select(store => $"{store.Name} is down"))
+        .Concat(
+            from store in status.World.Site.Stores
+            from file in status.Volume.Files
+            where store is { HidesRule: false, Tape: null } && file.Tag?.Copy is { } copy
+                && store.Rule?.Expires(copy.Key) == true
+            select $"{store.Name} will delete the copy of inode {file.Ino}")
         .Concat(
             from command in status.World.Started
             where command.Node.Volume == status.Node.Volume && command.Job.ExitCode is 0 or 1

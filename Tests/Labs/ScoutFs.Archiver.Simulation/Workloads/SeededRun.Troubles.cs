@@ -78,7 +78,7 @@ internal sealed partial class SeededRun
         if (FindArchiver(node) is null)
             await ServeAsync(node);
         if (FindArchiver(node) is not { IsService: true } service || !world.AreStoresWorking
-            || Choices.PickOrNull(ListRecallable(node)) is not { } file)
+            || world.HasFrozenObjects || Choices.PickOrNull(ListRecallable(node)) is not { } file)
             return;
         world.Scheduler.Log($"{node.Name} reads inode {file.Ino}");
         volume.BeginWait(node.Mount, file);
@@ -113,7 +113,7 @@ internal sealed partial class SeededRun
 
     private async Task RestoreStoreAsync(Node node)
     {
-        if (_backup is null)
+        if (_backup is null || !world.Site.Stores.Exists(store => store.Location == _backup.Location))
         {
             _backup = Choices.Pick<SimStore>(world.Site.Stores).Copy();
             world.Scheduler.Log($"backup of {_backup.Name}");
@@ -123,6 +123,8 @@ internal sealed partial class SeededRun
 
         world.RestoreBackup(_backup);
         _checkpoints.Clear();
+        if (_backup.Tape is not null)
+            await Tape!.ScanAsync(node);
     }
 
     private async Task BreakDownAsync(Node node)
@@ -295,6 +297,8 @@ internal sealed partial class SeededRun
 
     private async Task UseWrongKeyAsync(Node node)
     {
+        if (!world.Site.Stores.TrueForAll(store => store.IsEncrypted))
+            return;
         var calls = new List<StoreCall>();
         var request = new Request(node with { KeyName = "absent" }, Choices.Pick("init", "verify", "clean"));
         var command = await (request with { MayFail = true }).RunAsync(world, calls: calls);

@@ -31,19 +31,65 @@ internal sealed partial class SeededRun(World world, ulong seed)
 
     private Guarantees Guarantees => world.Guarantees;
 
+    public IEnumerable<Node> OnePerVolume => _nodes.DistinctBy(node => node.Volume);
+
+    // Null also after the removal of the tape store.
+    private TapeSteps? Tape => _tape is { Store: var store } && world.Site.Stores.Contains(store) ? _tape : null;
+
     public async Task RunAsync()
     {
         await InstallAsync();
         var steps = ChooseSteps();
         for (int step = 0; step < StepCount; step++)
         {
-            await Choices.Pick<Func<Node, Task>>(steps)(Choices.Pick<Node>(_nodes));
+            var next = Tape is not null && Choices.Percent(25) ? Tape.RunAsync : Choices.Pick<Func<Node, Task>>(steps);
+            await next(Choices.Pick<Node>(_nodes));
             await world.CheckAsync();
             if (!world.AreStoresWorking && Choices.Percent(25))
                 world.RestoreService();
         }
 
         await FinishAsync();
+    }
+
+    /// <summary>Makes a new store a tape store, unless the run has had one.</summary>
+    public void ConnectLibrary(SimStore cache)
+    {
+        if (_tape is null)
+            (_tape = new TapeSteps(world, this, cache)).Connect();
+    }
+
+    public async Task SetUpAsync(Node node, IReadOnlyList<SimStore> added)
+    {
+        world.Scheduler.Log(string.Join(", ", world.Site.Stores));
+        _ = await new Request(node, "init").RunAsync(world);
+        foreach (var store in added.Where(store => store.IsEncrypted && Choices.Percent(85)))
+            _ = await node.ProveKey(store.Name).RunAsync(world);
+        if (added.Contains(Tape?.Store))
+            await Tape!.LabelAsync(node);
+    }
+
+    /// <summary>Runs a command, possibly with one of the faults that this run has.</summary>
+    public async Task<Invocation> ExecuteAsync(Request request)
+    {
+        int scale = world.Site.Stores.Count + (Tape is null ? 0 : 2);
+        var command = await request.RunAsync(
+            world,
+            _faults.Count > 0 && Choices.Percent(40)
+                ? (Choices.Below(Choices.Pick(40, 100, 160) * scale), Choices.Pick<Fault>(_faults))
+                : default);
+        if (Tape is not null && command.Job.ExitCode == 1)
+            await Tape.FollowAsync(command);
+        return command;
+    }
+
+    /// <summary>Ends all outages and all processes.</summary>
+    public async Task StopAllAsync()
+    {
+        world.RestoreService();
+        await DrainAsync();
+        foreach (var service in world.Running.ToList())
+            await StopAsync(service);
     }
 
     private async Task InstallAsync()
@@ -58,14 +104,12 @@ internal sealed partial class SeededRun(World world, ulong seed)
         {
             store.IsEncrypted = seed % (ulong)(5 - (3 * index)) == 0 && store.Objects.Count == 0;
             store.Tier = seed % 7 == (ulong)index ? BlobTier.Cool : null;
+            store.IsBucket = store.Tier is null && Choices.Percent(20);
         }
 
         if (seed % 8 == 1 && Choices.Pick<SimStore>(world.Site.Stores) is { Objects.Count: 0, Tier: null } cache)
-            (_tape = new TapeSteps(world, this, cache)).Connect();
-        _ = await new Request(first, "init").RunAsync(world);
-        await (_tape?.LabelAsync(first) ?? Task.CompletedTask);
-        foreach (var store in world.Site.Stores.Where(store => store.IsEncrypted && Choices.Percent(85)))
-            _ = await first.ProveKey(store.Name).RunAsync(world);
+            ConnectLibrary(cache);
+        await SetUpAsync(first, world.Site.Stores);
         for (int count = 3 + Choices.Below(4); count > 0; count--)
             ApplicationsOf(first).WriteAny();
         await ArchiveAllAsync(first);
@@ -116,8 +160,14 @@ internal sealed partial class SeededRun(World world, ulong seed)
         if (world.Site.Stores.All(store => store.IsEncrypted))
             steps.Add(UseWrongKeyAsync);
         _ = Enable(_format is null ? 0 : 60, UpgradeAsync);
-        if (_tape is not null)
-            _ = Enable(100, _tape.EvictAsync, _tape.ReuseAsync);
+        var (stores, answers) = (new StoreSteps(world, this), new AnswerSteps(world, this));
+        _ = Enable(20, stores.MigrateAsync, stores.MigrateAsync);
+        _ = Enable(20, stores.MoveAsync, stores.MoveAsync);
+        _ = Enable(Guarantees.Retention > TimeSpan.Zero ? 25 : 0, answers.UndeleteAsync);
+        _ = Enable(15, answers.FillAsync);
+        var buckets = new BucketSteps(world, this);
+        bool hasBucket = world.Site.Stores.Exists(store => store.IsBucket);
+        _ = Enable(hasBucket ? 70 : 0, buckets.ChangeRuleAsync, buckets.ChangeRuleAsync, buckets.ChangeRuleAsync);
         return steps;
 
         bool Enable(int percent, params Func<Node, Task>[] more)
@@ -131,16 +181,21 @@ internal sealed partial class SeededRun(World world, ulong seed)
     // The archiver itself must recall what the oracle has found in the stores.
     private async Task FinishAsync()
     {
-        world.RestoreService();
-        await DrainAsync();
-        foreach (var service in world.Running.ToList())
-            await StopAsync(service);
-        foreach (var node in _nodes.DistinctBy(node => node.Volume))
+        await StopAllAsync();
+        foreach (var node in OnePerVolume)
         {
             var offline = ListRecallable(node);
             if (offline is [])
                 continue;
             var recall = await node.Recall().RunAsync(world);
+
+            // A map and its data may be restored one after the other.
+            for (int count = 0; count < 2 && recall.Job.ExitCode != 0 && world.HasFrozenObjects; count++)
+            {
+                await world.PassAsync(StoreConnection.RehydrationTime);
+                recall = await node.Recall().RunAsync(world);
+            }
+
             if (offline.Find(file => recall.Volume.Inodes[file.Ino].Offline != 0) is { } left)
                 throw new ViolationException("an intact copy is not recalled", $"inode {left.Ino}; {recall}");
         }
@@ -151,17 +206,11 @@ internal sealed partial class SeededRun(World world, ulong seed)
     private List<SimInode> ListRecallable(Node node) =>
         [.. VolumeOf(node).Files.Where(file => file.Offline != 0 && Guarantees.CanRecall(file))];
 
-    private Applications ApplicationsOf(Node node)
+    public Applications ApplicationsOf(Node node)
     {
         VolumeOf(node).Enter(node.Mount);
         return new Applications(world, VolumeOf(node));
     }
-
-    public Task<Invocation> ExecuteAsync(Request request) => request.RunAsync(
-        world,
-        _faults.Count > 0 && Choices.Percent(40)
-            ? (Choices.Below(Choices.Pick(40, 100, 160) * world.Site.Stores.Count), Choices.Pick<Fault>(_faults))
-            : default);
 
     private Task ChangeAsync(Node node)
     {
@@ -176,7 +225,7 @@ internal sealed partial class SeededRun(World world, ulong seed)
         await ArchiveAllAsync(node);
     }
 
-    private async Task ArchiveAllAsync(Node node)
+    public async Task ArchiveAllAsync(Node node)
     {
         if (FindArchiver(node) is not null)
         {
@@ -205,7 +254,7 @@ internal sealed partial class SeededRun(World world, ulong seed)
         };
     }
 
-    private Task CleanAsync(Node node)
+    public Task CleanAsync(Node node)
     {
         string[] options = Choices.Below(6) switch
         {
@@ -236,7 +285,7 @@ internal sealed partial class SeededRun(World world, ulong seed)
     }
 
     // Services sleep through the time, as on a suspended VM.
-    private async Task AgeAsync(Node node)
+    public async Task AgeAsync(Node node)
     {
         await DrainAsync();
         var time = TimeSpan.FromHours(Choices.Pick(2, 26, 26, 35, Guarantees.Retention.Days > 2 ? 800 : 75));

@@ -22,6 +22,10 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
 
     private TapeRoom Room => _admin.Room;
 
+    /// <summary>Only <c>run</c> fills another store from tape. Other commands fail meanwhile, and say so.</summary>
+    public static bool AsksForService(Invocation command) =>
+        command.Prints("is not up to date", "The data is on the tape");
+
     /// <summary>Makes the store the cache of a new library.</summary>
     public void Connect()
     {
@@ -39,7 +43,16 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
     public Task LabelAsync(Node node) => On(node).LabelAsync(store, 2);
 
     /// <summary>Does what a failed command asks for, such as labeling another cartridge.</summary>
-    public Task FollowAsync(Invocation failed) => On(failed.Node).FollowAsync(failed);
+    public async Task FollowAsync(Invocation failed)
+    {
+        await On(failed.Node).FollowAsync(failed);
+        if (!AsksForService(failed) || world.Running.Any())
+            return;
+        var service = world.Start(failed.Node, ["run"]);
+        await world.PassAsync(TimeSpan.FromSeconds(4));
+        service.Job.Signal();
+        await world.WaitAsync(service);
+    }
 
     public async Task EvictAsync(Node node)
     {
@@ -47,9 +60,24 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
         _ = await run.ExecuteAsync(new Request(node, "tape", "flush", "--evict"));
     }
 
-    public async Task ReuseAsync(Node node)
+    /// <summary>Does what the manual requires after the cache was restored from a backup.</summary>
+    public async Task ScanAsync(Node node)
     {
-        if (Choices.PickOrNull(Room.Cartridges.Where(one => one.Objects.Count > 2)) is not { } source)
+        await run.StopAllAsync();
+        _ = await On(node).RunAsync($"tape scan {string.Join(' ', Room.Cartridges.Select(one => one.Barcode))}");
+        _ = await node.Verify().RunAsync(world);
+    }
+
+    /// <summary>Runs one random step.</summary>
+    public Task RunAsync(Node node) => Choices.Pick<Func<Node, Task>>(
+        EvictAsync, ReuseAsync, ReuseAsync, ReuseAfterDamageAsync, LoseCacheAsync, DisturbAsync, RewindAsync,
+        RewindAsync, LeaveSettingsAsync, ReserveAsync)(node);
+
+    private SimCartridge? PickWritten() => Choices.PickOrNull(Room.Cartridges.Where(one => one.Objects.Count > 2));
+
+    private async Task ReuseAsync(Node node)
+    {
+        if (PickWritten() is not { } source)
             return;
         if (Choices.Percent(85))
             _ = await TryAsync(node, "repack", source.Barcode);
@@ -57,6 +85,92 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
             await run.ChangeAndArchiveAsync(node);
         _ = await TryAsync(node, "reuse", source.Barcode);
     }
+
+    // The copies that a repack has made become unreadable, so its source has the only good ones.
+    private async Task ReuseAfterDamageAsync(Node node)
+    {
+        await run.StopAllAsync();
+        if (!await TryFlushAsync(node) || PickWritten() is not { } source)
+            return;
+        var old = Room.Cartridges.SelectMany(one => one.Objects).ToList();
+        if ((await _admin.RunAsync($"tape repack {source.Barcode}")).Job.ExitCode != 0 || !await TryFlushAsync(node))
+            return;
+        var blocks = _admin.Guarantees.MembersOf(store).Where(member => member.HasData).SelectMany(one => one.Blocks);
+        if (Choices.PickOrNull(blocks.Except(old)) is not { } block)
+            return;
+        world.Scheduler.Log("a block that the repack has written becomes unreadable");
+        world.Damaged.Add((store, ""));
+        _admin.Guarantees.Damage(() => block.IsUnreadable = true);
+        if (await _admin.RunAsync($"tape reuse {source.Barcode}") is { Job.ExitCode: not 0 })
+            await _admin.InsistAsync($"tape repack {source.Barcode}");
+    }
+
+    // After a flush, the tapes alone must bring back everything, for all volumes.
+    private async Task LoseCacheAsync(Node node)
+    {
+        await run.StopAllAsync();
+        if (world.Damaged is not [] || !await TryFlushAsync(node))
+            return;
+        world.Scheduler.Log(store.Name, "loses its cache");
+        var (before, data) = (store.Copy(), store.Data);
+        before.Assemble = () => data;
+        world.Site.Detached.Add(before);
+        foreach (string key in before.Objects.Keys)
+            store.Write(key, null);
+        store.Flush();
+        await _admin.InsistAsync("tape recover");
+        world.Site.Detached.Clear();
+        await world.CheckAsync();
+        await run.ArchiveAllAsync(node);
+    }
+
+    private Task DisturbAsync(Node node)
+    {
+        var fault = Choices.Pick(ScsiFault.Reset, ScsiFault.Kill, ScsiFault.PowerLoss, ScsiFault.WriteError);
+        return WriteWithAsync(node, fault);
+    }
+
+    private Task RewindAsync(Node node) => WriteWithAsync(node, ScsiFault.Rewind);
+
+    private async Task WriteWithAsync(Node node, ScsiFault fault)
+    {
+        _admin.Tapes.Plan(fault, Choices.Below(4), call => call.Task.IsWrite);
+        await run.ChangeAndArchiveAsync(node);
+        _admin.Tapes.Plan(ScsiFault.None);
+    }
+
+    // Another program has used the drives while no mover ran. Its key is gone after their next power cycle.
+    private async Task LeaveSettingsAsync(Node node)
+    {
+        await run.StopAllAsync();
+        world.Scheduler.Log("another program changes the settings of the drives");
+        foreach (var drive in Room.Drives)
+        {
+            drive.RewindForOtherProgram();
+            (drive.IsAppendOnly, drive.HasKey, drive.HasBlockProtection) = (false, true, Choices.Percent(30));
+        }
+
+        await run.ChangeAndArchiveAsync(node);
+        await EvictAsync(node);
+    }
+
+    private async Task ReserveAsync(Node node)
+    {
+        const string Host = "backup-server";
+        await run.StopAllAsync();
+        var drive = Choices.Pick<SimDrive>(Room.Drives);
+        if (!drive.Reservations.TryReserve(Host, 0x1234))
+            return;
+        world.Scheduler.Log("another product reserves", drive.Path);
+        run.ApplicationsOf(node).WriteAny();
+        var command = await (node.RunOnce() with { MayFail = true }).RunAsync(world);
+        if (drive.Reservations.Holder != Host)
+            throw new ViolationException("the mover takes the reservation of another product", $"{command}");
+        drive.Reservations.Release(Host);
+    }
+
+    private async Task<bool> TryFlushAsync(Node node) =>
+        (await new Request(On(node).Node, "tape", "flush", "--evict").RunAsync(world)).Job.ExitCode == 0;
 
     private Task<Invocation> TryAsync(Node node, params string[] args) =>
         run.ExecuteAsync(new Request(node, ["tape", .. args]) { MayFail = true });
