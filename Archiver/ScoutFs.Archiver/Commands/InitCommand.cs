@@ -114,6 +114,8 @@ internal static class InitCommand
             throw new NodeException("ARCHIVE is missing. Specify a directory or s3://BUCKET/PREFIX.", ExitCodes.Usage);
         var json = new JsonObject { ["volume"] = Path.GetFullPath(volume) };
         json["store"] = store;
+        if (!store.ContainsKey("directory"))
+            json["scrub"] = DownloadEstimate.NewScrubBudget();
         byte[] text = Encoding.UTF8.GetBytes(json.ToJsonString(Readable) + "\n");
         TrustedPaths.WriteNewFile(file, "configuration file", text);
     }
@@ -200,6 +202,9 @@ internal static class InitCommand
             await DaemonAccess.ReportAsync(settings.Volume, directories, cancellationToken);
         }
 
+        ulong usedBytes = volume is null ? 0 : (await volume.GetSpaceAsync(cancellationToken)).UsedBytes;
+        foreach (string line in DownloadEstimate.Describe(settings, usedBytes))
+            Console.WriteLine(line);
         Console.WriteLine($"The configuration is {file}. Start archiving with \"scoutfs-archiver run\".");
         return setup.Unavailable.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }

@@ -124,7 +124,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         report.Gauge("scrub_repaired", "Faults that the scrub has repaired.").Set(scrub.Repaired);
         report.Gauge("scrub_unrepaired", "Faults that the scrub could not repair.").Set(scrub.Unrepaired);
         report.Gauge("scrub_finished_seconds", "When a scrub last finished, since 1970.").Set(scrub.Finished);
-        return report.Metrics;
+        return report.Metrics.Concat(host.Traffic).OrderBy(metric => metric.Name, StringComparer.Ordinal);
     }
 
     private string? FindProblem() =>

@@ -21,6 +21,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Verifying;
 using ScoutFs.Archiver.Volumes;
+using static ScoutFs.Archiver.Stores.StoreTraffic;
 
 namespace ScoutFs.Archiver.Service;
 
@@ -116,8 +117,8 @@ internal sealed class Mover : IDisposable
 
             // Recalls only read the store, so they need not wait for the join.
             await Task.WhenAll(
-                KeepAsync(_recalls.RunAsync, mount),
-                KeepAsync(Copies.RepairAsync, mount),
+                KeepAsync(For("recall", _recalls.RunAsync), mount),
+                KeepAsync(For("repair", Copies.RepairAsync), mount),
                 KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
                 _settings.MetricsAddress is null ? Task.CompletedTask : KeepAsync(Health.RunAsync, mount),
                 ShareWorkAsync(mount));
@@ -293,18 +294,19 @@ internal sealed class Mover : IDisposable
         await Task.WhenAll(
             KeepAsync(token => GuardAsync(mount, token), mount),
             KeepAsync(BeatAsync, mount),
-            KeepAsync(ArchiveAsync, mount),
-            Task.WhenAll(
-                Enumerable.Range(0, _settings.Archive.ParallelCount).Select(_ => KeepAsync(ServeLargeAsync, mount))),
-            KeepAsync(token => _shared!.HelpAsync(token), mount),
+            KeepAsync(For("archive", ArchiveAsync), mount),
+            Task.WhenAll(Enumerable.Range(0, _settings.Archive.ParallelCount)
+                .Select(_ => KeepAsync(For("archive", ServeLargeAsync), mount))),
+            KeepAsync(For("archive", token => _shared!.HelpAsync(token)), mount),
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
-            KeepAsync(ReleaseAsync, mount),
-            KeepAsync(token => _catalogue!.RunAsync(IsLeader, token), mount),
-            KeepAsync(token => _catalogue!.HelpAsync(IsLeader, token), mount),
+            KeepAsync(For("release", ReleaseAsync), mount),
+            KeepAsync(For("clean", token => _catalogue!.RunAsync(IsLeader, token)), mount),
+            KeepAsync(For("clean", token => _catalogue!.HelpAsync(IsLeader, token)), mount),
             KeepAsync(AwaitEpochCheckAsync, mount, endsWhenDone: true),
-            KeepAsync(token => Copies.ScrubAsync(LeadsReplication, token), mount, endsWhenDone: true),
+            KeepAsync(For("scrub", token => Copies.ScrubAsync(LeadsReplication, token)), mount, endsWhenDone: true),
             Task.WhenAll(_store.Set.All.Skip(1).Select(replica => KeepAsync(
-                token => Copies.ReplicateAsync(replica, LeadsReplication, () => _shares, token), mount))));
+                For("replicate", token => Copies.ReplicateAsync(replica, LeadsReplication, () => _shares, token)),
+                mount))));
     }
 
     // Ends all work when "init" has changed the stores or given the volume to another archive, or a clone has taken its

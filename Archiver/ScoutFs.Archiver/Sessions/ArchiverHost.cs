@@ -1,4 +1,7 @@
 using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
@@ -16,6 +19,8 @@ namespace ScoutFs.Archiver.Sessions;
 /// <summary>All that commands use of their host. A simulation overrides it.</summary>
 internal class ArchiverHost
 {
+    private readonly ConcurrentDictionary<string, StoreTraffic> _traffic = new(StringComparer.Ordinal);
+
     /// <summary>The clock.</summary>
     public virtual TimeProvider Time => TimeProvider.System;
 
@@ -24,6 +29,9 @@ internal class ArchiverHost
 
     /// <summary>The tape drives and changers.</summary>
     public virtual IScsiBus Scsi => field ??= new SystemScsiBus();
+
+    /// <summary>The requests and bytes of all stores that it has opened.</summary>
+    public IEnumerable<Metric> Traffic => _traffic.Values.SelectMany(store => store.Metrics);
 
     /// <summary>The files that have keys.</summary>
     public virtual SecretFiles Secrets { get; } = new();
@@ -38,7 +46,8 @@ internal class ArchiverHost
     public virtual void RememberSettings(string archiveId, string file) => EarlierConfiguration.Write(archiveId, file);
 
     /// <inheritdoc cref="StoreSettings.Open"/>
-    public virtual IObjectStore OpenMedium(StoreSettings settings) => settings.Open(Time);
+    public virtual IObjectStore OpenMedium(StoreSettings settings) =>
+        settings.Open(Time, _traffic.GetOrAdd(settings.Name, name => new(name)));
 
     /// <summary>Connects to a store, with its tapes and its encryption.</summary>
     public IObjectStore OpenStore(StoreSettings settings)

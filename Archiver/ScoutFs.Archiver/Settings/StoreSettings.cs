@@ -46,17 +46,17 @@ internal sealed record StoreSettings(string Directory, S3Location? Bucket, strin
 
     /// <summary>Connects to its medium.</summary>
     /// <exception cref="StoreException">The directory or the credentials are missing.</exception>
-    public IObjectStore Open(TimeProvider time)
+    public IObjectStore Open(TimeProvider time, StoreTraffic traffic)
     {
         if (Azure is not null)
         {
-            var blobs = new AzureStore(new(Azure, new()));
+            var blobs = new AzureStore(new(Azure, new()) { Traffic = traffic });
             return new RewritingStore(new TieredStore(blobs, Azure.Tier ?? BlobTier.Hot, time), blobs.Versions, time);
         }
 
         if (Bucket is null)
-            return new RewritingStore(new DirectoryStore(Directory), null, time);
-        var bucket = new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile), isSlow: IsCold);
+            return new RewritingStore(new DirectoryStore(Directory) { Traffic = traffic }, null, time);
+        var bucket = new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile), IsCold) { Traffic = traffic };
         return new RewritingStore(bucket, bucket.Versions, time);
     }
 }

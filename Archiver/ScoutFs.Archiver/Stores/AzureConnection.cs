@@ -35,6 +35,9 @@ internal sealed class AzureConnection(AzureLocation place, SecretFiles files, Ht
     /// <summary>The container.</summary>
     public AzureLocation Place => place;
 
+    /// <summary>Counts its requests and bytes.</summary>
+    public StoreTraffic Traffic { get; init; } = new();
+
     /// <summary>The service's error code for a failure, if it has one.</summary>
     public static string? CodeOf(Exception exception) => exception.Data[nameof(CodeOf)] as string;
 
@@ -48,6 +51,7 @@ internal sealed class AzureConnection(AzureLocation place, SecretFiles files, Ht
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         end.CancelAfter(timeout ?? RequestTimeout);
+        Traffic.CountRequest();
         try
         {
             return await call(Connect(), end.Token).WaitAsync(end.Token);

@@ -55,7 +55,8 @@ internal sealed class AzureStore : ITieredStore
         if (first is null)
             return Stream.Null;
         _mark.OnOpened(key);
-        return new ResumingStream(BodyOf(first), ResumeAsync, $"{key} in {Name}", StallTimeout);
+        return _service.Traffic.CountReads(
+            new ResumingStream(BodyOf(first), ResumeAsync, $"{key} in {Name}", StallTimeout));
 
         async Task<Stream> ResumeAsync(long done, CancellationToken end) => done == first.Details.ContentLength
             ? Stream.Null
@@ -264,6 +265,7 @@ internal sealed class AzureStore : ITieredStore
         protected override async Task<string> SendPartAsync(int number, Stream body, string md5, CancellationToken end)
         {
             string id = Convert.ToBase64String(Encoding.ASCII.GetBytes($"{_id:n}{number:d7}"));
+            store._service.Traffic.CountWritten(_refusal is null ? body.Length : 0);
             var options = new BlockBlobStageBlockOptions { TransferValidation = ValidationOf(md5) };
             try
             {
@@ -306,6 +308,7 @@ internal sealed class AzureStore : ITieredStore
 
             var done = await Whole.SendAsync((body, md5) =>
             {
+                store._service.Traffic.CountWritten(body.Length);
                 var options = new BlobUploadOptions
                 {
                     Conditions = conditions,

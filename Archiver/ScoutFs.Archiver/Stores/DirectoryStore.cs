@@ -61,6 +61,9 @@ internal sealed class DirectoryStore : IObjectStore
     /// <inheritdoc/>
     public string Name => _root;
 
+    /// <summary>Counts its requests and bytes.</summary>
+    public StoreTraffic Traffic { get; init; } = new();
+
     /// <inheritdoc/>
     public IObjectWriter Create(string key, long expectedBytes) => new Writer(this, PathOf(key));
 
@@ -72,7 +75,7 @@ internal sealed class DirectoryStore : IObjectStore
         var file = Call("read", key, () => new UncachedFile(PathOf(key), offset, length));
 
         // One failure may be that of a path or a server, which has recovered since.
-        return Task.FromResult(ReadOnlyStream.Of(file, async (buffer, end) => await StoreRetry.OnceAsync(async () =>
+        var stream = ReadOnlyStream.Of(file, async (buffer, end) => await StoreRetry.OnceAsync(async () =>
         {
             try
             {
@@ -82,7 +85,8 @@ internal sealed class DirectoryStore : IObjectStore
             {
                 throw Failure("read", key, exception);
             }
-        })));
+        }));
+        return Task.FromResult(Traffic.CountReads(stream));
     }
 
     /// <inheritdoc/>
@@ -99,6 +103,7 @@ internal sealed class DirectoryStore : IObjectStore
         string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         RequireMark();
+        Traffic.CountRequest();
         using var objects = Enumerate(folder).GetEnumerator();
         while (MoveNext())
         {
@@ -183,6 +188,7 @@ internal sealed class DirectoryStore : IObjectStore
 
     private T Call<T>(string action, string key, Func<T> call, Func<T>? ifMissing = null)
     {
+        Traffic.CountRequest();
         try
         {
             return call();
@@ -336,6 +342,7 @@ internal sealed class DirectoryStore : IObjectStore
             {
                 var file = Open();
                 await file.WriteAsync(bytes, cancellationToken);
+                store.Traffic.CountWritten(bytes.Length);
                 _unflushedBytes += bytes.Length;
                 if (_unflushedBytes < FlushEveryBytes || !_flushing.IsCompleted)
                     return;
@@ -417,6 +424,7 @@ internal sealed class DirectoryStore : IObjectStore
         {
             if (_file is not null)
                 return _file;
+            store.Traffic.CountRequest();
             store.RequireMark();
             store.MakeDirectory(Path.GetDirectoryName(path)!);
             try

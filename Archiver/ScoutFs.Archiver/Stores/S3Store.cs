@@ -86,6 +86,9 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc cref="ObjectVersions.Notice"/>
     public string? Notice => Versions.Notice;
 
+    /// <summary>Counts its requests and bytes.</summary>
+    public StoreTraffic Traffic { get; init; } = new();
+
     /// <summary>How long a download may be silent before the rest is requested again.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
@@ -106,7 +109,8 @@ internal sealed class S3Store : IObjectStore
         if (first is null)
             return Stream.Null;
         _mark.OnOpened(key);
-        return new ResumingStream(first.ResponseStream, ResumeAsync, $"{key} in {Name}", StallTimeout);
+        return Traffic.CountReads(
+            new ResumingStream(first.ResponseStream, ResumeAsync, $"{key} in {Name}", StallTimeout));
 
         async Task<Stream> ResumeAsync(long done, CancellationToken cancellation)
         {
@@ -227,6 +231,7 @@ internal sealed class S3Store : IObjectStore
         // The SDK's own timeout ends with the headers, and it reads some bodies without the token.
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         end.CancelAfter(timeout ?? RequestTimeout);
+        Traffic.CountRequest();
         try
         {
             return await call(end.Token).WaitAsync(end.Token);
@@ -430,6 +435,7 @@ internal sealed class S3Store : IObjectStore
 
         protected override async Task<string> SendPartAsync(int number, Stream body, string md5, CancellationToken end)
         {
+            store.Traffic.CountWritten(body.Length);
             var request = new UploadPartRequest
             {
                 BucketName = _bucket,
@@ -460,6 +466,7 @@ internal sealed class S3Store : IObjectStore
                 var stored = await Whole!.SendAsync((body, md5) =>
                 {
                     (whole.InputStream, whole.MD5Digest) = (body, md5);
+                    store.Traffic.CountWritten(body.Length);
                     return store.UploadAsync(
                         key, end => store._client.PutObjectAsync(whole, end), cancellationToken);
                 });

@@ -7,6 +7,9 @@ namespace ScoutFs.Archiver.Volumes;
 /// <param name="FreeBlocks">The number of free blocks.</param>
 internal sealed record VolumeSpace(ulong Fsid, ulong CommittedSeq, ulong TotalBlocks, ulong FreeBlocks)
 {
+    /// <summary>Used bytes of the data device.</summary>
+    public ulong UsedBytes => (TotalBlocks - ulong.Min(TotalBlocks, FreeBlocks)) * 4096;
+
     /// <summary>Used part of the data device, 0..100.</summary>
     public double UsedPercent => TotalBlocks == 0 ? 0 : 100.0 * (TotalBlocks - FreeBlocks) / TotalBlocks;
 }

@@ -47,6 +47,9 @@ public static class ArchiverRules
         ["IArchiveVolume.WriteNoteAsync"] = ["StoreSets/FailureLedger.cs"],
         ["ArchiverSession.OpenAsync"] =
             ["Commands/ArchiverCommand.cs", "Commands/RunCommand.cs", "Commands/DryRun.cs", "Explorer/", "Hosting/"],
+        ["CopyEvidence.Proves"] = ["Replication/ObjectCheck.cs"],
+        ["CopyEvidence.RecordAsync"] = ["Contents/ContentsArchive.cs", "Contents/ContainerWriter.cs"],
+        ["ObjectCheck.HasEvidenceAsync"] = ["Replication/CopyCheck.cs", "Replication/ObjectCheck.cs"],
         ["DiskOwnership"] = ["Ownership/"],
         ["VolumeClaims.RevokeAsync"] = ["Ownership/Retirement.cs"],
         ["StoreKeys.Retention"] = ["Retention/ArchiveRetention.cs"],

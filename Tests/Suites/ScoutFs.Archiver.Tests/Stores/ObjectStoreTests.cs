@@ -47,6 +47,21 @@ internal abstract class ObjectStoreTests(string wrapper)
     }
 
     [Test]
+    public async Task Version_OfAnObject_ChangesOnlyWithItsBytes()
+    {
+        const string Key = "volumes/0000000000000001/contents/0/1.1";
+        Assert.That(await _store.AssessAsync(Key, null, default), Is.Null);
+        await _store.WriteTextAsync(Key, "one", default);
+        var first = await _store.AssessAsync(Key, null, default);
+        _ = await _store.ReadTextAsync(Key, default);
+        Assert.That(first is { Bytes: 3, Version: not null });
+        Assert.That(await _store.AssessAsync(Key, first!.Version, default), Is.EqualTo(first));
+
+        await _store.WriteTextAsync(Key, "two", default);
+        Assert.That((await _store.AssessAsync(Key, first.Version, default))!.Version, Is.Not.EqualTo(first.Version));
+    }
+
+    [Test]
     public async Task Range_AtAnyBoundary_EndsWithTheObject([Values(0, 65_535, 65_536, 65_537, 196_608)] int length)
     {
         const string Key = "volumes/0000000000000abc/contents/0/a.1";

@@ -34,7 +34,8 @@ internal sealed class S3LifecycleTests
         + "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>",
         ExpectedResult = "")]
     public Task<string> Store_WithARule_IsJudgedByWhatItCovers(string rule, string status = "Enabled") => JudgeAsync(
-        200, $"<LifecycleConfiguration><Rule><ID>r</ID><Status>{status}</Status>{rule}</Rule></LifecycleConfiguration>");
+        200,
+        $"<LifecycleConfiguration><Rule><ID>r</ID><Status>{status}</Status>{rule}</Rule></LifecycleConfiguration>");
 
     [TestCase(404, "NoSuchLifecycleConfiguration", ExpectedResult = "")]
     [TestCase(403, "AccessDenied", ExpectedResult = "caveat")]
