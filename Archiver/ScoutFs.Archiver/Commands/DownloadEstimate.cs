@@ -28,7 +28,7 @@ internal static class DownloadEstimate
         yield return settings.Archive.ReadsBack
             ? $"  New data once, and again if it is released more than {CopyEvidence.Lifetime.Days} days later."
             : "  New data once, when it is released.";
-        yield return "  Recalled data once.";
+        yield return "  Recalled data once. Cold copies that need no restore: once a year, by the scrub.";
         var (every, limit) = (settings.Scrub.Every, settings.Scrub.BytesPerSecond);
         if (every == TimeSpan.Zero)
             yield break;

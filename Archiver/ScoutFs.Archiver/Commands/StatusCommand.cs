@@ -92,7 +92,7 @@ internal static class StatusCommand
             yield return $"Note     {store.Name}: {store.Caveat}";
         if (status.Scrub.Unverified > 0)
         {
-            yield return $"Note     The scrub found {status.Scrub.Unverified} cold copies that were not verified "
+            yield return $"Note     {status.Scrub.Unverified} cold copies were not verified in their store "
                 + "within a year. \"scoutfs-archiver verify --cold\" reads them.";
         }
 

@@ -36,7 +36,7 @@ internal sealed class CopyCheck
         ContentsArchive contents, BandwidthLimit? limit, ConcurrentDictionary<ArchiveStore, string> away) =>
         (_contents, _limit, _unavailable) = (contents, limit, away);
 
-    /// <summary>Copies that a read would warm are read only if they have changed.</summary>
+    /// <summary>Copies that a read would warm are read only to give them evidence.</summary>
     public bool SparesCold { get; init; }
 
     /// <summary>All stores.</summary>
@@ -80,7 +80,8 @@ internal sealed class CopyCheck
         {
             if (isQuick)
                 return FindingOf(store, await stored.FindLengthFaultAsync(copy, cancellationToken));
-            bool isSpared = SparesCold && stored is { Found.IsCold: true, HasChanged: false };
+            bool isSpared = SparesCold && stored is { Found.IsCold: true, HasChanged: false }
+                && (!stored.CanGainEvidence || await stored.HasEvidenceAsync(copy, cancellationToken));
             var found = await ReadAsync(store, stored, copy, isSpared, cancellationToken);
             if (found.State == CopyState.Bad)
                 return found;

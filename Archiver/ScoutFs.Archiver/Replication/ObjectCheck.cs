@@ -49,6 +49,9 @@ internal sealed class ObjectCheck
     /// <summary>Another version of it was verified, or it was copied here together with its note.</summary>
     public bool HasChanged => _note is not null && Found is not null && !_store.Evidence!.Matches(_note, Found);
 
+    /// <summary>A read of it would count later.</summary>
+    public bool CanGainEvidence => Found?.Version is not null && _store.Evidence is not null;
+
     /// <summary>Finds and assesses the object of a copy.</summary>
     /// <param name="store">The store.</param>
     /// <param name="contents">Reads that store, within the limits of the check.</param>
@@ -139,7 +142,7 @@ internal sealed class ObjectCheck
             return fault;
         }
 
-        if (Found?.Version is not null && _store.Evidence is { } evidence)
+        if (CanGainEvidence && _store.Evidence is { } evidence)
         {
             evidence.Add(Key, copy, Found);
             if (evidence.IsDue)

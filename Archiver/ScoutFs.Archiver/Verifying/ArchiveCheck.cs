@@ -226,7 +226,12 @@ internal sealed class ArchiveCheck(
     /// damage, so it clears none.</summary>
     public async Task RecordOutcomeAsync(CheckTotals all, CancellationToken cancellationToken)
     {
-        if (all.IsIncomplete || IsQuick || !_hasKnownLosses)
+        if (all.IsIncomplete || IsQuick)
+            return;
+        if (RestoresCold && !all.OmitsStore && await ScrubState.ReadAsync(store, fsid, cancellationToken) is var scrub
+            && scrub.Unverified != all.Unverified)
+            await (scrub with { Unverified = all.Unverified }).WriteAsync(store, fsid, cancellationToken);
+        if (!_hasKnownLosses)
             return;
         if (!all.HasLostFiles)
             await store.Set.Damage.ClearAsync(fsid, DamageLedger.LostFiles, cancellationToken);

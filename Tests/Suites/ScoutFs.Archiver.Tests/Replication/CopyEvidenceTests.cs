@@ -118,6 +118,17 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
         Assert.That(Bucket.Restores, Is.Empty);
     }
 
+    [TestCase(300, ExpectedResult = false)]
+    [TestCase(400, ExpectedResult = true)]
+    public async Task<bool> Scrub_OfASilentlyDamagedColdCopy_FindsItOnceItsEvidenceIsOld(int days)
+    {
+        _ = await _site.ReleaseAsync();
+        await _site.DamageAsync('a', 10);
+        Bucket.IsTiered = true;
+        _site.Time.Advance(days * Day);
+        return (await _site.ScrubAsync()).Unrepaired > 0;
+    }
+
     [Test]
     public async Task VerifyCold_OfCopiesOfAnEarlierRelease_GivesThemEvidence()
     {
@@ -131,6 +142,7 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
         Assert.That(Bucket.Restores, Has.Count.EqualTo(hasContainers ? 1 : 3));
         Bucket.Opening = _ => { };
         Assert.That(await _site.CommandAsync("verify --cold"), Is.Zero);
+        Assert.That((await ScrubState.ReadAsync(Bucket, SimulatedVolume.Fsid, default)).Unverified, Is.Zero);
 
         Bucket.Freeze();
         Assert.That(await _site.ReleaseAsync(), Is.EqualTo(3));
