@@ -150,7 +150,10 @@ internal static class InitCommand
                 await Console.Error.WriteLineAsync(NameText.Escape(warning));
         }
 
-        var earlier = host.RecallSettings(setup.Mark.Id)?.Stores ?? [];
+        // A store that another volume has at another location was copied, as for a drill, and not moved.
+        var last = host.RecallSettings(setup.Mark.Id);
+        var earlier = (last?.Stores ?? [])
+            .Where(store => last!.Volume == settings.Volume || setup.Removed.Contains(store.Name)).ToList();
         IReadOnlyList<string> losses = [];
         await ProgressLine.RunAsync(
             () => $"Checking the remaining stores: {setup.CheckedCount} copies",

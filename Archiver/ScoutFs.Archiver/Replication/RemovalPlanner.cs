@@ -161,6 +161,7 @@ internal sealed class RemovalPlanner(
             // A check makes no call to the volume.
             var contents = new ContentsArchive(volume!, store, ReadsBack);
             _checks[store] = (await CopyCheck.BeginAsync(contents, null, end)).SparingCold();
+            _checks[store].Expect(files.Select(file => file.Copy));
         }
 
         foreach (var (ino, name, copy) in files.TakeWhile(_ => !plan.IsDecided))

@@ -52,8 +52,9 @@ internal class ArchiverHost
     /// <summary>Connects to a store, with its tapes and its encryption.</summary>
     public IObjectStore OpenStore(StoreSettings settings)
     {
-        var store = settings.Tape is { } tape ? new TapeStore(
-            OpenMedium(settings), tape.Delay, Time) : OpenMedium(settings);
+        var store = settings.Tape is { } tape ? new TapeStore(OpenMedium(settings), tape.Delay, Time)
+            : settings.IsDirectory ? OpenMedium(settings)
+            : new ColdMetadataStore(OpenMedium(settings), Time);
         return settings.KeyFile is { } file ? new EncryptedStore(store, file, Secrets) : store;
     }
 

@@ -112,7 +112,10 @@ internal sealed class AzureStore : ITieredStore
     public IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken cancellationToken) =>
         _service.ListAsync(folder, new() { Prefix = _prefix + folder, Traits = BlobTraits.Metadata }, cancellationToken)
             .Where(blob => blob.Metadata?.ContainsKey("hdi_isfolder") != true)
-            .Select(found => new StoredObject(found.Name[_prefix.Length..], found.Properties.ContentLength ?? 0));
+            .Select(found => new StoredObject(found.Name[_prefix.Length..], found.Properties.ContentLength ?? 0)
+            {
+                NeedsRestore = found.Properties.AccessTier == AccessTier.Archive,
+            });
 
     /// <inheritdoc/>
     public Task DeleteAsync(string key, CancellationToken cancellationToken) =>

@@ -133,7 +133,10 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc/>
     public IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken cancellationToken) =>
         _listings.ListObjectsAsync(folder, cancellationToken)
-            .Select(found => new StoredObject(found.Key[_place.Prefix.Length..], found.Size ?? 0));
+            .Select(found => new StoredObject(found.Key[_place.Prefix.Length..], found.Size ?? 0)
+            {
+                NeedsRestore = found.StorageClass?.Value is "GLACIER" or "DEEP_ARCHIVE",
+            });
 
     /// <inheritdoc/>
     public async Task DeleteAsync(string key, CancellationToken cancellationToken)

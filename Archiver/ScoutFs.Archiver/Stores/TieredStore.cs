@@ -42,13 +42,6 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
         }
         catch (StoreException exception) when (exception.IsCold)
         {
-            if (ObjectKind.Find(key) is not { MayBeCold: true })
-            {
-                throw new StoreException(
-                    $"{exception.Message} Only contents/ may be there. Correct the lifecycle rule, and move the other "
-                    + "blobs to the hot tier.");
-            }
-
             // The loss of the temporary copy says nothing about the object.
             if (await blobs.FindAsync(key, cancellationToken) is { } found
                 && await HasCopyAsync(key, found, cancellationToken)
@@ -82,6 +75,12 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
     {
         if (await blobs.FindAsync(key, cancellationToken) is not { Tier: BlobTier.Archive, IsPending: false } found)
             return;
+        if (ObjectKind.Find(key) is { MayBeCold: false })
+        {
+            await blobs.RequestRestoreAsync(key, cancellationToken);
+            return;
+        }
+
         if (await blobs.FindAsync(CopyOf(key, found), cancellationToken) is { } copy)
         {
             if (copy.IsPending || IsUsable(copy, found))

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Sharing;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Hosting;
@@ -60,6 +61,18 @@ internal sealed class StoreSetupTests
         _ = await site.InitAsync();
         Assert.That(await site.RunOnceAsync());
         Assert.That(await site.ListIntactAsync('a'), Has.Count.EqualTo(4));
+    }
+
+    [Test]
+    public async Task Archivers_WithOtherPolicies_ReleaseNothing()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        await new MoverGroup(site.Contents.Store, SimulatedVolume.Fsid, "two", site.Time) { Policies = "other" }
+            .BeatAsync(new(), None);
+
+        _ = await site.RunOnceAsync();
+
+        Assert.That(site.Said, Has.Some.Contain("release no files"));
     }
 
     [Test]
