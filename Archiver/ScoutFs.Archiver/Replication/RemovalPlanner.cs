@@ -29,7 +29,6 @@ internal sealed class RemovalPlanner(
 {
     private const int BatchCopies = 10_000;
 
-    private readonly UnionStore _union = new(remaining);
     private readonly Dictionary<ArchiveStore, CopyCheck> _checks = [];
     private ulong? _own;
     private bool _hasBadCopies;
@@ -48,6 +47,8 @@ internal sealed class RemovalPlanner(
 
     /// <summary>Called after each copy.</summary>
     public required Action Checked { get; init; }
+
+    private UnionStore Combined => new(remaining);
 
     /// <summary>Completes the plan.</summary>
     public async Task RunAsync(CancellationToken end)
@@ -74,7 +75,7 @@ internal sealed class RemovalPlanner(
 
     private async Task CompareRecordsAsync(ulong number, CancellationToken end)
     {
-        var history = new LostHistory(_union, number);
+        var history = new LostHistory(Combined, number);
         ulong position = (await Task.WhenAll(
             remaining.Select(store => new LostHistory(store, number).FindPositionAsync(end)))).Max();
         var known = await history.ListCurrentAsync(null, end);
@@ -103,13 +104,13 @@ internal sealed class RemovalPlanner(
 
     // Replication passes a marker on before its records.
     private async Task<ulong> FindLastMarkerAsync(ulong number, CancellationToken end) =>
-        (await _union.ListNumbersAsync<ulong>(ArchiveKeys.Reached(number), end))
+        (await Combined.ListNumbersAsync<ulong>(ArchiveKeys.Reached(number), end))
         .Append(number == _own ? (await volume!.FindMarkAsync(end)).Seq : 0).Max();
 
     private async Task<bool> HasOtherPartsAsync(ArchiveStore store, ulong number, CancellationToken end)
     {
         var theirs = await CatalogueReader.ListAsync(store, number, end);
-        var ours = await CatalogueReader.ListAsync(_union, number, end);
+        var ours = await CatalogueReader.ListAsync(Combined, number, end);
 
         // A merge or a cleaning may have replaced a part since the stores were last equal.
         var merged = ours.Except(theirs).Select(PartName.Of).Where(name => name.Level > 0).ToList();
@@ -121,7 +122,7 @@ internal sealed class RemovalPlanner(
     // Offline files may use copies that no record of this volume names, as after a rebuild or a restore.
     private async Task CheckOfflineAsync(IArchiveVolume mounted, ulong number, CancellationToken end)
     {
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(_union, number, KeyRanges.None, end);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(Combined, number, KeyRanges.None, end);
         await foreach (var files in OfflineCoverage.ListOfflineAsync(mounted, end).TakeWhile(_ => !plan.IsDecided))
         {
             var copies = files.Select(file => (file.Inode.Ino, Copy: OfflineCopy.Of(file)!))
@@ -138,7 +139,7 @@ internal sealed class RemovalPlanner(
 
     private async Task CheckRecordedAsync(ulong number, CancellationToken end)
     {
-        await using var catalogue = await CatalogueSnapshot.TakeAsync(_union, number, end);
+        await using var catalogue = await CatalogueSnapshot.TakeAsync(Combined, number, end);
         var copies = catalogue.ReadInodesAsync(Skip, end).SelectMany(CopiesOf).Select(record => (
             record.Ino, record.Links is [var link, ..] ? RecordText.Decode(link.Name) : "", record.Copy!));
         await foreach (var batch in copies.Chunk(BatchCopies).TakeWhile(_ => !plan.IsDecided))

@@ -107,7 +107,7 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
         if (World.Choices.Percent(50))
             found.Reverse();
         foreach (var (key, value) in found)
-            yield return new StoredObject(key, value.Stored.Length);
+            yield return new(key, value.Stored.Length) { NeedsRestore = store.IsFrozen(value, World.Scheduler.Now) };
     }
 
     public async Task<BlobState?> FindAsync(string key, CancellationToken cancellationToken) =>
