@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Primitives;
@@ -10,6 +9,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeMoving;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Testing.Time;
 
 namespace ScoutFs.Archiver.Tests.Stores;
 
@@ -22,7 +22,7 @@ internal sealed class RewritingStoreTests : IDisposable
     private const int Many = RewritingStore.MaxVersions + 20;
 
     private readonly VersionedBucket _bucket = new();
-    private readonly SkippingTime _time = new();
+    private readonly SteppedTime _time = new();
 
     public void Dispose() => _bucket.Dispose();
 
@@ -34,7 +34,7 @@ internal sealed class RewritingStoreTests : IDisposable
         using RewritingStore store = Open(), reader = Open();
         Assert.That(await reader.ReadTextAsync(Beat, default), Is.Null);
         for (int i = 1; i <= Many; i++)
-            await (isDeletion ? store.DeleteAsync(Beat, default) : store.WriteTextAsync(Beat, $"{i}", default));
+            await ChangeAsync(store, isDeletion ? null : $"{i}");
 
         int bound = mode == VersionedBucket.Protection.None ? 11 : RewritingStore.MaxVersions + 1;
         Assert.That(_bucket.MaxVersionCount, Is.AtMost(bound));
@@ -53,7 +53,7 @@ internal sealed class RewritingStoreTests : IDisposable
         {
             var (writer, reader) = random.Next(2) == 0 ? (one, other) : (other, one);
             string? text = random.Next(4) == 0 ? null : new string('x', i);
-            await (text is null ? writer.DeleteAsync(Beat, default) : writer.WriteTextAsync(Beat, text, default));
+            await ChangeAsync(writer, text);
 
             StoredObject[] listed = text is null ? [] : [new(Beat, i)];
             Assert.That(await reader.ReadTextAsync(Beat, default), Is.EqualTo(text));
@@ -83,14 +83,14 @@ internal sealed class RewritingStoreTests : IDisposable
         _bucket.Add(Beat, "old", Many);
         using var store = Open();
         using var earlier = _bucket.Open();
-        await store.WriteTextAsync(Beat, "first", default);
-        await store.WriteTextAsync(Beat, "second", default);
+        await ChangeAsync(store, "first");
+        await ChangeAsync(store, "second");
         Assert.That(await earlier.ReadTextAsync(Beat, default), Is.EqualTo("first"));
 
         _bucket.Add(Beat, text);
         Assert.That(await store.ReadTextAsync(Beat, default), Is.EqualTo(text));
-        await store.WriteTextAsync(Beat, "third", default);
-        await store.WriteTextAsync(Beat, "fourth", default);
+        await ChangeAsync(store, "third");
+        await ChangeAsync(store, "fourth");
         Assert.That(await earlier.ReadTextAsync(Beat, default), Is.EqualTo("fourth"));
     }
 
@@ -121,14 +121,14 @@ internal sealed class RewritingStoreTests : IDisposable
     [TestCase(1000, Many)]
     public async Task TapeLease_InALockedBucket_IsKeptUnderFurtherNumbers(int limit, int renewals)
     {
-        (_bucket.Mode, _bucket.Limit, _time.WaitsLeft) = (VersionedBucket.Protection.Locked, limit, renewals);
+        (_bucket.Mode, _bucket.Limit) = (VersionedBucket.Protection.Locked, limit);
         using var store = Open();
         var cache = new TapeCache(store, _time);
         var lease = new MoverLease(cache, ProcessIdentity.Current, _time);
         var rival = new MoverLease(cache, ProcessIdentity.Current, _time);
         Assert.That(await lease.TryTakeAsync(default) && !await rival.TryTakeAsync(default));
 
-        _ = await Assert.CatchAsync<OperationCanceledException>(() => lease.KeepAsync(default));
+        await await Task.WhenAny(lease.KeepAsync(default), SkipWaitsAsync(renewals));
 
         lease.Require();
         Assert.That(await rival.TryTakeAsync(default), Is.False);
@@ -139,14 +139,16 @@ internal sealed class RewritingStoreTests : IDisposable
     public async Task RestoreLease_OfALongRestore_MovesToAnotherKey()
     {
         using var store = new SimulatedStore();
-        _time.WaitsLeft = Many;
         var guard = new RestoreGuard(new SimulatedArchive().Volume, store, 1, 1, _time) { HasBorrowed = true };
-        await guard.RunAsync(() => _time.Ended.Task.WaitAsync(TimeSpan.FromMinutes(5)), default);
+        await guard.RunAsync(() => SkipWaitsAsync(Many), default);
         Assert.That(store.Objects.Keys.Count(ObjectKind.Restore.Has), Is.EqualTo(2));
     }
 
     private static IEnumerable<string> KeysOf(Func<ObjectKind, bool> isWanted) =>
         ObjectKind.All.Where(isWanted).Select(kind => kind.PrefixOf(0xabc) + (kind.IsFolder ? "a" : "")).Distinct();
+
+    private Task ChangeAsync(RewritingStore store, string? text) =>
+        _time.RunAsync(text is null ? store.DeleteAsync(Beat, default) : store.WriteTextAsync(Beat, text, default));
 
     private RewritingStore Open()
     {
@@ -154,25 +156,12 @@ internal sealed class RewritingStoreTests : IDisposable
         return new RewritingStore(medium, medium.Versions, _time);
     }
 
-    // Only waiting advances it, and takes no real time.
-    private sealed class SkippingTime : TimeProvider
+    // Ends so many waits at once, and then stops at the next one.
+    private async Task SkipWaitsAsync(int count)
     {
-        private long _ticks;
+        for (var delay = await NextAsync(); count-- > 0; delay = await NextAsync())
+            _time.Advance(delay);
 
-        public int WaitsLeft { get; set; } = int.MaxValue;
-
-        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => _ticks;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            if (WaitsLeft-- == 0 && Ended.TrySetResult())
-                throw new OperationCanceledException();
-            _ticks += dueTime.Ticks;
-            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
-        }
+        Task<TimeSpan> NextAsync() => _time.WaitForTimerAsync(default);
     }
 }
