@@ -87,16 +87,9 @@ internal sealed class S3Lifecycle(S3Store store, AmazonS3Client client, S3Locati
             foreach (string folder in ObjectKind.All.Where(kind => kind.IsArchivedData)
                 .Select(kind => kind.PrefixOf(fsid)).Distinct())
             {
-                var request = new ListObjectsV2Request
-                {
-                    BucketName = place.Bucket,
-                    Prefix = place.Prefix + folder,
-                    MaxKeys = 1,
-                };
-                var page = await store.CallAsync(
-                    "list", folder, end => client.ListObjectsV2Async(request, end), cancellationToken);
-                if (page.S3Objects is [var first, ..] && await store.AssessAsync(
-                    first.Key[place.Prefix.Length..], null, cancellationToken) is { Fault: { } fault })
+                if (await store.ListAsync(folder, cancellationToken).FirstOrDefaultAsync(cancellationToken)
+                    is { Key: { } first }
+                    && await store.AssessAsync(first, null, cancellationToken) is { Fault: { } fault })
                     return fault;
             }
         }
