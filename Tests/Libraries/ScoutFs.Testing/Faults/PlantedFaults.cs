@@ -9,6 +9,7 @@ internal static class PlantedFaults
     public const string ArchiverSimulation = "ScoutFs.Archiver.Simulation";
 
     private const string Archiver = "Archiver/ScoutFs.Archiver/";
+    private const string Tape = "Archiver/ScoutFs.Tape/";
     private const string Voter = "Cluster/ScoutFs.Cluster/Nodes/Voter.cs";
     private const string Member = "Cluster/ScoutFs.Cluster/Quorum/QuorumMember.cs";
     private const string Records = "Cluster/ScoutFs.Cluster/Quorum/QuorumRecords.cs";
@@ -640,12 +641,12 @@ internal static class PlantedFaults
                 + ": await FindFormerLeadersAsync();")),
         new(
             "AR-1",
-            "A release checks only the length of a copy.",
+            "A release checks only that a copy exists.",
             ArchiverSimulation,
             new SourceChange(
                 Archiver + "Replication/CopyCheck.cs",
-                "var found = await InspectAsync(store, copy, isQuick: false,",
-                "var found = await InspectAsync(store, copy, isQuick: PLANTED,")),
+                "if (await stored.HasEvidenceAsync(copy, cancellationToken))",
+                "if (PLANTED ? stored.Found is not null : await stored.HasEvidenceAsync(copy, cancellationToken))")),
         new(
             "AR-2",
             "The executor deletes copies that an heir uses.",
@@ -686,5 +687,81 @@ internal static class PlantedFaults
                 Archiver + "Retention/HistoryCoverage.cs",
                 "&& time < start",
                 "&& time < start && !PLANTED")),
+        new(
+            "AR-7",
+            "The mover leaves append-only mode off.",
+            ArchiverSimulation,
+            new SourceChange(
+                Tape + "Devices/DriveModes.cs",
+                "bool? isSelected = await TrySelectAsync();",
+                "bool? isSelected = PLANTED ? null : await TrySelectAsync();")),
+        new(
+            "AR-8",
+            "The mover writes with the encryption key of another program.",
+            ArchiverSimulation,
+            new SourceChange(
+                Tape + "Devices/DriveModes.cs",
+                "_forbidsKey = true;",
+                "if (PLANTED) return false; _forbidsKey = true;")),
+        new(
+            "AR-9",
+            "The mover takes the reservation of another product.",
+            ArchiverSimulation,
+            new SourceChange(
+                Tape + "Devices/TapeDrive.cs",
+                "!own.HasSameStore(holder)",
+                "!own.HasSameStore(holder) && !PLANTED")),
+        new(
+            "AR-10",
+            "A cartridge is erased before its successors are read.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "TapeMoving/CartridgeRepack.cs",
+                "await new SuccessorCheck(",
+                "if (!PLANTED) await new SuccessorCheck(")),
+        new(
+            "AR-11",
+            "A cold copy counts without evidence.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Replication/ObjectCheck.cs",
+                "bool wasRead = Found.IsReadBack",
+                "bool wasRead = Found.IsReadBack || (PLANTED && Found.IsCold)")),
+        new(
+            "AR-12",
+            "A copy counts although a lifecycle rule will delete it.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Replication/CopyCheck.cs",
+                "is { } storeFault)",
+                "is { } storeFault && !(PLANTED && stored.Found is { IsExpiring: true }))"),
+            new SourceChange(
+                Archiver + "Replication/CopyCheck.cs",
+                "stored.Found?.Fault is { } fault)",
+                "stored.Found?.Fault is { } fault && !(PLANTED && stored.Found.IsExpiring))")),
+        new(
+            "AR-13",
+            "The removal of a store ignores deleted files and earlier versions.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Replication/RemovalPlanner.cs",
+                "await CompareRecordsAsync(",
+                "if (!PLANTED) await CompareRecordsAsync(")),
+        new(
+            "AR-14",
+            "The restore of a directory leaves files out silently.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Commands/RestoreCommand.cs",
+                "!await ReportOmittedAsync(",
+                "PLANTED || !await ReportOmittedAsync(")),
+        new(
+            "AR-15",
+            "The status omits the failures of commands.",
+            ArchiverSimulation,
+            new SourceChange(
+                Archiver + "Health/StatusReader.cs",
+                "Failures = await",
+                "Failures = PLANTED ? [] : await")),
     ];
 }
