@@ -26,6 +26,9 @@ internal static class RebuildMark
             .Select(change => change.Seq)
             .Append(committed)
             .MaxAsync(cancellationToken: cancellationToken);
+
+        // The note of a failure would be a later change, and forbid the repetition that it asks for.
+        store.Set.Failures.IsWorkDone = true;
         await store.WriteDurablyAsync(KeyOf(number), seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
     }
 

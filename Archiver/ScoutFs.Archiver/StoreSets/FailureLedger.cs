@@ -28,6 +28,9 @@ internal sealed class FailureLedger(StoreSet set)
 
     private readonly ConcurrentDictionary<ulong, (ulong Version, string Cause)> _files = new();
 
+    /// <summary>The command has done its work, so it counts as a success whatever fails afterward.</summary>
+    public bool IsWorkDone { get; set; }
+
     /// <summary>Notes that a file was not archived. Its failure lasts until it has a copy or is deleted.</summary>
     public void NoteFile(InodeState file, string cause)
     {
@@ -45,11 +48,11 @@ internal sealed class FailureLedger(StoreSet set)
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            await SettleAsync(hasFailed: true, exception);
+            await SettleAsync(!IsWorkDone, exception);
             throw;
         }
 
-        await SettleAsync(exitCode != 0, null);
+        await SettleAsync(exitCode != 0 && !IsWorkDone, null);
         return exitCode;
 
         // The command's own result matters more, and not every user may write notes.
