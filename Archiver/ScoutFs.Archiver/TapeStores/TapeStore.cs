@@ -207,11 +207,14 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     {
         using var held = await _checking.EnterAsync(entry.Version, end);
         if (_checked.ContainsKey(entry.Version) || !await Cache.HasAsync(TapeKeys.BytesOf(entry), end)
-            || await Cache.LocateAsync(entry.Version, end) is not { Cartridge.IsTrusted: true })
+            || await Cache.LocateAsync(entry.Version, end) is not { Cartridge.IsTrusted: true, Place: var place })
             return;
         if (_checked.Count > MaxChecked)
             _checked.Clear();
-        if (!await Cache.IsIntactAsync(entry, end))
+
+        // If the pointer is what is damaged, the mover would restore the same bytes forever.
+        if (!await Cache.IsIntactAsync(entry, end)
+            && (place.Member.Entry == entry || !await Cache.IsIntactAsync(place.Member.Entry, end)))
             await Inner.DeleteAsync(TapeKeys.BytesOf(entry), end);
         else if (TapeKeys.IsEvictable(entry.Key))
             _checked[entry.Version] = true;

@@ -171,9 +171,13 @@ internal sealed class DriveBay(string name, LibraryAccess access) : IDisposable
         }
     }
 
-    /// <summary>Gives up the reservation.</summary>
-    public Task ReleaseAsync() =>
-        TryAsync(() => _drive?.ReleaseAsync(access.ReservationKey.Value) ?? Task.CompletedTask);
+    /// <summary>Gives up the lock on the cartridge, and the reservation.</summary>
+    public Task ReleaseAsync() => _drive is not { } drive ? Task.CompletedTask : TryAsync(async () =>
+    {
+        // Another host removes the lock of a killed mover only by preempting this host's reservation.
+        await drive.LockAsync(false).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await drive.ReleaseAsync(access.ReservationKey.Value);
+    });
 
     /// <inheritdoc/>
     public void Dispose()

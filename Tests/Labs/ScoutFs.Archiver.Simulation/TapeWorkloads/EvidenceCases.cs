@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Devices;
+using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
@@ -26,6 +27,8 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/pointer-missing", one => one.LosePointerAsync(null)),
         Case("12-evidence/pointer-damaged", one => one.LosePointerAsync(new([0], 0))),
         Case("12-evidence/pointer-damaged-before-tape", one => one.DamageQueuedPointerAsync()),
+        Case("12-evidence/pointer-has-other-checksum", one => one.RecallWithWrongPointerAsync()),
+        Case("12-evidence/lock-of-killed-mover", one => one.InheritLockAsync()),
         Case("12-evidence/index-unknown", one => one.RepackUnknownFileAsync()),
         Case("12-evidence/reuse-past-read-error", one => one.ReuseLastCopyAsync(endsEarly: false)),
         Case("12-evidence/reuse-past-early-end", one => one.ReuseLastCopyAsync(endsEarly: true)),
@@ -48,6 +51,24 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
     private static TapeCase Case(string name, Func<EvidenceCases, Task> run) => new(name, admin => run(new(admin)));
 
     private TapeObject FindBlock() => Admin.Guarantees.MembersOf(Cache).Last(member => member.Key == Key).Blocks[^1];
+
+    private async Task RecallWithWrongPointerAsync()
+    {
+        await BeginAsync();
+        World.Damage(Cache, SimStore.Pointers + Key, Fault.Corrupt, 0, 64);
+        _ = await ExpectAsync(0, "recall ~");
+    }
+
+    // The next mover on the same host never uses the cartridge.
+    private async Task InheritLockAsync()
+    {
+        await BeginAsync();
+        _ = await StrikeAsync($"tape verify {First}", ScsiFault.Kill, Operation.Read, 3);
+        Require(Drive.IsLocked, "the killed mover has left no lock");
+        _ = await ExpectAsync(1, $"tape reuse {First}");
+        SwitchNode();
+        _ = await ExpectAsync(0, $"tape verify {Second}");
+    }
 
     // The cache has the only copy of an old object when its pointer is lost.
     private async Task LosePointerAsync(SimObject? damaged)
