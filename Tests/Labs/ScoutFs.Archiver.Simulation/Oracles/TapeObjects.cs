@@ -19,12 +19,13 @@ internal sealed class TapeObjects(SimStore cache, TapeGuarantees tapes)
         if (_source == (cache.ChangeCount, members))
             return _objects;
         (_source, _objects) = ((cache.ChangeCount, members), new SimStore(cache.Name));
-        foreach (var (_, pointer) in cache.List(SimStore.Pointers).Where(entry => entry.Value.DamagedAt is null))
+        foreach (var (name, pointer) in cache.List(SimStore.Pointers).Where(entry => !entry.Value.IsUnreadable))
         {
-            string[] words = Encoding.UTF8.GetString(pointer.Bytes).TrimEnd().Split(' ', 4);
-            string version = words[2];
+            if (Encoding.UTF8.GetString(pointer.Bytes).TrimEnd('\n').Split(' ') is not [_, _, var version, var key]
+                || name != SimStore.Pointers + key)
+                continue;
             _objects.Replace(
-                words[3],
+                key,
                 members.FirstOrDefault(member => member.Version == version)?.Object
                 ?? cache.List($"tape/data/{version}").FirstOrDefault().Value
                 ?? cache[$"tape/resident/{version[..6]}/{version}"]);

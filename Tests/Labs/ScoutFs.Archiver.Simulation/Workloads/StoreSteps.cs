@@ -50,7 +50,7 @@ internal sealed class StoreSteps(World world, SeededRun run)
         _ = await run.ExecuteAsync(node.Release());
     }
 
-    private static bool CanCopy(SimStore store) => store is { Tape: null, Tiers.IsEmpty: true };
+    private static bool CanCopy(SimStore store) => store is { Tape: null, Tiers.IsEmpty: true, IsRecoverable: true };
 
     private void Relocate(SimStore store)
     {

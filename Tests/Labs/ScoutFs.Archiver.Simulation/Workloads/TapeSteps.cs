@@ -22,9 +22,10 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
 
     private TapeRoom Room => _admin.Room;
 
-    /// <summary>Only <c>run</c> fills another store from tape. Other commands fail meanwhile, and say so.</summary>
+    /// <summary>Only <c>run</c> reads tapes to fill a store or to copy a restored file. Others say so.</summary>
     public static bool AsksForService(Invocation command) =>
-        command.Prints("is not up to date", "The data is on the tape");
+        command.Prints("The data is on the tape", "is not up to date")
+        || command.Prints("The data is on the tape", "Retrying later");
 
     /// <summary>Makes the store the cache of a new library.</summary>
     public void Connect()
