@@ -41,7 +41,9 @@ internal sealed class AnswerSteps(World world, SeededRun run)
     {
         await run.StopAllAsync();
         var other = node with { Mount = Choices.Below(2) };
-        bool wasHealthy = await IsHealthyAsync(other);
+
+        // A release can reveal a hidden lifecycle rule, which is a problem of its own.
+        bool wasHealthy = await IsHealthyAsync(other) && !world.Site.Stores.Exists(one => one.Rule?.Deletes == true);
         var store = Choices.Pick<SimStore>(world.Site.Stores);
         world.Scheduler.Log($"{store.Name} is full");
         store.CapacityBytes = store.UsedBytes + Choices.Pick(0, 3000, 10_000, 10_000);

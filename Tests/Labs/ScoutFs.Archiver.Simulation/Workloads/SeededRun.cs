@@ -42,7 +42,7 @@ internal sealed partial class SeededRun(World world, ulong seed)
         var steps = ChooseSteps();
         for (int step = 0; step < StepCount; step++)
         {
-            var next = Tape is not null && Choices.Percent(25) ? Tape.RunAsync : Choices.Pick<Func<Node, Task>>(steps);
+            var next = Tape is not null && Choices.Percent(35) ? Tape.RunAsync : Choices.Pick<Func<Node, Task>>(steps);
             await next(Choices.Pick<Node>(_nodes));
             await world.CheckAsync();
             if (!world.AreStoresWorking && Choices.Percent(25))

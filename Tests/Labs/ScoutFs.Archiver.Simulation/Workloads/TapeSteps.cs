@@ -71,8 +71,8 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
 
     /// <summary>Runs one random step.</summary>
     public Task RunAsync(Node node) => Choices.Pick<Func<Node, Task>>(
-        EvictAsync, ReuseAsync, ReuseAsync, ReuseAfterDamageAsync, LoseCacheAsync, DisturbAsync, RewindAsync,
-        RewindAsync, LeaveSettingsAsync, ReserveAsync)(node);
+        EvictAsync, ReuseAsync, ReuseAfterDamageAsync, LoseCacheAsync, DisturbAsync, RewindAsync, RewindAsync,
+        LeaveSettingsAsync, ReserveAsync)(node);
 
     private SimCartridge? PickWritten() => Choices.PickOrNull(Room.Cartridges.Where(one => one.Objects.Count > 2));
 
