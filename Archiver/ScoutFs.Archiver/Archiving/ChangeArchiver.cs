@@ -509,9 +509,10 @@ internal sealed class ChangeArchiver(
                 await fail(ino, exception);
         }
 
-        // Its seq is that of the transaction which is open after all tags were written.
+        // Its seq is that of the transaction which is open after all tags were written. If it was deleted, none may
+        // be open, and an idle volume would never reach the next seq.
         var last = await volume.FindInodeAsync(tags[^1].Ino, cancellation);
-        return last?.MetaSeq ?? await volume.GetCommittedSeqAsync(cancellation) + 1;
+        return last?.MetaSeq ?? await volume.CommitAsync(cancellation);
 
         async Task ArchiveOneAsync(InodeDescription file, Action uploaded, CancellationToken cancellationToken)
         {

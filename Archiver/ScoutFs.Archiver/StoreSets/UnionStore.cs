@@ -49,7 +49,7 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : ArchiveVi
             return await ArchiveReader.ReadAsync(stores, async store =>
             {
                 if (!isSmall)
-                    return await store.OpenAsync(key, offset, length, cancellationToken);
+                    return await OpenInAsync(store);
                 var bytes = new MemoryStream();
                 _ = await store.ReadHashedAsync(key, chunk => bytes.Write(chunk.Span), cancellationToken);
                 bytes.Position = 0;
@@ -60,6 +60,20 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : ArchiveVi
         {
             bool exists = await FindLengthAsync(key, cancellationToken) is not null;
             throw new StoreException(exception.Message, !exists, exception) { IsUnreadable = exists };
+        }
+
+        // The reader of a part does not see damage that shows so early, as in the header of an encrypted object.
+        async Task<Stream> OpenInAsync(ArchiveStore store)
+        {
+            try
+            {
+                return await store.OpenAsync(key, offset, length, cancellationToken);
+            }
+            catch (StoreException exception) when (exception.IsUnreadable && Tombstones.IsPart(key))
+            {
+                await Set.Damage.RecordPartAsync(key, exception.Message, cancellationToken);
+                throw;
+            }
         }
     }
 

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Archiver.Simulation.Oracles;
 using ScoutFs.Archiver.Simulation.Scheduling;
 
 namespace ScoutFs.Archiver.Simulation.Workloads;
@@ -17,6 +18,8 @@ internal sealed class Regressions(World world)
     [
         ("dead-archiver", 1, one => one.RunAfterDeadArchiverAsync()),
         ("power-after-exit", 1, one => one.LosePowerAfterExitAsync()),
+        ("deleted-before-tag", 1, one => one.DeleteBeforeTagAsync()),
+        ("encrypted-part", 1, one => one.ReadDamagedEncryptedPartAsync()),
         ("undelete", 1, one => one.UndeleteAcrossCleaningAsync()),
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
@@ -60,6 +63,38 @@ internal sealed class Regressions(World world)
     {
         Store.LosePower(_ => true);
         return ExpectAsync(0, _node.Status());
+    }
+
+    private async Task DeleteBeforeTagAsync()
+    {
+        Files.Write("large", Applications.LargeBytes);
+        int count = ManualRecovery.ListRecords(Store).Count;
+        world.Scheduler.InlinePercent = 0;
+        var run = world.Start(_node, ["run", "--once"]);
+        _ = await world.Scheduler.RunAsync(
+            TimeSpan.FromMinutes(1), () => ManualRecovery.ListRecords(Store).Count > count);
+
+        // Only the file goes, as when an unlinked one is closed, so the archiver has nothing more to write.
+        var root = Volume.Inodes[SimVolume.Root];
+        Files.Remove("large");
+        Volume.Put(root);
+        Volume.Commit();
+        await world.WaitAsync(run);
+    }
+
+    // The damage shows when the part is opened, and the other store delivers it.
+    private async Task ReadDamagedEncryptedPartAsync()
+    {
+        var first = new SimStore("encrypted") { IsEncrypted = true };
+        world.Site.Stores.Insert(0, first);
+        await ExpectAsync(0, new Request(_node, "init"));
+        await ExpectAsync(0, _node.ProveKey(first.Name));
+        await ExpectAsync(0, _node.RunOnce());
+        await ExpectAsync(0, _node.Status());
+        foreach (string key in first.Objects.Keys.Where(ManualRecovery.IsPart).ToList())
+            world.Damage(first, key, Fault.Corrupt, 0, 20);
+        await ExpectAsync(0, new Request(_node, "versions", Node.PathOf("large")));
+        await ExpectAsync(1, _node.Status());
     }
 
     private async Task UndeleteAcrossCleaningAsync()
