@@ -29,12 +29,11 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         HashSet<int>? listed = null;
         if (cartridge.State != CartridgeState.Draining || pool.Library.Has(barcode))
         {
-            await pool.UseAsync(
-                barcode,
-                "repacking",
-                async (_, _) => cartridge = await pool.UpdateAsync(
-                    barcode, one => one with { State = CartridgeState.Draining }, end),
-                end);
+            await pool.UseAsync(barcode, "repacking", async (tape, _) =>
+            {
+                await RestorePartsAsync(tape, cartridge.Label, end);
+                cartridge = await pool.UpdateAsync(barcode, one => one with { State = CartridgeState.Draining }, end);
+            }, end);
             listed = await WalkAsync(cartridge, "repacking", VisitAsync, FlushAsync, end);
         }
 
@@ -123,6 +122,17 @@ internal sealed class CartridgeRepack(TapePool pool, TapeWriter writer, CacheEvi
         await Cache.Medium.FlushAsync(end);
         return $"It is given up, with {lost} objects that this store has nowhere else. Run \"scoutfs-archiver "
             + $"verify\" to replace them. \"tape scan {barcode}\" takes the cartridge back.";
+    }
+
+    // A flush takes the catalogue parts from the cache, so one that has decayed there would replace its good copy.
+    private async Task RestorePartsAsync(MountedTape tape, TapeLabel label, CancellationToken end)
+    {
+        await foreach (var entry in Cache.ListEntriesAsync(label, end).Where(entry => TapeKeys.IsPart(entry.Key)))
+        {
+            if (await Cache.FindPlaceAsync(entry.Version, end) is { } place && place.LabelId == label.Id
+                && !await Cache.IsIntactAsync(place.Member.Entry, end) && await Cache.HasAsync(entry.Key, end))
+                _ = await pool.RestoreAsync(tape, place.Member, end);
+        }
     }
 
     private async Task<bool> IsPlacedOnAsync(Cartridge cartridge, BundleEntry entry, CancellationToken end) =>

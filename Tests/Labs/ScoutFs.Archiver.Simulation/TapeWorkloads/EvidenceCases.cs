@@ -29,6 +29,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/pointer-damaged-before-tape", one => one.DamageQueuedPointerAsync()),
         Case("12-evidence/pointer-has-other-checksum", one => one.RecallWithWrongPointerAsync()),
         Case("12-evidence/lock-of-killed-mover", one => one.InheritLockAsync()),
+        Case("12-evidence/part-damaged-in-cache", one => one.RepackDamagedPartAsync()),
         Case("12-evidence/index-unknown", one => one.RepackUnknownFileAsync()),
         Case("12-evidence/reuse-past-read-error", one => one.ReuseLastCopyAsync(endsEarly: false)),
         Case("12-evidence/reuse-past-early-end", one => one.ReuseLastCopyAsync(endsEarly: true)),
@@ -57,6 +58,19 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         await BeginAsync();
         World.Damage(Cache, SimStore.Pointers + Key, Fault.Corrupt, 0, 64);
         _ = await ExpectAsync(0, "recall ~");
+    }
+
+    private async Task RepackDamagedPartAsync()
+    {
+        await BeginAsync();
+        var (key, part) = Cache.Objects.Last(one => one.Key.Contains("/catalogue/", StringComparison.Ordinal));
+        World.Damage(Cache, key, Fault.Corrupt);
+        Admin.Guarantees.Covered.Clear();
+        _ = await ExpectAsync(0, $"tape repack {First}");
+        _ = await ExpectAsync(0, $"tape reuse {First}");
+        Require(
+            Admin.Guarantees.MembersOf(Cache).Any(member => member.Object.Bytes.SequenceEqual(part.Bytes)),
+            "the last intact copy of a catalogue part is erased");
     }
 
     // The next mover on the same host never uses the cartridge.
