@@ -70,11 +70,14 @@ internal sealed class TapeFile
 
     private byte[] Decrypt(Site site, string key, byte[] bytes)
     {
-        if (site.Media.FirstOrDefault(store => store.Name == Store) is not { IsEncrypted: true }
+        if (site.Media.FirstOrDefault(one => one.Name == Store) is not { IsEncrypted: true } cache
             || !key.StartsWith("volumes/", StringComparison.Ordinal))
             return bytes;
         byte[]? plain = ManualDecryption.TryRead(bytes, site.Secrets.Files[SimSecrets.PathOf(Store!)]);
-        if (plain is null)
+
+        // The mover has no key, so it cannot tell that an object has decayed in the cache.
+        if (plain is null && !cache.History.Select(change => change.Before).Append(cache[key])
+            .Any(one => one?.DamagedAt is not null && one.Stored.SequenceEqual(bytes)))
             site.Scheduler.Fail("an object on tape is not encrypted with the store's key", key);
         return plain ?? [];
     }

@@ -41,9 +41,7 @@ internal sealed class AnswerSteps(World world, SeededRun run)
     {
         await run.StopAllAsync();
         var other = node with { Mount = Choices.Below(2) };
-
-        // A release can reveal a hidden lifecycle rule, which is a problem of its own.
-        bool wasHealthy = await IsHealthyAsync(other) && !world.Site.Stores.Exists(one => one.Rule?.Deletes == true);
+        bool wasHealthy = await IsHealthyAsync(other);
         var store = Choices.Pick<SimStore>(world.Site.Stores);
         world.Scheduler.Log($"{store.Name} is full");
         store.CapacityBytes = store.UsedBytes + Choices.Pick(0, 3000, 10_000, 10_000);
@@ -56,8 +54,9 @@ internal sealed class AnswerSteps(World world, SeededRun run)
             throw new ViolationException("status is healthy after a command met a full store", $"{command}");
         world.RestoreService();
         if ((await node.RunOnce().RunAsync(world)).Job.ExitCode == 0 && wasHealthy && world.IsIntact
-            && (await request.RunAsync(world)).Job.ExitCode == 0 && !await IsHealthyAsync(other))
-            throw new ViolationException("status stays unhealthy after a store has got space", $"{world.Started[^1]}");
+            && (await request.RunAsync(world)).Job.ExitCode == 0
+            && await other.Status().RunAsync(world) is var status && status.Prints("is full"))
+            throw new ViolationException("status reports a full store that has got space", $"{status}");
     }
 
     private async Task<bool> IsHealthyAsync(Node node) => (await node.Status().RunAsync(world)).Job.ExitCode == 0;

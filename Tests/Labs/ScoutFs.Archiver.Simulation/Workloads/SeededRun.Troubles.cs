@@ -326,7 +326,10 @@ internal sealed partial class SeededRun
         string[] args = ["retention", "--keep-days", $"{days}"];
         _ = await ExecuteAsync(new Request(node, isDry ? [.. args, "--dry-run"] : args)
         {
-            MayFail = !_isNumberCertain,
+            // An archiver that has just failed may still seem to run with a longer clean.keepDays.
+            MayFail = !_isNumberCertain || world.Started.Any(other => other.Args[0] == "run"
+                && other.Node.KeepDays > days && (other.Job.ExitCode != 0 || other.Suffered != Fault.None)
+                && other.Job.ExitTime > world.Scheduler.Now.AddMinutes(-1)),
         });
         await DrainAsync();
     }

@@ -74,11 +74,19 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
         EvictAsync, ReuseAsync, ReuseAfterDamageAsync, LoseCacheAsync, DisturbAsync, RewindAsync, RewindAsync,
         LeaveSettingsAsync, ReserveAsync)(node);
 
-    private SimCartridge? PickWritten() => Choices.PickOrNull(Room.Cartridges.Where(one => one.Objects.Count > 2));
+    // A repack needs an empty cartridge, which has only its label and a file mark.
+    private async Task<SimCartridge?> PrepareRepackAsync(Node node)
+    {
+        if (!HasEmpty() && world.AreStoresWorking && !world.Running.Any())
+            await On(node).LabelAsync(store, 1);
+        return HasEmpty() ? Choices.PickOrNull(Room.Cartridges.Where(one => one.Objects.Count > 2)) : null;
+
+        bool HasEmpty() => Room.Cartridges.Exists(one => one.Objects.Count == 2);
+    }
 
     private async Task ReuseAsync(Node node)
     {
-        if (PickWritten() is not { } source)
+        if (await PrepareRepackAsync(node) is not { } source)
             return;
         if (Choices.Percent(85))
             _ = await TryAsync(node, "repack", source.Barcode);
@@ -91,7 +99,7 @@ internal sealed class TapeSteps(World world, SeededRun run, SimStore store)
     private async Task ReuseAfterDamageAsync(Node node)
     {
         await run.StopAllAsync();
-        if (!await TryFlushAsync(node) || PickWritten() is not { } source)
+        if (!await TryFlushAsync(node) || await PrepareRepackAsync(node) is not { } source)
             return;
         var old = Room.Cartridges.SelectMany(one => one.Objects).ToList();
         if ((await _admin.RunAsync($"tape repack {source.Barcode}")).Job.ExitCode != 0 || !await TryFlushAsync(node))
