@@ -67,6 +67,7 @@ internal sealed class RemovalPlanner(
             await CheckOfflineAsync(volume, _own!.Value, end);
         foreach (ulong number in numbers.Where(_ => !isRefused))
             await CheckRecordedAsync(number, end);
+        await Task.WhenAll(remaining.Select(store => store.Set.SaveEvidenceAsync(end)));
 
         // "verify" repairs earlier versions only while damage is on record.
         if (_hasBadCopies && volume is not null && plan.Guarded.Count > 0)

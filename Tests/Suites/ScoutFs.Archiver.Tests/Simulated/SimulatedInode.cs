@@ -47,6 +47,20 @@ internal sealed record SimulatedInode
     public ReadOnlySpan<byte> BytesOf(int block) =>
         Contents.AsSpan(block * Block, Math.Min(Block, Contents.Length - (block * Block)));
 
+    public IReadOnlyList<FileExtent> ListExtents(ulong offset, ulong length)
+    {
+        var extents = new List<FileExtent>();
+        for (int block = (int)(offset / Block); block < CountBlocks; block++)
+        {
+            ulong at = (ulong)block * Block;
+            bool isHole = !BytesOf(block).ContainsAnyExcept((byte)0);
+            if (at < offset + length && (Offline.Contains(block) || !isHole))
+                extents.Add(new FileExtent(at, Block, Offline.Contains(block)));
+        }
+
+        return extents;
+    }
+
     public InodeState ToState() => new()
     {
         Ino = Ino,

@@ -586,19 +586,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
     {
         lock (_mutex)
-        {
-            var inode = Get(ino);
-            var extents = new List<FileExtent>();
-            for (int block = (int)(offset / Block); block < inode.CountBlocks; block++)
-            {
-                ulong at = (ulong)block * Block;
-                bool isHole = !inode.BytesOf(block).ContainsAnyExcept((byte)0);
-                if (at < offset + length && (inode.Offline.Contains(block) || !isHole))
-                    extents.Add(new FileExtent(at, Block, inode.Offline.Contains(block)));
-            }
-
-            return Task.FromResult<IReadOnlyList<FileExtent>>(extents);
-        }
+            return Task.FromResult(Get(ino).ListExtents(offset, length));
     }
 
     public Task ReadAsync(

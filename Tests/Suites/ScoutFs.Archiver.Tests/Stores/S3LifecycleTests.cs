@@ -13,7 +13,8 @@ internal sealed class S3LifecycleTests
     private const string Contents = "volumes/00000000000000ab/contents/";
     private const string Tag = "<Tag><Key>k</Key><Value>v</Value></Tag>";
     private const string Large = "<ObjectSizeGreaterThan>9</ObjectSizeGreaterThan>";
-    private const string Expiration = "x-amz-expiration: expiry-date=\"Fri, 21 Dec 2029 00:00:00 GMT\", rule-id=\"old\"";
+    private const string Expiration =
+        "x-amz-expiration: expiry-date=\"Fri, 21 Dec 2029 00:00:00 GMT\", rule-id=\"old\"";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
