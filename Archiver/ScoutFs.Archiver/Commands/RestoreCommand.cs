@@ -282,16 +282,18 @@ internal sealed class RestoreCommand(
         long count = 0, created = long.MaxValue;
         foreach (var (top, _) in history.Versions.Where(version => version.Inode.IsDirectory).Reverse())
         {
+            long before = count;
             await omissions.FindAsync(top.Ino, wanted.At ?? long.MaxValue, Omit, cancellationToken);
             created = Math.Min(created, top.Crtime.Seconds);
-        }
 
-        if (count > 0)
-        {
-            output.Report.Warn(
-                $"{path}: {count} entries are left out, because the selected state of the directory no longer had "
-                + "them. Restore them by their paths, or restore the directory to a new path with --to: --all "
-                + "includes earlier deletions, and --at selects the state before a directory was replaced.");
+            // By its path alone, the next restore would select the directory that this one has created.
+            if (count > before)
+            {
+                output.Report.Warn(
+                    $"{path}: {count - before} entries are left out, because the selected state of the directory no "
+                    + "longer had them. Restore them by their paths, or restore the directory with "
+                    + $"\"--all --version {ArchivedVersion.IdOf(top)} --to NEW_PATH\".");
+            }
         }
 
         if (await search.Catalogue.Coverage.FindGapAsync(created, cancellationToken) is { } gap)

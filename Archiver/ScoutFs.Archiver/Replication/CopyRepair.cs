@@ -18,6 +18,9 @@ namespace ScoutFs.Archiver.Replication;
 /// <param name="contents">The first store.</param>
 internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArchive contents)
 {
+    private const string HistoryAdvice =
+        "Restore that object from a backup or a former store; otherwise the fault ends when that version expires.";
+
     /// <summary>Repairs the suspects of the <see cref="DamageLedger"/>, and saves all other damage.</summary>
     public static async Task SettleAsync(
         IArchiveVolume volume, ContentsArchive contents, Action<string> report, CancellationToken cancellationToken)
@@ -103,11 +106,11 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
         try
         {
             if (await volume.DescribeAsync([ino], cancellationToken) is not [var file])
-                return (null, "");
+                return (null, $" The file is deleted. {HistoryAdvice}");
             if (file.Inode.OfflineBlocks > 0)
                 return (null, " The file is offline: restore that object from a backup.");
             if (file.Tag is not { } tag || tag.Copy != copy || file.Inode.DataVersion != copy.Version)
-                return (null, " It is of an earlier version of the file.");
+                return (null, $" It is of an earlier version of the file. {HistoryAdvice}");
             return await new DataComparer(volume, contents).CheckAsync(file.Inode, copy, cancellationToken) is false
                 ? (null, " The file's data is corrupt too: restore that object from a backup.")
                 : (await contents.RepairAsync(fsid, file.Inode, tag, cancellationToken), "");

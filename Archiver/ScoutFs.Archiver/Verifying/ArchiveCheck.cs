@@ -68,7 +68,10 @@ internal sealed class ArchiveCheck(
     /// <summary>Copies are checked by their length only, and online data is not read.</summary>
     public bool IsQuick { get; init; }
 
-    /// <summary>The restore of cold copies without evidence is requested, earlier versions included.</summary>
+    /// <summary>A check of a range covers earlier versions and deleted files even if no damage is known.</summary>
+    public bool ChecksHistory { get; init; }
+
+    /// <summary>The restore of cold copies without evidence is requested.</summary>
     public bool RestoresCold { get; init; }
 
     /// <summary>The inodes of a corrupt leaf are reported as faults. Otherwise the check fails, so that an automatic
@@ -189,7 +192,7 @@ internal sealed class ArchiveCheck(
                 var last = catalogue.Current[^1];
 
                 // The damage on record may be in any version, and only a check that has read it may clear it.
-                if (_hasKnownLosses || RestoresCold)
+                if (_hasKnownLosses || ChecksHistory)
                 {
                     var replaced = await InodeRecords.ListReplacedAsync(volume, catalogue.Current, cancellationToken);
                     foreach (var old in catalogue.Current.Select(one => one.Copy).Except(

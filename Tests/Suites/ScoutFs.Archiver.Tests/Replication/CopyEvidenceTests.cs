@@ -157,6 +157,15 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Verify_OfADamagedEarlierVersion_Fails()
+    {
+        await _site.DamageAsync('a', 10);
+        _site.Volume.Write(10, "file10", [1, 2, 3]);
+        _ = await _site.RunOnceAsync();
+        Assert.That(await _site.CommandAsync("verify"), Is.EqualTo(1));
+    }
+
+    [Test]
     public async Task Replication_OfALostFile_GivesItNoEvidence()
     {
         _ = await _site.ReleaseAsync();
