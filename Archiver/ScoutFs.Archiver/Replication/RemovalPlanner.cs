@@ -72,6 +72,10 @@ internal sealed class RemovalPlanner(
         // "verify" repairs earlier versions only while damage is on record.
         if (_hasBadCopies && volume is not null && plan.Guarded.Count > 0)
             await Receiver.Set.Damage.DeferAsync(volume, _own!.Value, DamageLedger.BadCopies, end);
+
+        // After the refusal, "status" reads the ledger of the store that was to leave.
+        if (volume is not null && plan.Guarded.Count > 0 && plan.Damage.Contains((_own!.Value, DamageLedger.Catalogue)))
+            await Receiver.Set.Damage.DeferAsync(volume, _own.Value, DamageLedger.Catalogue, end);
     }
 
     private async Task CompareRecordsAsync(ulong number, CancellationToken end)
@@ -82,7 +86,7 @@ internal sealed class RemovalPlanner(
         var known = await history.ListCurrentAsync(null, end);
         var lost = known.FindAll(loss => IsBlind && !loss.IsAccepted);
         ulong? lacking = IsBlind && await FindLastMarkerAsync(number, end) is var marker && marker > position
-            && !known.Exists(loss => loss.Seq == marker) ? marker : null;
+            && !known.Exists(loss => loss.Seq == marker) && !await IsFirstAtAsync(number, marker, end) ? marker : null;
         foreach (var store in leaving)
         {
             var theirs = new LostHistory(store, number);
@@ -102,6 +106,12 @@ internal sealed class RemovalPlanner(
                 + (loss.From > 0 ? $"from after {ClockLog.TextOf(loss.From)} " : "") + "may be missing in them.");
         }
     }
+
+    // Concurrent processes can leave an earlier announcement in the first store. Only it gets the volume's own marker.
+    private async Task<bool> IsFirstAtAsync(ulong number, ulong marker, CancellationToken end) =>
+        number == _own && (await volume!.FindMarkAsync(end)).Seq == marker
+        && await remaining[0].FindLengthAsync(ArchiveKeys.Announced(number), end) is not null
+        && await remaining[0].FindLengthAsync($"{ArchiveKeys.Reached(number)}{marker}", end) is not null;
 
     // Replication passes a marker on before its records.
     private async Task<ulong> FindLastMarkerAsync(ulong number, CancellationToken end) =>

@@ -47,6 +47,7 @@ internal sealed class ArchiveCheck(
     // Set when the run begins.
     private CopyCheck? _copies;
     private bool _hasKnownLosses;
+    private volatile bool _hasAddedRecords;
     private SortedSet<ulong>? _groups;
 
     // The parts that the other stores were last brought up to.
@@ -216,7 +217,7 @@ internal sealed class ArchiveCheck(
         foreach (var (store, fault) in _copies!.Unavailable.Where(_ => Replicator is not null))
             Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
         await store.Set.SaveEvidenceAsync(cancellationToken);
-        if (RepairedCount > 0)
+        if (RepairedCount > 0 || _hasAddedRecords)
             _ = await SyncAsync(cancellationToken);
     }
 
@@ -310,6 +311,7 @@ internal sealed class ArchiveCheck(
         if (missing.IsEmpty)
             return;
         await CatalogueWriter.AppendAsync(store, fsid, missing, time.GetUtcNow(), cancellationToken);
+        _hasAddedRecords = true;
     }
 
     // Returns the record that the catalogue lacks.

@@ -20,6 +20,8 @@ internal sealed class Regressions(World world)
         ("power-after-exit", 1, one => one.LosePowerAfterExitAsync()),
         ("deleted-before-tag", 1, one => one.DeleteBeforeTagAsync()),
         ("encrypted-part", 1, one => one.ReadDamagedEncryptedPartAsync()),
+        ("removal-meets-damage", 2, one => one.RemoveBesideDamagedPartAsync()),
+        ("removal-after-race", 2, one => one.RemoveAfterLateAnnouncementAsync()),
         ("undelete", 1, one => one.UndeleteAcrossCleaningAsync()),
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
@@ -95,6 +97,26 @@ internal sealed class Regressions(World world)
             world.Damage(first, key, Fault.Corrupt, 0, 20);
         await ExpectAsync(0, new Request(_node, "versions", Node.PathOf("large")));
         await ExpectAsync(1, _node.Status());
+    }
+
+    private async Task RemoveBesideDamagedPartAsync()
+    {
+        foreach (string key in Store.Objects.Keys.Where(ManualRecovery.IsPart).ToList())
+            world.Damage(Store, key, Fault.Corrupt);
+        var first = world.Site.Stores[0];
+        world.Site.Detached.Add(first);
+        world.Site.Stores.RemoveAt(0);
+        await ExpectAsync(1, new Request(_node with { Mount = 1 }, "init"));
+        world.Site.Stores.Insert(0, first);
+        await ExpectAsync(1, _node.Status());
+    }
+
+    private Task RemoveAfterLateAnnouncementAsync()
+    {
+        world.Site.Stores.RemoveAt(1);
+        string key = $"volumes/{world.Numbers[0]}/announced";
+        Store.Replace(key, Store.History.Last(change => change.Key == key).Before);
+        return ExpectAsync(0, new Request(_node, "init"));
     }
 
     private async Task UndeleteAcrossCleaningAsync()
