@@ -140,7 +140,7 @@ internal sealed class StoreSetup(
     {
         // A new volume is about to be rebuilt, from whichever store or backup is left.
         bool isArchived = volume is not null && (await volume.FindMarkAsync(end)).Seq > 0;
-        var moved = earlier.ExceptBy(configured.Select(store => store.Location), store => store.Location)
+        var moved = earlier.ExceptBy(configured.Select(PlaceOf), PlaceOf)
             .Where(old => Removed.Contains(old.Name) || (isArchived
                 && _found.Exists(one => one.Settings.Name == old.Name || one is { Label: null, Mark: not null })))
             .ToList();
@@ -240,6 +240,9 @@ internal sealed class StoreSetup(
         _found.ForEach(store => store.Store.Dispose());
         _sets.ForEach(set => set.Dispose());
     }
+
+    // Buckets of different services can have the same name.
+    private static (string, Uri?) PlaceOf(StoreSettings store) => (store.Location, store.Bucket?.Endpoint);
 
     // In a set of several, a store with an outdated label would count as unavailable.
     private ArchiveStore OpenAlone(StoreSettings settings)

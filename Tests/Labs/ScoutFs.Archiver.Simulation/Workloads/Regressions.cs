@@ -136,6 +136,11 @@ internal sealed class Regressions(World world)
         Files.Remove("d");
         await ExpectAsync(0, new Request(node, "restore", Node.PathOf("d"), "--all", "--to", Node.PathOf("all")));
         var restore = await new Request(node, "restore", Node.PathOf("d")).RunAsync(world);
+        string advice = restore.Job.Output.Single(line => line.Contains("NEW_PATH", StringComparison.Ordinal));
+        string[] options = advice.Split('"')[^2].Split(' ')[..^1];
+        await ExpectAsync(0, new Request(node, ["restore", Node.PathOf("d"), .. options, Node.PathOf("advised")]));
+        if (Volume.Find("advised/sub/deep") is null)
+            throw new ViolationException("the advice of restore does not work", advice);
         foreach (string path in early.Append("d/link"))
         {
             if (!restore.Job.Output.Any(line => line.Contains($"{path.Split('/')[^1]}: ", StringComparison.Ordinal)))

@@ -166,6 +166,21 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Init_AfterAMoveToAnotherEndpoint_RepairsTheCopyFromTheOldOne()
+    {
+        _ = await _site.ReleaseAsync();
+        var seeded = _site.Disks['b'] = new SimulatedStore { IsChecksummed = true };
+        foreach (var (key, bytes) in Bucket.Objects)
+            _ = await seeded.WriteAsync(key, 0, [bytes], mayReplace: true, default);
+        await _site.DamageAsync('b', 10);
+        _site.Bucket = _site.Bucket! with { Endpoint = new Uri("https://b.invalid") };
+
+        _ = await _site.InitAsync();
+
+        Assert.That(await _site.RecallAsync(10), Is.EqualTo(SimulatedSite.DataOf(10)));
+    }
+
+    [Test]
     public async Task Replication_OfALostFile_GivesItNoEvidence()
     {
         _ = await _site.ReleaseAsync();

@@ -261,7 +261,8 @@ internal sealed class SimulatedSite
             Said.Add(message);
     }
 
-    private Interleaved Open(StoreSettings settings) => new(this, Disks[settings.Name[0]]);
+    private Interleaved Open(StoreSettings settings) =>
+        new(this, Disks[(settings.Bucket?.Endpoint?.Host ?? settings.Name)[0]]);
 
     private sealed class Host(SimulatedSite site, SimulatedVolume volume, TimeProvider time) : ArchiverHost
     {
