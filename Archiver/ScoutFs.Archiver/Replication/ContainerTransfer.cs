@@ -184,9 +184,8 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
     {
         try
         {
-            var (source, lost) = own is not null
-                ? await ListLostAsync(target)
-                : await ArchiveReader.ReadAsync(_sources, ListLostAsync);
+            var (source, lost) = await ArchiveReader.ReadAsync(
+                own is null ? _sources : [target], ListLostAsync, store => RestoreAsync(store, cancellationToken));
             if (source == target || lost.Count == members.Count
                 || await new ContainerStore(source).FindCurrentAsync(container, cancellationToken) is not { } current)
                 return lost;
@@ -241,9 +240,11 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         ContainerCursors cursors, CopyRecord member, CancellationToken cancellationToken) => ArchiveReader.ReadAsync(
         _sources,
         store => cursors.In(store).ReadAsync(member, cancellationToken),
-        async store =>
-        {
-            if (await new ContainerStore(store).FindCurrentAsync(container, cancellationToken) is { } current)
-                await store.RequestRestoreAsync(current.Key, cancellationToken);
-        });
+        store => RestoreAsync(store, cancellationToken));
+
+    private async Task RestoreAsync(ArchiveStore store, CancellationToken cancellationToken)
+    {
+        if (await new ContainerStore(store).FindCurrentAsync(container, cancellationToken) is { } current)
+            await store.RequestRestoreAsync(current.Key, cancellationToken);
+    }
 }

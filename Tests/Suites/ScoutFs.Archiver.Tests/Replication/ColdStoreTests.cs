@@ -135,6 +135,22 @@ internal sealed class ColdStoreTests(bool hasContainers)
     }
 
     [Test]
+    public async Task Replication_OfColdCopiesWithoutAnIndex_RequestsTheirRestore()
+    {
+        var site = await BeginAsync("a");
+        _ = await site.ReleaseAsync();
+        foreach (string key in site.KeysOf('a').Where(ObjectKind.Index.Has))
+            await site.Disks['a'].DeleteAsync(key, None);
+        site.Disks['a'].Freeze();
+        (site.Names, site.Disks['b']) = ("ab", new SimulatedStore());
+        _ = await site.InitAsync();
+
+        Assert.That(await site.ReplicateAsync(), Is.False);
+
+        Assert.That(site.Disks['a'].Restores, Is.Not.Empty);
+    }
+
+    [Test]
     public void Restores_BeyondTheLimit_WaitForEarlierOnes()
     {
         var time = new FakeTimeProvider();
