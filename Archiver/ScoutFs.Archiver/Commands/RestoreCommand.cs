@@ -292,7 +292,8 @@ internal sealed class RestoreCommand(
                 output.Report.Warn(
                     $"{path}: {count - before} entries are left out, because the selected state of the directory no "
                     + "longer had them. Restore them by their paths, or restore the directory with "
-                    + $"\"--all --version {ArchivedVersion.IdOf(top)} --to NEW_PATH\".");
+                    + $"\"--all --version {ArchivedVersion.IdOf(top)} --to NEW_PATH\". For one earlier state, give "
+                    + "--at with a time before their deletion, and --to.");
             }
         }
 
