@@ -22,6 +22,7 @@ internal sealed class Regressions(World world)
         ("encrypted-part", 1, one => one.ReadDamagedEncryptedPartAsync()),
         ("removal-meets-damage", 2, one => one.RemoveBesideDamagedPartAsync()),
         ("removal-after-race", 2, one => one.RemoveAfterLateAnnouncementAsync()),
+        ("removal-after-verify", 2, one => one.RemoveAfterNewRecordAsync()),
         ("undelete", 1, one => one.UndeleteAcrossCleaningAsync()),
         ("failed-file", 1, one => one.ArchiveIntoFullStoreAsync()),
         ("other-settings", 1, one => one.ShortenRetentionBesideServiceAsync()),
@@ -117,6 +118,19 @@ internal sealed class Regressions(World world)
         string key = $"volumes/{world.Numbers[0]}/announced";
         Store.Replace(key, Store.History.Last(change => change.Key == key).Before);
         return ExpectAsync(0, new Request(_node, "init"));
+    }
+
+    // "verify" records the other of two intact copies, which is no repair.
+    private async Task RemoveAfterNewRecordAsync()
+    {
+        var first = Volume.Find("member")!.Tag;
+        Volume.Put(Volume.Find("member")! with { Tag = null });
+        await ExpectAsync(0, _node.RunOnce());
+        Volume.Put(Volume.Find("member")! with { Tag = first });
+        await ExpectAsync(0, _node.Verify());
+        world.Site.Detached.Add(world.Site.Stores[0]);
+        world.Site.Stores.RemoveAt(0);
+        await ExpectAsync(0, new Request(_node, "init"));
     }
 
     private async Task UndeleteAcrossCleaningAsync()
