@@ -27,7 +27,7 @@ internal sealed class RecallSources(ContentsArchive first)
     public async Task ReadAsync(
         ulong ino, CopyRecord copy, Func<ContentsArchive, Task> read, CancellationToken cancellationToken)
     {
-        bool isSuspect = false;
+        List<ArchiveStore> failed = [];
         _ = await ArchiveReader.ReadAsync(
             _stores.InReadOrder,
             async store =>
@@ -39,13 +39,25 @@ internal sealed class RecallSources(ContentsArchive first)
                 }
                 catch (Exception exception) when (ArchiveReader.IsLoss(exception))
                 {
-                    isSuspect = true;
+                    failed.Add(store);
                     throw;
                 }
             },
-            store => _contents[store].RequestRestoreAsync(copy, cancellationToken));
-        if (isSuspect)
+            RestoreAsync);
+        if (failed.Count > 0)
             _stores.Damage.Suspect(ino, copy);
+
+        // The read after the restore may not reach the damaged copy again. A missing one may only await replication.
+        async Task RestoreAsync(ArchiveStore cold)
+        {
+            await _contents[cold].RequestRestoreAsync(copy, cancellationToken);
+            foreach (var store in failed)
+            {
+                if (await Attempt.OrDefaultAsync(
+                    () => _contents[store].IsThereAsync(copy, cancellationToken), cause => cause is StoreException))
+                    _stores.Damage.Suspect(ino, copy);
+            }
+        }
 
         // A gateway's web page has the wrong checksum, too. Only a second read of a working store is proof.
         async Task ReadTwiceAsync(ContentsArchive contents)

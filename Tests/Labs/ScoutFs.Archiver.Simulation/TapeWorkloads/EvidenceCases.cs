@@ -30,6 +30,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/pointer-has-other-checksum", one => one.RecallWithWrongPointerAsync()),
         Case("12-evidence/lock-of-killed-mover", one => one.InheritLockAsync()),
         Case("12-evidence/part-damaged-in-cache", one => one.RepackDamagedPartAsync()),
+        Case("12-evidence/damage-beside-tape", one => one.RecallPastDamagedStoreAsync()),
         Case("12-evidence/index-unknown", one => one.RepackUnknownFileAsync()),
         Case("12-evidence/reuse-past-read-error", one => one.ReuseLastCopyAsync(endsEarly: false)),
         Case("12-evidence/reuse-past-early-end", one => one.ReuseLastCopyAsync(endsEarly: true)),
@@ -71,6 +72,13 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Require(
             Admin.Guarantees.MembersOf(Cache).Any(member => member.Object.Bytes.SequenceEqual(part.Bytes)),
             "the last intact copy of a catalogue part is erased");
+    }
+
+    private async Task RecallPastDamagedStoreAsync()
+    {
+        await BeginAsync(new() { Stores = "TD" });
+        World.Damage(World.Site.Stores[1], Key, Fault.Corrupt);
+        _ = await ExpectAsync(0, "recall ~", "It was repaired");
     }
 
     // The next mover on the same host never uses the cartridge.
