@@ -24,7 +24,7 @@ internal sealed class RetiredVolumes(IArchiveVolume volume, ArchiveView store, u
     /// <summary>Marks the volumes whose retention period has passed as expired.</summary>
     public async Task ExpireAsync(CancellationToken cancellationToken)
     {
-        foreach (ulong number in (await VolumeRecord.ListNumbersAsync(store, cancellationToken)).Except([fsid]))
+        foreach (ulong number in (await store.ListVolumesAsync(cancellationToken)).Except([fsid]))
         {
             if (await Retirement.FindAsync(store, number, cancellationToken) is { } found)
                 _retired[number] = found;

@@ -133,10 +133,7 @@ internal static class InitCommand
             await host.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
         foreach (string keyFile in settings.Stores.Select(store => store.KeyFile).OfType<string>())
             await host.RequireKeyApartAsync(keyFile, settings, cancellationToken);
-        using var setup = new StoreSetup(settings.Stores, host.OpenStore, host.Time)
-        {
-            ReadsBack = settings.Archive.ReadsBack,
-        };
+        using var setup = new StoreSetup(settings.Stores, host.OpenStore, host.Time);
         await setup.InspectAsync(replaced, cancellationToken);
         if (setup.IsNewArchive && !takesOver)
             await RecoverMarkAsync(host, settings, setup, cancellationToken);
@@ -230,7 +227,7 @@ internal static class InitCommand
     {
         // A new configuration says nothing about what the archivers of an existing archive have kept.
         bool isUnknown = isNewFile && await ArchiveRetention.ReadAsync(volume, store, end) is null
-            && (await VolumeRecord.ListNumbersAsync(store, end)).Count > 0;
+            && (await store.ListVolumesAsync(end)).Count > 0;
         var retention = isUnknown ? ArchiveRetention.Unknown : await ArchiveRetention.FindAsync(
             volume, store, settings, end);
         if (await Attempt.OnStoreAsync(() => retention.WriteAsync(null, store, "", end)) is { } exception)

@@ -9,6 +9,7 @@ using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -61,7 +62,7 @@ internal static class RetentionCommand
         ArchiverSession session, ArchiveRetention next, CancellationToken cancellationToken)
     {
         var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
-        foreach (ulong other in (await VolumeRecord.ListNumbersAsync(session.Store, cancellationToken))
+        foreach (ulong other in (await session.Store.ListVolumesAsync(cancellationToken))
             .Except([epoch.Number]))
         {
             var users = await Retirement.ListUsersAsync(session.Store, other, cancellationToken);

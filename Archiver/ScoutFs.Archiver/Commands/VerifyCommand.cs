@@ -139,7 +139,7 @@ internal static class VerifyCommand
             totals = totals.Add(new CheckTotals(Faults: 1));
         }
 
-        foreach (ulong one in (await VolumeRecord.ListNumbersAsync(store, cancellationToken)).Union([number]))
+        foreach (ulong one in (await store.ListVolumesAsync(cancellationToken)).Union([number]))
         {
             var history = new LostHistory(store, one);
             foreach (var found in await history.ListCurrentAsync(epoch, cancellationToken))

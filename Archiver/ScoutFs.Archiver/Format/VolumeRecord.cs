@@ -41,16 +41,12 @@ internal sealed record VolumeRecord
     /// <summary>The key of the record of a volume.</summary>
     public static string KeyOf(ulong fsid) => $"{Folder}{fsid:x16}{Ending}";
 
-    /// <summary>The numbers of all volumes of an archive.</summary>
-    public static Task<IReadOnlyList<ulong>> ListNumbersAsync(IObjectStore store, CancellationToken cancellation) =>
-        ListNumbersAsync(store, Folder, Ending, cancellation);
-
     /// <summary>All volumes of an archive. One whose record is damaged has no mount point and no time.</summary>
     public static async Task<IReadOnlyList<VolumeRecord>> ListAsync(
         IObjectStore store, CancellationToken cancellationToken)
     {
         var volumes = new List<VolumeRecord>();
-        foreach (ulong number in await ListNumbersAsync(store, cancellationToken))
+        foreach (ulong number in await store.ListVolumesAsync(cancellationToken))
         {
             var found = await store.TryReadJsonAsync(
                 KeyOf(number), CatalogueJson.Default.VolumeRecord, cancellationToken);
@@ -85,9 +81,12 @@ internal sealed record VolumeRecord
         await store.FindLengthAsync(KeyOfHeir(fsid, heir), cancellationToken) is not null;
 
     /// <summary>The volumes that use the copies of this one.</summary>
-    public static Task<IReadOnlyList<ulong>> ListHeirsAsync(
+    public static async Task<IReadOnlyList<ulong>> ListHeirsAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
-        ListNumbersAsync(store, ArchiveKeys.Heirs(fsid), "", cancellationToken);
+        await store.ListAsync(ArchiveKeys.Heirs(fsid), cancellationToken)
+            .Select(found => ArchiveKeys.HexNameOf(found.Key, ArchiveKeys.Heirs(fsid), NumberDigits)
+                ?? ArchiveKeys.HexNameOf(found.Key, ArchiveKeys.Heirs(fsid), NumberDigits, Duplicate))
+            .OfType<string>().Select(ParseNumber).Distinct().ToListAsync(cancellationToken);
 
     /// <summary>Whether another volume was rebuilt from the copies of this one.</summary>
     public static async Task<bool> HasHeirsAsync(
@@ -108,14 +107,4 @@ internal sealed record VolumeRecord
 
     private static ulong ParseNumber(string digits) =>
         ulong.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
-
-    private static async Task<IReadOnlyList<ulong>> ListNumbersAsync(
-        IObjectStore store, string folder, string ending, CancellationToken cancellationToken) =>
-        await store.ListAsync(folder, cancellationToken)
-            .Select(found => ArchiveKeys.HexNameOf(found.Key, folder, NumberDigits, ending)
-                ?? ArchiveKeys.HexNameOf(found.Key, folder, NumberDigits, ending + Duplicate))
-            .OfType<string>()
-            .Select(ParseNumber)
-            .Distinct()
-            .ToListAsync(cancellationToken);
 }

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Sharing;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Health;
@@ -33,7 +34,7 @@ internal static class Divergence
 
         var recent = new List<(ulong Number, string Name, MoverRecord Record)>();
         long now = time.GetUtcNow().ToUnixTimeSeconds();
-        var numbers = await VolumeRecord.ListNumbersAsync(store, cancellationToken);
+        var numbers = await store.ListVolumesAsync(cancellationToken);
         foreach (ulong number in numbers.Where(number => number != epoch.Number && VolumeRecord.AreKin(fsid, number)))
         {
             recent.AddRange(

@@ -24,7 +24,7 @@ internal static class FormatUpgrade
         var mark = await StoreMark.ReadAsync(store, cancellationToken);
         if (mark.Format == StoreMark.CurrentFormat)
             return false;
-        var volumes = await VolumeRecord.ListNumbersAsync(store, cancellationToken);
+        var volumes = await store.ListVolumesAsync(cancellationToken);
         bool isOnline = mark.Format >= StoreMark.ProofFormat;
         var running = await MoverGroup.FindRunningAsync(
             store, volumes, time, cancellationToken, isOnline ? StoreMark.CurrentFormat : int.MaxValue);
@@ -57,7 +57,7 @@ internal static class FormatUpgrade
         ArchiveView store, Action<string>? progress, TimeProvider time, CancellationToken cancellationToken)
     {
         var left = new List<string>();
-        foreach (ulong fsid in await VolumeRecord.ListNumbersAsync(store, cancellationToken))
+        foreach (ulong fsid in await store.ListVolumesAsync(cancellationToken))
         {
             var merger = new CatalogueMerger(store, fsid, new DamagedParts(), time) { Progress = progress };
             string advice = "A part is missing or damaged. Run \"scoutfs-archiver verify\" on that volume.";

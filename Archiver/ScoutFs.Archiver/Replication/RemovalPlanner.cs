@@ -39,9 +39,6 @@ internal sealed class RemovalPlanner(
     /// <summary>The administrator has given up all stores that leave.</summary>
     public required bool IsAbandoning { get; init; }
 
-    /// <summary>The setting archive.readBack.</summary>
-    public required bool ReadsBack { get; init; }
-
     /// <summary>The first of the remaining stores, in a set with those that leave.</summary>
     public required ArchiveStore Receiver { get; init; }
 
@@ -55,7 +52,7 @@ internal sealed class RemovalPlanner(
     {
         _own = volume is null ? null : await VolumeEpoch.FindMarkedNumberAsync(volume, end);
         var all = new UnionStore([.. remaining, .. leaving]);
-        var numbers = await (await VolumeRecord.ListNumbersAsync(all, end)).Union(_own is { } own ? [own] : [])
+        var numbers = await (await all.ListVolumesAsync(end)).Union(_own is { } own ? [own] : [])
             .ToAsyncEnumerable().Where(async (one, token) => !await Retirement.HasExpiredAsync(all, one, token))
             .ToListAsync(end);
         foreach (ulong number in numbers)
@@ -171,7 +168,7 @@ internal sealed class RemovalPlanner(
         foreach (var store in remaining.Concat(leaving))
         {
             // A check makes no call to the volume.
-            var contents = new ContentsArchive(volume!, store, ReadsBack);
+            var contents = new ContentsArchive(volume!, store, readsBack: true);
             _checks[store] = (await CopyCheck.BeginAsync(contents, null, end)).SparingCold();
             _checks[store].Expect(files.Select(file => file.Copy));
         }

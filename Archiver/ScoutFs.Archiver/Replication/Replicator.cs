@@ -146,8 +146,8 @@ internal sealed class Replicator(
         var volumes = new List<ulong> { _fsid };
         string? fault = isOwnOnly ? null : await AttemptAsync(async () =>
         {
-            volumes.AddRange(await VolumeRecord.ListNumbersAsync(_stores.First, cancellationToken));
-            volumes.AddRange(await VolumeRecord.ListNumbersAsync(replica, cancellationToken));
+            volumes.AddRange(await _stores.First.ListVolumesAsync(cancellationToken));
+            volumes.AddRange(await replica.ListVolumesAsync(cancellationToken));
             return true;
         });
         foreach (ulong fsid in volumes.Distinct())

@@ -26,9 +26,6 @@ internal sealed class StoreSetup(
     private IReadOnlyCollection<string> _replaced = [];
     private StoreRemoval? _plan;
 
-    /// <summary>The setting archive.readBack.</summary>
-    public bool ReadsBack { get; init; } = true;
-
     /// <summary>The copies that <see cref="PlanAsync"/> has checked so far.</summary>
     public long CheckedCount { get; private set; }
 
@@ -167,7 +164,6 @@ internal sealed class StoreSetup(
             Receiver = joined.First,
             IsBlind = unread.Length > 0,
             IsAbandoning = names.All(abandoned.Contains),
-            ReadsBack = ReadsBack,
             Checked = () => CheckedCount++,
         };
         if (await Attempt.OnStoreAsync(() => planner.RunAsync(end)) is { } failure)
@@ -281,7 +277,7 @@ internal sealed class StoreSetup(
     {
         foreach (var source in stores.All.Skip(1))
         {
-            foreach (ulong fsid in await VolumeRecord.ListNumbersAsync(source, cancellationToken))
+            foreach (ulong fsid in await source.ListVolumesAsync(cancellationToken))
             {
                 _ = await new LostHistory(source, fsid)
                     .PassOnAsync(stores.First, () => Task.FromResult(false), cancellationToken);

@@ -82,7 +82,7 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
     /// <summary>Fails if a running archiver of any volume demands a longer period.</summary>
     public async Task RequireAgreementAsync(ArchiveView store, CancellationToken cancellationToken)
     {
-        foreach (ulong number in await VolumeRecord.ListNumbersAsync(store, cancellationToken))
+        foreach (ulong number in await store.ListVolumesAsync(cancellationToken))
         {
             var longer = (await MoverGroup.ReadAllAsync(store, number, cancellationToken)).Movers
                 .Where(mover => mover.Value.KeepDays > Period.Days).ToDictionary();
@@ -142,7 +142,7 @@ internal sealed record ArchiveRetention(int Generation, TimeSpan Period)
     private static async Task<bool> IsSharedAsync(IArchiveVolume? volume, ArchiveView store, CancellationToken end)
     {
         var epoch = volume is null ? null : await VolumeEpoch.FindAsync(volume, store, end);
-        return (await VolumeRecord.ListNumbersAsync(store, end)).Any(number => number != epoch?.Number)
+        return (await store.ListVolumesAsync(end)).Any(number => number != epoch?.Number)
             || (epoch is not null && await epoch.JudgeDisksAsync(end) == DiskVerdict.Unknown);
     }
 

@@ -40,7 +40,7 @@ internal sealed class HistoryCoverage(ArchiveView store, ulong number)
 
     /// <summary>Names the volumes that have the history from before this one began; null if there are none.</summary>
     public async Task<string?> FindOriginsAsync(CancellationToken cancellationToken) =>
-        await (await VolumeRecord.ListNumbersAsync(store, cancellationToken)).Except([number]).ToAsyncEnumerable()
+        await (await store.ListVolumesAsync(cancellationToken)).Except([number]).ToAsyncEnumerable()
             .Where(async (other, end) => await VolumeRecord.IsHeirAsync(store, other, number, end)
                 && !await Retirement.HasExpiredAsync(store, other, end))
             .Select(other => $"--from {other:x16}").ToListAsync(cancellationToken) is { Count: > 0 } options

@@ -79,9 +79,7 @@ internal sealed class ColdMetadataStore(IObjectStore inner, TimeProvider time) :
     private async IAsyncEnumerable<string> ListColdAsync(
         IEnumerable<ObjectKind> kinds, int maxListed, [EnumeratorCancellation] CancellationToken end)
     {
-        var numbers = (await Inner.ListNamesAsync(ObjectKind.Volume.PrefixOf(0), end))
-            .Select(name => StoreKeys.FsidOf($"{StoreKeys.Volumes}{Path.GetFileNameWithoutExtension(name)}/"))
-            .OfType<ulong>().ToList();
+        var numbers = await Inner.ListVolumesAsync(end);
         foreach (var kind in kinds.Where(kind => !kind.MayBeCold))
         {
             foreach (string prefix in (kind.IsOfVolume ? numbers : [0]).Select(kind.PrefixOf))

@@ -79,8 +79,7 @@ internal abstract class ObjectVersions(IObjectStore store, string advice)
     {
         if (!_isVersioned)
             return;
-        var fsids = (await store.ListNamesAsync(ObjectKind.Volume.PrefixOf(0), end)).ConvertAll(name =>
-            ulong.TryParse(name.Split('.')[0], NumberStyles.AllowHexSpecifier, null, out ulong fsid) ? fsid : 0);
+        var fsids = await store.ListVolumesAsync(end);
         foreach (var kind in ObjectKind.All.Where(kind => kind.Rewrite != Rewrite.Never))
         {
             foreach (string prefix in fsids.Select(kind.PrefixOf).Distinct())

@@ -39,7 +39,7 @@ internal sealed class S3Lifecycle(S3Store store, AmazonS3Client client, S3Locati
         var conditions = (predicate as LifecycleAndOperator)?.Operands ?? [predicate!];
         bool deletes = rule.Expiration is { Days: > 0 } or { Date: not null }
             or { Days: 0, ExpiredObjectDeleteMarker: not true };
-        bool moves = rule.Transitions?.Exists(move => move.StorageClass?.Value is "GLACIER" or "DEEP_ARCHIVE") == true;
+        bool moves = rule.Transitions?.Exists(move => S3Store.NeedsRestore(move.StorageClass)) == true;
 
         // The archiver sets no tags, and has objects of all sizes.
         if (rule.Status == LifecycleRuleStatus.Disabled || !(deletes || moves)
@@ -80,10 +80,8 @@ internal sealed class S3Lifecycle(S3Store store, AmazonS3Client client, S3Locati
     // Most services announce the expiry of an object to anyone who may read it.
     private async Task<string?> SampleAsync(CancellationToken cancellationToken)
     {
-        foreach (string name in await store.ListNamesAsync(ObjectKind.Volume.PrefixOf(0), cancellationToken))
+        foreach (ulong fsid in await store.ListVolumesAsync(cancellationToken))
         {
-            if (!ulong.TryParse(Path.GetFileNameWithoutExtension(name), NumberStyles.HexNumber, null, out ulong fsid))
-                continue;
             foreach (string folder in ObjectKind.All.Where(kind => kind.IsArchivedData)
                 .Select(kind => kind.PrefixOf(fsid)).Distinct())
             {

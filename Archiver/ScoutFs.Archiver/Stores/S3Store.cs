@@ -92,6 +92,9 @@ internal sealed class S3Store : IObjectStore
     /// <summary>How long a download may be silent before the rest is requested again.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>Whether all objects of a class can be read only after a restore.</summary>
+    public static bool NeedsRestore(S3StorageClass? storage) => storage?.Value is "GLACIER" or "DEEP_ARCHIVE";
+
     /// <inheritdoc/>
     public IObjectWriter Create(string key, long expectedBytes) => new Writer(this, key, expectedBytes);
 
@@ -135,7 +138,7 @@ internal sealed class S3Store : IObjectStore
         _listings.ListObjectsAsync(folder, cancellationToken)
             .Select(found => new StoredObject(found.Key[_place.Prefix.Length..], found.Size ?? 0)
             {
-                NeedsRestore = found.StorageClass?.Value is "GLACIER" or "DEEP_ARCHIVE",
+                NeedsRestore = NeedsRestore(found.StorageClass),
             });
 
     /// <inheritdoc/>

@@ -163,6 +163,12 @@ internal static class StoreCalls
             .Select(name => T.TryParse(name, null, out var number) && number >= T.Zero ? number : default(T?))
             .OfType<T>()];
 
+    /// <summary>The numbers of all volumes of an archive.</summary>
+    public static async Task<IReadOnlyList<ulong>> ListVolumesAsync(this IObjectStore store, CancellationToken end) =>
+        [.. (await store.ListNamesAsync(ObjectKind.Volume.PrefixOf(0), end)).Distinct().Select(name => name.Split('.'))
+            .Where(name => name is [{ Length: 16 } digits, "json"] && digits.All(char.IsAsciiHexDigitLower))
+            .Select(name => Convert.ToUInt64(name[0], 16))];
+
     /// <summary>Deletes an object that does no harm if it stays.</summary>
     /// <returns>False: the credentials may not delete it.</returns>
     public static Task<bool> DiscardAsync(

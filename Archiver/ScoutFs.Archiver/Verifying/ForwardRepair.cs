@@ -18,7 +18,7 @@ internal static class ForwardRepair
     public static async Task RunAsync(
         ArchiveView store, ulong fsid, Action<string, bool> report, CancellationToken cancellationToken)
     {
-        foreach (ulong number in (await VolumeRecord.ListNumbersAsync(store, cancellationToken)).Union([fsid]))
+        foreach (ulong number in (await store.ListVolumesAsync(cancellationToken)).Union([fsid]))
         {
             if (number == fsid || await VolumeRecord.HasHeirsAsync(store, number, cancellationToken))
                 await RepairAsync(store, number, report, cancellationToken);
