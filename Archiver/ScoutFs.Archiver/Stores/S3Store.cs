@@ -21,6 +21,9 @@ internal sealed class S3Store : IObjectStore
     private const int RestoreDays = 7;
     private const int MaxUploaded = 1000;
 
+    private const string NoVersions = "The service neither reports nor compares ETags, so a release does not notice "
+        + "a verified copy that was overwritten with the same length. Let any proxy pass ETag or If-Match.";
+
     // Each includes the retries of the SDK.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(30);
@@ -174,6 +177,9 @@ internal sealed class S3Store : IObjectStore
         if (version is null && (_uploaded.TryRemove(key, out string? etag) ? etag : knownVersion) is { } known
             && await TryHeadAsync(key, cancellationToken, known) is not null)
             version = known;
+        if (key == StoreMark.Key && string.IsNullOrEmpty(found.ETag)
+            && await TryHeadAsync(key, cancellationToken, "\"none\"") is not null)
+            caveat = $"{caveat} {NoVersions}".TrimStart();
         return new Assessment(found.ContentLength, version, fault)
         {
             IsCold = ColdClasses.Contains(found.StorageClass?.Value)
