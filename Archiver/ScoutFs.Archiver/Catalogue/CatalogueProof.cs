@@ -153,7 +153,8 @@ internal static class CatalogueProof
         var gaps = missing.ToList();
         await foreach (var (key, bytes) in store.ListAsync(ArchiveKeys.Catalogue(fsid), cancellationToken))
         {
-            if (PartName.TryParse(key) is { } name && FetchedPart.FindLengthFault(name, bytes) is { } fault)
+            if (PartName.TryParse(key) is { } name && FetchedPart.FindLengthFault(name, bytes) is { } fault
+                && !(name.Bytes is { } right && await store.HasLengthAsync(key, bytes, right, cancellationToken)))
                 gaps.Add(CatalogueGap.OfDamage(store.Name, key, name.Range, fault));
         }
 

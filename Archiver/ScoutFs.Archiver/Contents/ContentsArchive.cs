@@ -346,7 +346,8 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
                 && await _containers.HasMemberAsync(found, copy, cancellationToken);
         }
 
-        return await store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes
+        long? length = await store.FindLengthAsync(copy.Key, cancellationToken);
+        return await store.HasLengthAsync(copy.Key, length, (long)copy.Bytes, cancellationToken)
             && (!copy.IsMapped || await store.FindLengthAsync(copy.MapKey, cancellationToken) is not null);
     }
 

@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
@@ -76,7 +77,8 @@ internal static class PieceTransfer
             return await MatchesAsync(stream, pieces, checksWhole ? copy.Sha256 : null, cancellationToken);
         }
 
-        if (await store.FindLengthAsync(copy.Key, cancellationToken) is { } length && length != (long)copy.Bytes)
+        if (await store.FindLengthAsync(copy.Key, cancellationToken) is { } length
+            && !await store.HasLengthAsync(copy.Key, length, (long)copy.Bytes, cancellationToken))
             return false;
         bool matches = true;
         await Parallel.ForEachAsync(

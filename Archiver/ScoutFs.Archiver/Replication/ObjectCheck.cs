@@ -94,7 +94,9 @@ internal sealed class ObjectCheck
 
         // An encrypted container that lacks a byte of its padding has lost its last chunk.
         long expected = (await _index.GetAsync(cancellationToken))?.Bytes ?? ContainerImage.RoundUp(Found.Bytes);
-        return Found.Bytes == expected ? null : $"{Key} in {_store.Name} has the wrong length.";
+        return await _store.HasLengthAsync(Key, Found.Bytes, expected, cancellationToken)
+            ? null
+            : $"{Key} in {_store.Name} has the wrong length.";
     }
 
     /// <summary>Reads those of some members that lack evidence, with one request for adjacent ones.</summary>

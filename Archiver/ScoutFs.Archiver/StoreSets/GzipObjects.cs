@@ -5,6 +5,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Age;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
@@ -39,12 +40,13 @@ internal static class GzipObjects
             {
                 var (hash, bytes) = await DecompressAsync(store, key, cancellationToken);
 
-                // GZipStream takes a truncated stream for a complete one.
-                byte[] trailer = new byte[sizeof(uint)];
-                await using var end = await store.OpenAsync(
-                    key, length - trailer.Length, trailer.Length, cancellationToken);
-                await end.ReadExactlyAsync(trailer, cancellationToken);
-                if (bytes > 0 && BinaryPrimitives.ReadUInt32LittleEndian(trailer) == unchecked((uint)bytes))
+                // GZipStream takes a truncated stream for a complete one. See ObjectLengths for the margin.
+                long start = Math.Max(0, length - sizeof(uint) - AgeHeader.MaxBytes);
+                byte[] tail = new byte[length - start];
+                await using var end = await store.OpenAsync(key, start, tail.Length, cancellationToken);
+                int count = await end.ReadAtLeastAsync(tail, tail.Length, throwOnEndOfStream: false, cancellationToken);
+                if (bytes > 0 && count >= sizeof(uint) && unchecked((uint)bytes)
+                    == BinaryPrimitives.ReadUInt32LittleEndian(tail.AsSpan(count - sizeof(uint))))
                     return hash;
             }
             catch (Exception exception) when (exception is InvalidDataException or IOException)
