@@ -19,9 +19,12 @@ internal static class UnverifiedCopies
             ? store.WriteTextAsync(KeyOf(key), "unverified\n", cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>Writes the note of an object that was found bad.</summary>
-    public static Task AddBadAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>
-        store.WriteTextAsync(KeyOf(key), Bad, cancellationToken);
+    /// <summary>Writes the note of an object that was found bad, unless an earlier check has done so.</summary>
+    public static async Task AddBadAsync(IObjectStore store, string key, CancellationToken cancellationToken)
+    {
+        if (!await WasBadAsync(store, key, cancellationToken))
+            await store.WriteTextAsync(KeyOf(key), Bad, cancellationToken);
+    }
 
     /// <summary>Whether an object was found bad. It may have been repaired since.</summary>
     public static async Task<bool> WasBadAsync(IObjectStore store, string key, CancellationToken cancellationToken) =>

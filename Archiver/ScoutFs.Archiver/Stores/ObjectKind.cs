@@ -44,19 +44,19 @@ internal sealed class ObjectKind
         Receipt = new("*/receipts/", Role.Bookkeeping, Rewrite.Never, OnTape.Checkpoint),
         Damaged = new("*/damaged/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
         Unverified = new("*/unverified/", Role.Bookkeeping, Rewrite.Seldom, OnTape.Versioned),
-        Verified = new("*/verified/", Role.Bookkeeping, Rewrite.Seldom, OnTape.No),
+        Verified = new("*/verified/", Role.Bookkeeping, Rewrite.Sampled, OnTape.No),
 
         // Its state.
         new("*/head", Role.Bookkeeping, Rewrite.Rotating, OnTape.NewCheckpoint),
         Heir = new("*/heirs/", Role.Bookkeeping, Rewrite.Seldom, OnTape.NewCheckpoint),
         new("*/history/", Role.Bookkeeping, Rewrite.Never, OnTape.NewCheckpoint),
-        new("*/quota", Role.Bookkeeping, Rewrite.InPlace, OnTape.NewCheckpoint),
+        new("*/quota", Role.Bookkeeping, Rewrite.Rotating, OnTape.NewCheckpoint),
         Rebuilt = new("*/rebuilt", Role.Bookkeeping, Rewrite.InPlace, OnTape.NewCheckpoint),
         Announced = new("*/announced", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         new("*/claims/", Role.Bookkeeping, Rewrite.Seldom, OnTape.Checkpoint),
         new("*/clock", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         new("*/movers/", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
-        new("*/policy", Role.Bookkeeping, Rewrite.InPlace, OnTape.Checkpoint),
+        new("*/policy", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         Problem = new("*/problems/", Role.Bookkeeping, Rewrite.Rotating, OnTape.Checkpoint),
         new("*/reached/", Role.Bookkeeping, Rewrite.Seldom, OnTape.Checkpoint),
         Restore = new("*/restores/", Role.Bookkeeping, Rewrite.InPlace, OnTape.Checkpoint),
@@ -78,7 +78,7 @@ internal sealed class ObjectKind
         new("*/unnamed/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
 
         // The cache of a tape store. What it holds for the archive reaches tape as one of the kinds above.
-        new("tape/cartridges/", Role.Bookkeeping, Rewrite.InPlace, OnTape.No),
+        new("tape/cartridges/", Role.Bookkeeping, Rewrite.Rotating, OnTape.No),
         new("scoutfs-tape/", Role.Bookkeeping, Rewrite.InPlace, OnTape.No),
         new("tape/data/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
         new("tape/full", Role.Bookkeeping, Rewrite.Rotating, OnTape.No),
@@ -130,6 +130,9 @@ internal sealed class ObjectKind
 
     /// <inheritdoc cref="OnTape"/>
     public OnTape Tape { get; }
+
+    /// <summary>Its objects may continue under other keys.</summary>
+    public bool Rotates => Rewrite is Rewrite.Rotating or Rewrite.Sampled;
 
     /// <summary>The archiver moves it to a cold tier, and out of the cache of a tape store.</summary>
     public bool IsMadeCold => _role == Role.FileData;

@@ -16,4 +16,8 @@ internal enum Rewrite
     /// <summary>Like <see cref="InPlace"/>, but it continues under another key if those cannot be deleted. Archivers
     /// before 1.3.0 then read its earlier state, which must be harmless.</summary>
     Rotating,
+
+    /// <summary>Like <see cref="Rotating"/>, for a kind with an object for each file. Only a sample of its writes
+    /// counts the versions.</summary>
+    Sampled,
 }

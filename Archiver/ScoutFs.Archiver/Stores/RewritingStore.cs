@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Primitives;
@@ -21,6 +22,7 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
     public const int MaxVersions = 256;
 
     private const int TrimInterval = 8;
+    private const int SampleInterval = 16;
     private const int RefusedTrimInterval = 64;
     private const int MaxCounted = 10_000;
     private const int MaxBufferedBytes = 4 << 20;
@@ -32,7 +34,7 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
     // could make it report a rollback, so that kind waits for this sign.
     private static readonly TimeSpan DetectionTime = TimeSpan.FromMinutes(2);
 
-    private readonly RotatedKeys _rotated = new(medium, time);
+    private readonly ConcurrentDictionary<string, RotatedKeys> _rotated = new();
 
     // By key of the medium: this process's changes, and how many versions could not be deleted.
     private readonly ConcurrentDictionary<string, (long Changes, int Stuck)> _counts = new();
@@ -40,7 +42,7 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
 
     /// <inheritdoc/>
     public override IObjectWriter Create(string key, long expectedBytes) =>
-        RewriteOf(key) == Rewrite.Rotating
+        Rotates(key)
         || (RewriteOf(key) != Rewrite.Never && versions is not null && expectedBytes <= MaxBufferedBytes)
             ? new BufferedWriter((bytes, mayReplace, end) => PublishAsync(key, bytes, mayReplace, end))
             : Inner.Create(key, expectedBytes);
@@ -48,7 +50,7 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
     /// <inheritdoc/>
     public override Task<Stream> OpenAsync(
         string key, long offset, long? length, CancellationToken cancellationToken) =>
-        RewriteOf(key) == Rewrite.Rotating
+        Rotates(key)
             ? OpenRotatingAsync(key, offset, length, cancellationToken)
             : Inner.OpenAsync(key, offset, length, cancellationToken);
 
@@ -62,8 +64,8 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
     public override async IAsyncEnumerable<StoredObject> ListAsync(
         string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var rotated = ObjectKind.Below(folder).Any(kind => kind.Rewrite == Rewrite.Rotating)
-            ? await _rotated.ListAsync(folder, cancellationToken)
+        var rotated = ObjectKind.Below(folder).Any(kind => kind.Rotates)
+            ? await RotatedOf(folder).ListAsync(folder, cancellationToken)
             : [];
         await foreach (var found in Inner.ListAsync(folder, cancellationToken))
         {
@@ -100,11 +102,21 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
 
     private static Rewrite RewriteOf(string key) => ObjectKind.Find(key)?.Rewrite ?? Rewrite.Never;
 
+    private static bool Rotates(string key) => ObjectKind.Find(key) is { Rotates: true };
+
+    // Each write of such an object may come from another process, so the bytes select the sample.
+    private static bool IsSample(ScratchFile? bytes) =>
+        bytes?.ReadChunks().FirstOrDefault() is { } start && SHA256.HashData(start)[0] % SampleInterval == 0;
+
     private static bool MayBeLimit(Exception exception) =>
         exception is StoreException { MayBeVersionLimit: true, IsFull: false, IsTooLarge: false };
 
+    private RotatedKeys RotatedOf(string key) => _rotated.GetOrAdd(
+        ObjectKind.Find(key) is { Rewrite: Rewrite.Sampled } kind ? kind.PrefixOf(StoreKeys.FsidOf(key) ?? 0) : "",
+        scope => new(Inner, scope, time));
+
     private async ValueTask<RotatedKeys.Place> FindAsync(string key, CancellationToken end) =>
-        RewriteOf(key) == Rewrite.Rotating ? await _rotated.FindAsync(key, end) : new(key, [], null);
+        Rotates(key) ? await RotatedOf(key).FindAsync(key, end) : new(key, [], null);
 
     private async Task<Stream> OpenRotatingAsync(string key, long offset, long? length, CancellationToken end)
     {
@@ -150,17 +162,17 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
             && await TryChangeInPlaceAsync(key, stored, bytes, end))
         {
             if (place.Current is null)
-                await _rotated.DropAsync(place, end);
+                await RotatedOf(key).DropAsync(place, end);
             if (bytes is not null || !IsUsedUp(key, stored))
                 return;
         }
 
-        await _rotated.AddAsync(place, bytes, end);
-        await _rotated.DropAsync(place, end);
+        await RotatedOf(key).AddAsync(place, bytes, end);
+        await RotatedOf(key).DropAsync(place, end);
     }
 
     private bool IsUsedUp(string key, string stored) =>
-        RewriteOf(key) == Rewrite.Rotating && _counts.GetValueOrDefault(stored).Stuck >= MaxVersions
+        Rotates(key) && _counts.GetValueOrDefault(stored).Stuck >= MaxVersions
         && (stored != key || (_hold is var (since, hold)
             && time.GetElapsedTime(since) >= hold + (ObjectKind.Announced.Has(key) ? DetectionTime : default)));
 
@@ -170,18 +182,30 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
         if (await Attempt.CatchAsync(SendAsync, MayBeLimit) is not null)
         {
             _ = await Attempt.OnStoreAsync(() => versions!.TrimAsync(stored, keptCount: 0, end));
-            bool mayRotate = RewriteOf(key) == Rewrite.Rotating;
+            bool mayRotate = Rotates(key);
             if (await Attempt.CatchAsync(SendAsync, exception => mayRotate && MayBeLimit(exception)) is not null)
                 return false;
         }
 
-        if (versions is { IsVersioned: true } && RewriteOf(key) != Rewrite.Seldom)
-            await CountAsync(stored, end);
+        if (versions is not { IsVersioned: true } || RewriteOf(key) == Rewrite.Seldom)
+            return true;
+        if (RewriteOf(key) == Rewrite.Sampled)
+            return !(IsSample(bytes) && await TrimAsync(stored, end) >= MaxVersions);
+        await CountAsync(stored, end);
         return true;
 
         Task SendAsync() => bytes is null
             ? Inner.DeleteAsync(stored, end)
             : Inner.WriteAsync(stored, bytes.Length, bytes.ReadChunks(), mayReplace: true, end);
+    }
+
+    // The change has succeeded, so a failure here only counts as a refusal.
+    private async Task<int?> TrimAsync(string stored, CancellationToken end)
+    {
+        int? listed = 0;
+        _ = await Attempt.OnStoreAsync(
+            async () => listed = await versions!.TrimAsync(stored, ObjectVersions.KeptCount, end));
+        return listed;
     }
 
     // The first change trims too, because a command may make no other.
@@ -193,11 +217,7 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
             stored, (0, 0), (_, old) => (old.Changes + 1, old.Stuck > 0 ? old.Stuck + 1 : 0));
         if (changes % (stuck > 0 ? RefusedTrimInterval : TrimInterval) != 0)
             return;
-
-        // The change has succeeded, so a failure here only counts as a refusal.
-        int? listed = 0;
-        _ = await Attempt.OnStoreAsync(
-            async () => listed = await versions!.TrimAsync(stored, ObjectVersions.KeptCount, end));
+        int? listed = await TrimAsync(stored, end);
         _counts[stored] = (changes, listed is { } count ? Math.Max(count, Math.Max(stuck, 1)) : 0);
     }
 }

@@ -12,7 +12,10 @@ namespace ScoutFs.Archiver.Stores;
 /// <summary>Finds the <i>successors</i> of objects whose own key takes no more versions. Thread-safe.</summary>
 /// <remarks>A successor is rotated/KEY/NUMBER.ID.ORIGIN, and the greatest name counts. ORIGIN is a hash of the bytes at
 /// KEY, so a write or deletion by an archiver that knows no successors takes effect too.</remarks>
-internal sealed class RotatedKeys(IObjectStore medium, TimeProvider time)
+/// <param name="medium">The directory, bucket or container.</param>
+/// <param name="scope">The folder of all keys that it is asked for. Successors elsewhere cost it no requests.</param>
+/// <param name="time">The clock.</param>
+internal sealed class RotatedKeys(IObjectStore medium, string scope, TimeProvider time)
 {
     private const string Deleted = "deleted";
     private const int NumberDigits = 12;
@@ -70,7 +73,7 @@ internal sealed class RotatedKeys(IObjectStore medium, TimeProvider time)
         ObjectKind.NamesOf(found.Key) is [.. var owner, var name]
         && name.Split('.') is [{ Length: NumberDigits } digits, _, { Length: HashDigits } origin, .. var rest]
         && rest is [] or [Deleted] && long.TryParse(digits, NumberStyles.None, null, out long number)
-        && ObjectKind.Find(string.Join('/', owner))?.Rewrite == Rewrite.Rotating
+        && ObjectKind.Find(string.Join('/', owner)) is { Rotates: true }
             ? new Successor(string.Join('/', owner), found, number, origin, rest is [Deleted])
             : null;
 
@@ -80,7 +83,7 @@ internal sealed class RotatedKeys(IObjectStore medium, TimeProvider time)
         if (!_isInUse && (_emptyAt is not { Item1: var at } || time.GetElapsedTime(at) >= CheckInterval))
         {
             long began = time.GetTimestamp();
-            if (await medium.ListAsync(Folder, end).AnyAsync(end))
+            if (await medium.ListAsync(Folder + scope, end).AnyAsync(end))
                 _isInUse = true;
             _emptyAt = new(began);
         }
