@@ -53,22 +53,21 @@ internal sealed class ContainerStore(ArchiveView store)
         string container, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         yield return container;
-        var keys = GenerationsOf(container).Skip(1);
+        var keys = ContainerKey.GenerationsOf(container).Skip(1);
 
         // The last generation is the repair of members that are damaged in the merged container.
         string? merged = await ReadForwardAsync(container, cancellationToken);
-        foreach (string key in merged is null ? keys : keys.TakeLast(1).Concat(GenerationsOf(merged)).Union(keys))
+        if (merged is not null)
+            keys = keys.TakeLast(1).Concat(ContainerKey.GenerationsOf(merged)).Union(keys);
+        foreach (string key in keys)
             yield return key;
 
         // It may have been merged meanwhile.
         if (await ReadForwardAsync(container, cancellationToken) is { } later && later != merged)
         {
-            foreach (string key in GenerationsOf(later))
+            foreach (string key in ContainerKey.GenerationsOf(later))
                 yield return key;
         }
-
-        static IEnumerable<string> GenerationsOf(string first) => Enumerable.Range(0, ContainerKey.LastGeneration + 1)
-            .Select(generation => ContainerKey.WithGeneration(first, generation));
     }
 
     /// <summary>The tar files of a volume's merged containers.</summary>
@@ -77,16 +76,10 @@ internal sealed class ContainerStore(ArchiveView store)
             .Where(key => ContainerKey.IsMerged(key) && ContainerKey.TryParse(key) is not null);
 
     /// <summary>The container into which one was merged; null if its forward is absent or malformed.</summary>
-    public async Task<string?> ReadForwardAsync(string container, CancellationToken cancellationToken)
-    {
-        string key = ContainerKey.ForwardOf(container);
-        return !ContainerKey.IsMerged(container)
-            && (await store.ReadTextAsync(key, cancellationToken))?.Trim() is { } merged
-            && StoreKeys.IsOfContents(merged) && ContainerKey.IsMerged(merged)
-            && StoreKeys.FsidOf(merged) == StoreKeys.FsidOf(container)
-                ? ContainerKey.TryParse(merged)?.First
-                : null;
-    }
+    public async Task<string?> ReadForwardAsync(string container, CancellationToken end) =>
+        ContainerKey.IsMerged(container)
+            ? null
+            : ContainerKey.ParseForward(container, await store.ReadTextAsync(ContainerKey.ForwardOf(container), end));
 
     /// <summary>Writes a forward. It is durable after the next flush.</summary>
     public Task WriteForwardAsync(string container, string merged, CancellationToken cancellation) => store

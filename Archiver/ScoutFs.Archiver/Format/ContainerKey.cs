@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 
@@ -43,6 +45,17 @@ internal static class ContainerKey
     /// <summary>The forward of a container. Like an index, it is outside contents/.</summary>
     public static string ForwardOf(string container) =>
         container.Replace(TarFolder, "forwards/", StringComparison.Ordinal)[..^(TarEnding.Length + 2)];
+
+    /// <summary>The merged container that the text of a container's forward names; null if it is malformed.</summary>
+    public static string? ParseForward(string container, string? text) =>
+        text?.Trim() is { } merged && StoreKeys.IsOfContents(merged) && IsMerged(merged)
+        && StoreKeys.FsidOf(merged) == StoreKeys.FsidOf(container)
+            ? TryParse(merged)?.First
+            : null;
+
+    /// <summary>All generations of a container, in ascending order.</summary>
+    public static IEnumerable<string> GenerationsOf(string container) =>
+        Enumerable.Range(0, LastGeneration + 1).Select(generation => WithGeneration(container, generation));
 
     /// <summary>The index of a container.</summary>
     public static string IndexOf(string container) =>

@@ -1,11 +1,15 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.TapeStores;
 using ScoutFs.Tape.Cartridges;
 using ScoutFs.Tape.Format;
+using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.TapeMoving;
 
@@ -53,10 +57,9 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
     private async Task<Dictionary<string, HashSet<Copy>>> ListAsync(CancellationToken end)
     {
         Dictionary<string, HashSet<Copy>> copies = [];
-        await foreach (var entry in Cache.ListEntriesAsync(old.Label, end))
+        await foreach (var place in ListPlacesAsync(end))
         {
-            if (await FindAsync(entry, end) is not { Member: var member } place)
-                continue;
+            var member = place.Member;
             _ = copies.TryAdd(place.Barcode, []);
             _ = copies[place.Barcode].Add(new(place.Sequence, member.File, member.Offset, member.Entry.Version));
         }
@@ -64,22 +67,58 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
         return copies;
     }
 
-    // The successor of an object is its own copy, or that of the version which has replaced it.
-    private async Task<TapePlace?> FindAsync(BundleEntry entry, CancellationToken end)
+    // The successor of an object is its own copy, or those of the objects which have replaced it.
+    private async IAsyncEnumerable<TapePlace> ListPlacesAsync([EnumeratorCancellation] CancellationToken end)
     {
-        var current = !TapeKeys.IsVersioned(entry.Key) ? (await Cache.HasAsync(entry.Key, end) ? entry : null)
-            : await Cache.IsDeadAsync(entry, end) ? await Cache.FindAsync(entry.Key, end)
-            : entry;
-        if (current is null)
-            return null;
-        if (await Cache.LocateAsync(current.Version, end) is { Cartridge.IsKept: true, Place: var place })
-            return place;
-
-        // CartridgeRepack judges a current version without another copy, which may be that of a failed write.
-        return TapeKeys.IsVersioned(entry.Key) && current == entry ? null : throw TapePool.Refusal(
-            $"No other cartridge has the current {entry.Key}. Run \"scoutfs-archiver verify\" and \"tape flush\", and "
-            + "repeat the command.");
+        using var archive = pool.OpenArchive();
+        await foreach (var entry in Cache.ListEntriesAsync(old.Label, end))
+        {
+            if (!TapeKeys.IsVersioned(entry.Key))
+            {
+                if (await Cache.HasAsync(entry.Key, end))
+                    yield return await RequirePlaceAsync(entry, end);
+            }
+            else if (await Cache.IsDeadAsync(entry, end))
+            {
+                foreach (string key in await ListReplacementsAsync(archive, entry.Key, end))
+                {
+                    if (await Cache.FindAsync(key, end) is { } current)
+                        yield return await RequirePlaceAsync(current, end);
+                }
+            }
+            else if (await Cache.LocateAsync(entry.Version, end) is { Cartridge.IsKept: true, Place: var place })
+            {
+                // CartridgeRepack judges a current version without another copy, which may be that of a failed write.
+                yield return place;
+            }
+        }
     }
+
+    // A cleaning moves the live members of a container to a later generation, or to a merged container.
+    private async Task<IEnumerable<string>> ListReplacementsAsync(
+        IObjectStore archive, string key, CancellationToken end)
+    {
+        if (!ObjectKind.Data.Has(key) || ContainerKey.TryParse(key) is null)
+            return [key];
+        string forward = ContainerKey.ForwardOf(key);
+        var containers = ContainerKey.GenerationsOf(key).ToList();
+        if (await Cache.HasAsync(TapeKeys.Pointers + forward, end))
+        {
+            containers.AddRange(ContainerKey.GenerationsOf(
+                ContainerKey.ParseForward(key, await archive.ReadTextAsync(forward, end)) ?? throw Lacks(forward)));
+        }
+
+        return [forward, .. containers, .. containers.Select(ContainerKey.IndexOf)];
+    }
+
+    private async Task<TapePlace> RequirePlaceAsync(BundleEntry entry, CancellationToken end) =>
+        await Cache.LocateAsync(entry.Version, end) is { Cartridge.IsKept: true, Place: var place }
+            ? place
+            : throw Lacks(entry.Key);
+
+    private TapeException Lacks(string key) => TapePool.Refusal(
+        $"No other cartridge has the current {key}. Run \"scoutfs-archiver verify\" and \"tape flush\", and repeat the "
+        + $"command. If files are lost, keep {old.Barcode}: it has an earlier copy, which tar can read.");
 
     private async Task ReadAsync(string barcode, Queue<Copy> copies, CancellationToken end)
     {

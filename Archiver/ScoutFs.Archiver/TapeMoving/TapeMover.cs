@@ -35,6 +35,9 @@ internal sealed class TapeMover(
     private volatile MoverTerm? _term;
     private volatile string? _holder;
 
+    /// <inheritdoc cref="TapePool.OpenArchive"/>
+    public required Func<IObjectStore> OpenArchive { get; init; }
+
     /// <summary>Its gauges, while it drives the library.</summary>
     public IEnumerable<Metric> Metrics => _term?.Metrics ?? [];
 
@@ -127,7 +130,10 @@ internal sealed class TapeMover(
             FindUnfencedHost = lease.Unfenced.FindHost,
         };
         var library = new TapeLibrary(access, store.Tape.Drives) { Mounted = () => mounts.Add(1) };
-        var pool = new TapePool(store, new TapeCache(medium, time, lease.Require), library, report, time);
+        var pool = new TapePool(store, new TapeCache(medium, time, lease.Require), library, report, time)
+        {
+            OpenArchive = OpenArchive,
+        };
         using var term = new MoverTerm(pool, lease.Unfenced, process.Host, ownJob) { WritesAfter = writesAfter };
         await using var stopping = WarnAfter(
             Timeout.InfiniteTimeSpan,

@@ -35,6 +35,9 @@ internal sealed class TapePool(
     /// <summary>Its cache.</summary>
     public TapeCache Cache => cache;
 
+    /// <summary>Connects to the store as archivers see it, with its encryption.</summary>
+    public required Func<IObjectStore> OpenArchive { get; init; }
+
     /// <summary>Its drives.</summary>
     public TapeLibrary Library => library;
 
