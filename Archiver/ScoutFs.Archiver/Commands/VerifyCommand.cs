@@ -36,7 +36,9 @@ internal static class VerifyCommand
         var resume = command.AddFlag(
             "--resume", "Continue the last verification if it was interrupted, or share its work if it is running.");
         var accept = command.AddFlag(
-            "--accept-loss", "Give up the history that was lost with a store, so that it is no longer a fault.");
+            "--accept-loss",
+            "Give up lost history, so that it is no longer a fault: periods, and without --quick, earlier versions and "
+            + "deleted files that no store has intact.");
         var cold = command.AddFlag(
             "--cold",
             "Also restore the cold copies that were not verified within a year; the service bills that. Repeat it "
@@ -81,6 +83,7 @@ internal static class VerifyCommand
             {
                 IsQuick = isQuick,
                 ChecksHistory = true,
+                AcceptsLoss = acceptsLoss && !isQuick,
                 RestoresCold = restoresCold,
                 ToleratesCorruption = true,
                 Replicator = replicator,

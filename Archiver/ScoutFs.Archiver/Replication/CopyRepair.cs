@@ -18,8 +18,11 @@ namespace ScoutFs.Archiver.Replication;
 /// <param name="contents">The first store.</param>
 internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArchive contents)
 {
-    private const string HistoryAdvice =
-        "Restore that object from a backup or a former store; otherwise the fault ends when that version expires.";
+    private const string HistoryAdvice = "Restore that object from a backup or a former store, or give that version "
+        + "up with \"scoutfs-archiver verify --accept-loss\".";
+
+    /// <summary>If set, history that is lost in all stores is given up, and this is told of each such copy.</summary>
+    public Action? Abandoning { get; init; }
 
     /// <summary>Repairs the suspects of the <see cref="DamageLedger"/>, and saves all other damage.</summary>
     public static async Task SettleAsync(
@@ -76,6 +79,10 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
                 left.Add((found, repair));
         }
 
+        if (faults is [] && left is not [] && left.TrueForAll(one => one.Repair.State == CopyState.Bad)
+            && await IsAbandonedAsync(check, ino, copy, left.Count, cancellation))
+            return ([], copy);
+
         // The online file does not help a store that fails to take a copy which the first store has.
         bool isWanted = left.Exists(one => one.Found.Store.IsFirst || one.Repair.State == CopyState.Bad)
             || (left.Count > 0 && findings.Any(found => found is { Store.IsFirst: true, State: CopyState.Cold }));
@@ -107,10 +114,12 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
         {
             if (await volume.DescribeAsync([ino], cancellationToken) is not [var file])
                 return (null, $" The file is deleted. {HistoryAdvice}");
+            if (IsEarlier(copy, file))
+                return (null, $" It is of an earlier version of the file. {HistoryAdvice}");
             if (file.Inode.OfflineBlocks > 0)
                 return (null, " The file is offline: restore that object from a backup.");
             if (file.Tag is not { } tag || tag.Copy != copy || file.Inode.DataVersion != copy.Version)
-                return (null, $" It is of an earlier version of the file. {HistoryAdvice}");
+                return (null, " The file no longer uses that copy. Repeat the check after the archiver has run.");
             return await new DataComparer(volume, contents).CheckAsync(file.Inode, copy, cancellationToken) is false
                 ? (null, " The file's data is corrupt too: restore that object from a backup.")
                 : (await contents.RepairAsync(fsid, file.Inode, tag, cancellationToken), "");
@@ -124,5 +133,25 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
             await contents.Store.Set.Damage.RecordAsync(fsid, DamageLedger.BadCopies, cancellationToken);
             throw;
         }
+    }
+
+    // A file that has only grown since its release still needs the copy of an earlier data_version.
+    private static bool IsEarlier(CopyRecord copy, InodeDescription file) => file.Inode.DataVersion != copy.Version
+        && (file.Inode.OfflineBlocks == 0 || OfflineCopy.Of(file)?.Version > copy.Version);
+
+    private async Task<bool> IsAbandonedAsync(
+        CopyCheck check, ulong ino, CopyRecord copy, int badCount, CancellationToken end)
+    {
+        bool isNoted = await AbandonedCopies.ContainsAsync(check.Available, fsid, ino, copy, end);
+        if (!(isNoted || (Abandoning is not null && badCount == check.Stores.All.Count))
+            || (await volume.DescribeAsync([ino], end) is [var file] && !IsEarlier(copy, file)))
+            return false;
+        if (!isNoted)
+        {
+            await AbandonedCopies.AddAsync(check.Available, fsid, ino, copy, end);
+            Abandoning!();
+        }
+
+        return true;
     }
 }

@@ -218,6 +218,12 @@ internal sealed class PartTransfer(
 
         foreach (var (ino, copy) in lost)
         {
+            if (await AbandonedCopies.ContainsAsync([source], fsid, ino, copy, cancellationToken))
+            {
+                await AbandonedCopies.AddAsync([target], fsid, ino, copy, cancellationToken);
+                continue;
+            }
+
             string name = isOwn ? await volume.NameAsync(ino, cancellationToken) : $"Inode {ino} of another volume";
             string fault = $"{name}: {copy.Key} is missing or damaged in every store.";
             var (fresh, advice) = isOwn ? await _repair.CopyAgainAsync(ino, copy, cancellationToken) : (null, "");

@@ -177,7 +177,7 @@ internal sealed class RemovalPlanner(
         {
             string? fault = await FindFaultAsync(copy, end);
             Checked();
-            if (fault is null)
+            if (fault is null || (IsBlind && await AbandonedCopies.ContainsAsync(remaining, number, ino, copy, end)))
                 continue;
             bool isOffline = number == _own && await volume!.PeekEachAsync([ino], null, end) is [var file]
                 && file.Inode.OfflineBlocks > 0 && OfflineCopy.Of(file) == copy;

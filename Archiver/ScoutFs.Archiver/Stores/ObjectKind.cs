@@ -10,7 +10,7 @@ internal sealed class ObjectKind
 {
     /// <summary>The rows that other code names.</summary>
     public static readonly ObjectKind Label, Volume, Reserve, SetupProbe, Rotated, Data, Map, Manifest, Index, Forward,
-        Part, Receipt, Damaged, Unverified, Verified, Heir, Rebuilt, Announced, Problem, Restore, Deleted;
+        Part, Receipt, Damaged, Unverified, Verified, Heir, Rebuilt, Announced, Problem, Restore, Deleted, Abandoned;
 
     private const string AnyVolume = "*/";
 
@@ -43,6 +43,7 @@ internal sealed class ObjectKind
         Part = new("*/catalogue/", Role.Record, Rewrite.Never, OnTape.Once),
         Receipt = new("*/receipts/", Role.Bookkeeping, Rewrite.Never, OnTape.Checkpoint),
         Damaged = new("*/damaged/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
+        Abandoned = new("*/abandoned/", Role.Bookkeeping, Rewrite.Never, OnTape.No),
         Unverified = new("*/unverified/", Role.Bookkeeping, Rewrite.Seldom, OnTape.Versioned),
         Verified = new("*/verified/", Role.Bookkeeping, Rewrite.Sampled, OnTape.No),
 

@@ -40,6 +40,7 @@ internal sealed class ArchiveCheck(
 
     // Bad copies of deleted files and earlier versions. They are repaired last.
     private readonly ConcurrentDictionary<(ulong Ino, CopyRecord Copy), IReadOnlyList<CopyFinding>> _earlier = [];
+    private readonly ConcurrentDictionary<ulong, string> _deletedNames = [];
 
     // Read before the catalogue is listed: a file that was tagged up to here has its record in the listed parts.
     private ulong _committedSeq;
@@ -71,6 +72,9 @@ internal sealed class ArchiveCheck(
 
     /// <summary>A check of a range covers earlier versions and deleted files even if no damage is known.</summary>
     public bool ChecksHistory { get; init; }
+
+    /// <summary>Earlier versions and deleted files that are lost in all stores are given up.</summary>
+    public bool AcceptsLoss { get; init; }
 
     /// <summary>The restore of cold copies without evidence is requested.</summary>
     public bool RestoresCold { get; init; }
@@ -190,7 +194,7 @@ internal sealed class ArchiveCheck(
             var recorded = new Dictionary<ulong, InodeRecord>();
             for (; hasMore && catalogue.Current[0].Ino <= ino; hasMore = await catalogue.MoveNextAsync())
             {
-                var last = catalogue.Current[^1];
+                var (last, badCount) = (catalogue.Current[^1], _earlier.Count);
 
                 // The damage on record may be in any version, and only a check that has read it may clear it.
                 if (_hasKnownLosses || ChecksHistory)
@@ -205,6 +209,9 @@ internal sealed class ArchiveCheck(
                     recorded[last.Ino] = last;
                 else if (last.Copy is { } copy)
                     await CheckEarlierAsync(last.Ino, copy, cancellationToken);
+                if (_earlier.Count > badCount && !files.ContainsKey(last.Ino)
+                    && catalogue.Current.SelectMany(record => record.Links).LastOrDefault() is { } link)
+                    _deletedNames[last.Ino] = $" (\"{RecordText.Decode(link.Name)}\")";
             }
 
             return recorded;
@@ -446,6 +453,7 @@ internal sealed class ArchiveCheck(
         foreach (var (ino, copy) in named)
             _ = await RepairAsync(ino, copy, _earlier[(ino, copy)], cancellationToken);
         _earlier.Clear();
+        _deletedNames.Clear();
     }
 
     private async Task<IReadOnlyList<CopyFinding>> InspectAsync(
@@ -476,10 +484,19 @@ internal sealed class ArchiveCheck(
     private async Task<(CopyRecord Copy, bool IsLost)> RepairAsync(
         ulong ino, CopyRecord copy, IReadOnlyList<CopyFinding> findings, CancellationToken cancellationToken)
     {
-        var (faults, current) = await new CopyRepair(volume, fsid, _contents)
-            .RepairAsync(_copies!, ino, copy, findings, cancellationToken);
+        bool isAbandoned = false;
+        var repair = new CopyRepair(volume, fsid, _contents)
+        {
+            Abandoning = AcceptsLoss ? () => isAbandoned = true : null,
+        };
+        var (faults, current) = await repair.RepairAsync(_copies!, ino, copy, findings, cancellationToken);
+        string name = faults is [] && !isAbandoned
+            ? ""
+            : await volume.NameAsync(ino, cancellationToken) + _deletedNames.GetValueOrDefault(ino);
         foreach (var (message, isRepaired) in faults)
-            Report($"{await volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
+            Report($"{name}: {message}", isRepaired);
+        if (isAbandoned)
+            report($"{name}: Version {ino}.{copy.Version} is lost in all stores, and was given up.");
         return (current, faults.Count(fault => !fault.IsRepaired)
             > findings.Count(found => found.State == CopyState.Refused));
     }
