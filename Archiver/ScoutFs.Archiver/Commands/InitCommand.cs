@@ -9,6 +9,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Deleting;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
@@ -125,7 +126,8 @@ internal static class InitCommand
         string file,
         string[] replaced,
         string[] abandoned,
-        bool takesOver, bool isNewFile,
+        bool takesOver,
+        bool isNewFile,
         CancellationToken cancellationToken)
     {
         var settings = host.ReadSettings(file);
@@ -149,17 +151,17 @@ internal static class InitCommand
 
         // A store that another volume has at another location was copied, as for a drill, and not moved.
         var last = host.RecallSettings(setup.Mark.Id);
-        var earlier = (last?.Stores ?? [])
-            .Where(store => last!.Volume == settings.Volume || setup.Removed.Contains(store.Name)).ToList();
-        IReadOnlyList<string> losses = [];
+        setup.IsSameVolume = last?.Volume == settings.Volume;
+        setup.Copied = host.ListCopiedStores(setup.Mark.Id, settings.Stores);
+        var plan = new StoreRemoval();
         await ProgressLine.RunAsync(
             () => $"Checking the remaining stores: {setup.CheckedCount} copies",
-            async _ => losses = (await setup.PlanAsync(volume, earlier, abandoned, cancellationToken)).Losses,
+            async _ => plan = await setup.PlanAsync(volume, last?.Stores ?? [], abandoned, cancellationToken),
             () => setup.CheckedCount);
         var stores = await setup.ApplyAsync(cancellationToken);
-        host.RememberSettings(setup.Mark.Id, file);
-        foreach (string loss in losses)
-            await Console.Error.WriteLineAsync(NameText.Escape(loss));
+        host.RememberSettings(setup.Mark.Id, file, settings.Stores);
+        foreach (string line in plan.Losses.Concat(plan.Notices))
+            await Console.Error.WriteLineAsync(NameText.Escape(line));
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
 

@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Service;
 using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -96,6 +97,10 @@ internal static class RunCommand
                 : await service.OpenAsync(cancellationToken);
             if (session is null)
                 return;
+
+            // It reads no marks here, because a store that hangs must not delay the recalls from the others.
+            if (host.RecallSettings(session.Stores.ArchiveId) is null)
+                host.RememberSettings(session.Stores.ArchiveId, config ?? ArchiverConfiguration.DefaultFile, []);
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, host.Time)
             {
                 FlushTapes = session.Tapes is null ? null : end => session.Tapes.FlushAsync(report, end),

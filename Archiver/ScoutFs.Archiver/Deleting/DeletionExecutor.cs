@@ -74,6 +74,36 @@ internal sealed class DeletionExecutor(
             .Select(line => NameText.Escape(line))));
     }
 
+    /// <summary>Labels the leaving stores as removed, so that archivers with the old configuration only recall. If one
+    /// has archived more since the plan was made, the labels are restored and the change is refused.</summary>
+    public static async Task FenceAsync(StoreRemoval plan, IReadOnlyList<string> remaining, CancellationToken end)
+    {
+        List<(ArchiveStore Store, StoreLabel Label)> fenced = [];
+        try
+        {
+            foreach (var store in plan.Fenced)
+            {
+                var failure = await Attempt.OnStoreAsync(async () =>
+                {
+                    fenced.Add((store, await StoreLabel.ReadAsync(store, end) ?? store.Label));
+                    await StoreLabel.Of(StoreLabel.Removed, remaining).WriteAsync(store, end);
+                });
+                if (failure is not null)
+                    plan.Notices.Add($"Stop all archivers that still use {store.Name}. {failure.Message}");
+            }
+
+            if (plan.Fenced.Count > 0)
+                await plan.Refresh(end);
+            RequireRemovable(plan);
+        }
+        catch
+        {
+            foreach (var (store, label) in fenced)
+                _ = await Attempt.OnStoreAsync(() => label.WriteAsync(store, CancellationToken.None));
+            throw;
+        }
+    }
+
     /// <summary>Changes the stores of the archive by writing their labels, after it has recorded the losses.</summary>
     public static async Task ChangeStoresAsync(
         StoreRemoval plan,

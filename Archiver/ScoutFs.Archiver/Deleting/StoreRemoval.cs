@@ -1,5 +1,9 @@
+using System;
 using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
 using ScoutFs.Archiver.Retention;
+using ScoutFs.Archiver.StoreSets;
 
 namespace ScoutFs.Archiver.Deleting;
 
@@ -14,10 +18,19 @@ internal sealed class StoreRemoval
     /// <summary>The stores that may leave only if nothing is lost.</summary>
     public IReadOnlyList<string> Guarded { get; init; } = [];
 
+    /// <summary>The leaving stores that archivers with the old configuration must stop using.</summary>
+    public IReadOnlyList<ArchiveStore> Fenced { get; init; } = [];
+
+    /// <summary>Adds the records that those have gained since the plan was made.</summary>
+    public Func<CancellationToken, Task> Refresh { get; set; } = _ => Task.CompletedTask;
+
+    /// <summary>What else the administrator must know.</summary>
+    public List<string> Notices { get; } = [];
+
     /// <summary>The records that are lost, with the numbers of their volumes.</summary>
     public List<(ulong Number, HistoryLoss Loss)> Periods { get; } = [];
 
-    /// <summary>The entries of the <see cref="StoreSets.DamageLedger"/> for the copies that are lost.</summary>
+    /// <summary>The entries of the <see cref="DamageLedger"/> for the copies that are lost.</summary>
     public HashSet<(ulong Number, string Name)> Damage { get; } = [];
 
     /// <summary>The plan is refused, and further entries would not be named.</summary>

@@ -17,6 +17,9 @@ internal sealed record StoreLabel(string Name, string Stores)
     /// <summary>The object. An archive that never had several stores lacks it.</summary>
     public const string Key = StoreKeys.Label;
 
+    /// <summary>The name of a store that has left the archive. No configuration can have it.</summary>
+    public const string Removed = "(removed)";
+
     /// <summary>The label that a configuration implies.</summary>
     public static StoreLabel Of(string name, IReadOnlyList<string> names) =>
         new(name, string.Join(' ', names.Skip(1).Order(StringComparer.Ordinal).Prepend(names[0])));

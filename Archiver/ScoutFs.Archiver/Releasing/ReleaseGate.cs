@@ -117,12 +117,18 @@ internal sealed class ReleaseGate(
 
     /// <summary>Releases files whose copies this gate has verified.</summary>
     /// <returns>Why it failed for some, by inode number.</returns>
-    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
-        IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken) =>
-        files.All(file => file.Copy.Version == file.Inode.DataVersion
-            && _verified.Remove((file.Inode.Ino, file.Copy.Sha256)))
-            ? volume.ReleaseAsync(files, cancellationToken)
-            : throw new InvalidOperationException("A file was about to be released without a verified copy.");
+    public async Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
+        IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken)
+    {
+        if (!files.All(file => file.Copy.Version == file.Inode.DataVersion
+            && _verified.Remove((file.Inode.Ino, file.Copy.Sha256))))
+            throw new InvalidOperationException("A file was about to be released without a verified copy.");
+
+        // "init" may have changed the stores since this process began.
+        if (files.Count > 0 && await _check.Stores.First.FindLabelFaultAsync(cancellationToken) is { } fault)
+            throw new StoreException(fault);
+        return await volume.ReleaseAsync(files, cancellationToken);
+    }
 
     // The files were described before this, so the parts that name their copies are listed.
     private async Task<Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>> FindBehindAsync(

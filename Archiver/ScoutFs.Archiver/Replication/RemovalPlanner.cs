@@ -32,6 +32,7 @@ internal sealed class RemovalPlanner(
     private readonly Dictionary<ArchiveStore, CopyCheck> _checks = [];
     private ulong? _own;
     private bool _hasBadCopies;
+    private long _rescuedCount;
 
     /// <summary>A store that leaves cannot be read, so it may have whatever the others lack.</summary>
     public required bool IsBlind { get; init; }
@@ -51,12 +52,7 @@ internal sealed class RemovalPlanner(
     public async Task RunAsync(CancellationToken end)
     {
         _own = volume is null ? null : await VolumeEpoch.FindMarkedNumberAsync(volume, end);
-        var all = new UnionStore([.. remaining, .. leaving]);
-        var numbers = await (await all.ListVolumesAsync(end)).Union(_own is { } own ? [own] : [])
-            .ToAsyncEnumerable().Where(async (one, token) => !await Retirement.HasExpiredAsync(all, one, token))
-            .ToListAsync(end);
-        foreach (ulong number in numbers)
-            await CompareRecordsAsync(number, end);
+        var numbers = await CompareRecordsAsync(end);
 
         // A refusal need not wait until all data has been read.
         bool isRefused = plan is { Guarded.Count: > 0, Losses.Count: > 0 };
@@ -65,6 +61,8 @@ internal sealed class RemovalPlanner(
         foreach (ulong number in numbers.Where(_ => !isRefused))
             await CheckRecordedAsync(number, end);
         await Task.WhenAll(remaining.Select(store => store.Set.SaveEvidenceAsync(end)));
+        if (_rescuedCount > 0)
+            plan.Notices.Add($"{_rescuedCount} bad copies in {Receiver.Name} were repaired from the old store.");
 
         // "verify" repairs earlier versions only while damage is on record.
         if (_hasBadCopies && volume is not null && plan.Guarded.Count > 0)
@@ -73,6 +71,18 @@ internal sealed class RemovalPlanner(
         // After the refusal, "status" reads the ledger of the store that was to leave.
         if (volume is not null && plan.Guarded.Count > 0 && plan.Damage.Contains((_own!.Value, DamageLedger.Catalogue)))
             await Receiver.Set.Damage.DeferAsync(volume, _own.Value, DamageLedger.Catalogue, end);
+    }
+
+    /// <summary>Adds the periods that only the leaving stores have, and returns the numbers of the volumes.</summary>
+    public async Task<List<ulong>> CompareRecordsAsync(CancellationToken end)
+    {
+        var all = new UnionStore([.. remaining, .. leaving]);
+        var numbers = await (await all.ListVolumesAsync(end)).Union(_own is { } own ? [own] : [])
+            .ToAsyncEnumerable().Where(async (one, token) => !await Retirement.HasExpiredAsync(all, one, token))
+            .ToListAsync(end);
+        foreach (ulong number in numbers)
+            await CompareRecordsAsync(number, end);
+        return numbers;
     }
 
     private async Task CompareRecordsAsync(ulong number, CancellationToken end)
@@ -204,7 +214,10 @@ internal sealed class RemovalPlanner(
 
         if (faults[0].State == CopyState.Bad && leaving.Count > 0 && plan.Periods.Count == 0
             && await TryRescueAsync(copy, end))
+        {
+            _rescuedCount++;
             return null;
+        }
 
         // What is lost already is not lost by this change.
         bool isLeaving = IsBlind || await leaving.ToAsyncEnumerable().AnyAsync(

@@ -44,8 +44,16 @@ internal sealed class StoreSetup(
 
     /// <summary>Names of the stores that the labels list and the configuration no longer has. A store that is
     /// configured under another name is still there.</summary>
-    public IEnumerable<string> Removed => _found.SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
-        .Except(configured.Select(store => _found.Find(one => one.Settings == store)?.Label?.Name ?? store.Name));
+    public IEnumerable<string> Removed => _found
+        .Where(store => store.LabeledName is not null || _found.TrueForAll(other => other.LabeledName is null))
+        .SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
+        .Except(configured.Select(store => _found.Find(one => one.Settings == store)?.LabeledName ?? store.Name));
+
+    /// <summary>The earlier stores were those of the same mount point, and not of the original of a drill.</summary>
+    public bool IsSameVolume { get; set; } = true;
+
+    /// <summary>Names of the stores whose path now leads to a copy, as after a swap of disks.</summary>
+    public IReadOnlyCollection<string> Copied { get; set; } = [];
 
     /// <summary>Reads all stores, and changes nothing.</summary>
     /// <param name="replaced">Names of stores that may be empty although they have been in use.</param>
@@ -138,10 +146,14 @@ internal sealed class StoreSetup(
         // A new volume is about to be rebuilt, from whichever store or backup is left.
         bool isArchived = volume is not null && (await volume.FindMarkAsync(end)).Seq > 0;
         var moved = earlier.ExceptBy(configured.Select(PlaceOf), PlaceOf)
-            .Where(old => Removed.Contains(old.Name) || (isArchived
-                && _found.Exists(one => one.Settings.Name == old.Name || one is { Label: null, Mark: not null })))
+            .Where(old => Removed.Contains(old.Name) || (isArchived && IsSameVolume
+                && _found.Exists(one => one.Settings.Name == old.Name || one is { LabeledName: null, Mark: { } })))
             .ToList();
-        string[] names = [.. Removed.Union(_replaced).Union(moved.Select(store => store.Name))];
+
+        // A store that came back from a backup must not prevent the change that brings its lost history back.
+        bool isUnchanged = earlier.Select(PlaceOf).SequenceEqual(configured.Select(PlaceOf));
+        var copied = isArchived && isUnchanged && _replaced.Count == 0 ? Copied : [];
+        string[] names = [.. Removed.Union(_replaced).Union(copied).Union(moved.Select(store => store.Name))];
         var remaining = _found.Where(store => store.Mark is not null).Select(one => OpenAlone(one.Settings)).ToList();
         if (names.Length == 0 || remaining.Count == 0)
             return _plan = new StoreRemoval();
@@ -153,7 +165,11 @@ internal sealed class StoreSetup(
         var plan = new StoreRemoval
         {
             Guarded = [.. names.Except(abandoned).Except(isArchived ? unread.Intersect(_replaced) : unread)],
+            Fenced = isArchived && IsSameVolume ? leaving : [],
         };
+        plan.Notices.AddRange(unread.Except(_replaced).Except(abandoned).Select(name =>
+            $"The former store \"{name}\" could not be read, so it was not compared. Stop all archivers that still use "
+            + "it, and keep it until \"scoutfs-archiver verify\" finds no fault on any volume of the archive."));
         using var joined = new StoreSet(
             Mark.Id,
             [_found.First(one => one.Mark is not null).Settings, .. moved.ExceptBy(unread, store => store.Name)],
@@ -168,6 +184,7 @@ internal sealed class StoreSetup(
         };
         if (await Attempt.OnStoreAsync(() => planner.RunAsync(end)) is { } failure)
             plan.Add($"The stores could not be compared, so anything may be missing. {failure.Message}");
+        plan.Refresh = planner.CompareRecordsAsync;
         return _plan = plan;
     }
 
@@ -189,11 +206,18 @@ internal sealed class StoreSetup(
                 await Mark.WriteAsync(store, cancellationToken);
         }
 
-        // Last, because an empty store that a label names counts as unmounted.
-        var labels = from one in _found
-                     let wanted = StoreLabel.Of(one.Settings.Name, names)
-                     where one.Label != wanted && (one.Label is not null || names.Length > 1)
-                     select (one.Store, wanted);
+        // Last, because an empty store that a label names counts as unmounted. The labels are read again, because a
+        // fenced path may lead to a store that stays.
+        await DeletionExecutor.FenceAsync(plan, names, cancellationToken);
+        List<(IObjectStore, StoreLabel)> labels = [];
+        foreach (var (settings, store, _, inspected) in _found)
+        {
+            var label = plan.Fenced is [] ? inspected : await StoreLabel.ReadAsync(store, cancellationToken);
+            var wanted = StoreLabel.Of(settings.Name, names);
+            if (label != wanted && (label is not null || names.Length > 1))
+                labels.Add((store, wanted));
+        }
+
         using var stores = new StoreSet(Mark.Id, [.. _found.Select(store => store.Settings)], open, time);
         await DeletionExecutor.ChangeStoresAsync(plan, stores, labels, cancellationToken);
         if (HasFirst)
@@ -286,5 +310,9 @@ internal sealed class StoreSetup(
         }
     }
 
-    private sealed record Found(StoreSettings Settings, IObjectStore Store, StoreMark? Mark, StoreLabel? Label);
+    private sealed record Found(StoreSettings Settings, IObjectStore Store, StoreMark? Mark, StoreLabel? Label)
+    {
+        // Null: it has no label, or has left the archive, whose stores may have changed again since.
+        public string? LabeledName => Label?.Name is not StoreLabel.Removed ? Label?.Name : null;
+    }
 }

@@ -474,7 +474,9 @@ internal sealed class Mover : IDisposable
     // Until the mark is confirmed the rollback is found again, so an interruption loses nothing.
     private async Task RepairStoreAsync(ulong markSeq, CancellationToken cancellationToken)
     {
-        _report.Warn($"The archive {_store.Name} was rolled back. It is compared with the volume and repaired.");
+        _report.Warn(
+            $"The archive {_store.Name} was rolled back, or has just become the first store. It is compared with the "
+            + "volume and repaired.");
         _ = await Copies.FillFirstAsync(cancellationToken);
         var check = new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Warn, _time)
         {

@@ -43,7 +43,12 @@ internal class ArchiverHost
     public virtual ArchiverSettings? RecallSettings(string archiveId) => EarlierConfiguration.Read(archiveId);
 
     /// <inheritdoc cref="EarlierConfiguration.Write"/>
-    public virtual void RememberSettings(string archiveId, string file) => EarlierConfiguration.Write(archiveId, file);
+    public virtual void RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores) =>
+        EarlierConfiguration.Write(archiveId, file, stores);
+
+    /// <inheritdoc cref="EarlierConfiguration.ListCopied"/>
+    public virtual string[] ListCopiedStores(string archiveId, IEnumerable<StoreSettings> stores) =>
+        EarlierConfiguration.ListCopied(archiveId, stores);
 
     /// <inheritdoc cref="StoreSettings.Open"/>
     public virtual IObjectStore OpenMedium(StoreSettings settings) =>

@@ -1,24 +1,70 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Files;
 using ScoutFs.Platform.Hosts;
 using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Sessions;
 
-/// <summary>A copy of the configuration of this host's last "init", with which the next one reads a store that was
-/// removed. It is not kept in a store, whose contents must not decide where credentials are sent.</summary>
+/// <summary>A copy of the configuration of this host's last "init", or else of its first "run". With it, the next
+/// "init" reads a store that was removed.</summary>
+/// <remarks>It is not kept in a store, whose contents must not decide where credentials are sent.</remarks>
 internal static class EarlierConfiguration
 {
+    private const string Stamps = ".stamps";
+
     /// <summary>Reads that of an archive; null: there is no valid one.</summary>
-    public static ArchiverSettings? Read(string archiveId)
+    public static ArchiverSettings? Read(string archiveId) => Try(() => ArchiverConfiguration.Read(PathOf(archiveId)));
+
+    /// <summary>Names of those of some directory stores whose mark is now a copy of the one of then.</summary>
+    public static string[] ListCopied(string archiveId, IEnumerable<StoreSettings> stores)
+    {
+        string[] known = Try(() => File.ReadAllLines(PathOf(archiveId) + Stamps)) ?? [];
+        return
+        [
+            .. from store in stores
+               let stamp = StampOf(store)
+               where known.Any(old => old != stamp && old.Split(' ')[0] == stamp?.Split(' ')[0])
+               select store.Name,
+        ];
+    }
+
+    /// <summary>Replaces it with a file, and notes which files the marks of some stores are.</summary>
+    /// <remarks>If that fails, the next "init" assumes that a removed store has whatever the others lack.</remarks>
+    public static void Write(string archiveId, string file, IEnumerable<StoreSettings> stores) => _ = Try(() =>
+    {
+        string path = PathOf(archiveId);
+        Replace(path, File.ReadAllBytes(file));
+        Replace(path + Stamps, Encoding.UTF8.GetBytes(string.Join('\n', stores.Select(StampOf).OfType<string>())));
+        return path;
+    });
+
+    private static void Replace(string path, byte[] text)
+    {
+        File.Delete(path);
+        TrustedPaths.WriteNewFile(path, "state directory", text);
+    }
+
+    // The digest includes the bytes, because an upgrade replaces the mark too.
+    private static string? StampOf(StoreSettings store) => !store.IsDirectory ? null : Try(() =>
+    {
+        string mark = Path.Join(store.Directory, StoreMark.Key);
+        return $"{DigestOf(mark + File.ReadAllText(mark))} {FileVersion.Find(mark)}";
+    });
+
+    private static T? Try<T>(Func<T> access)
+        where T : class
     {
         try
         {
-            return ArchiverConfiguration.Read(PathOf(archiveId));
+            return access();
         }
         catch (Exception exception) when (exception is NodeException or IOException or UnauthorizedAccessException)
         {
@@ -26,24 +72,10 @@ internal static class EarlierConfiguration
         }
     }
 
-    /// <summary>Replaces it with a file.</summary>
-    public static void Write(string archiveId, string file)
-    {
-        try
-        {
-            string path = PathOf(archiveId);
-            byte[] text = File.ReadAllBytes(file);
-            File.Delete(path);
-            TrustedPaths.WriteNewFile(path, "state directory", text);
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            // The next "init" then assumes that a removed store has whatever the others lack.
-        }
-    }
-
     // The ID comes from a store, and may be any text.
-    private static string PathOf(string archiveId) => Path.Join(
-        StateDirectory.Prepare("archives"),
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(archiveId)))[..32] + ".json");
+    private static string PathOf(string archiveId) =>
+        Path.Join(StateDirectory.Prepare("archives"), DigestOf(archiveId) + ".json");
+
+    private static string DigestOf(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
 }

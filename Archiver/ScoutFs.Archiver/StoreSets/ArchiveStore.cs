@@ -183,6 +183,12 @@ internal sealed class ArchiveStore : ArchiveView
         var found = await StoreLabel.ReadAsync(store, cancellationToken);
         if (found == Label || (found is null && IsFirst))
             return null;
+        if (found?.Name == StoreLabel.Removed)
+        {
+            return $"\"init\" has removed {Name} from the archive, or has moved the store. Give this node the new "
+                + "configuration, and restart its archiver. To take the store back, run \"scoutfs-archiver init\".";
+        }
+
         return found is null
             ? $"{Name} has not been set up as the store \"{Label.Name}\". Run \"scoutfs-archiver init\"."
             : $"{Name} is labeled as the store \"{found.Name}\" of ({found.Stores}), but this configuration has it as "

@@ -80,7 +80,10 @@ internal sealed class Invocation : ArchiverHost
     public override ArchiverSettings? RecallSettings(string archiveId) =>
         World.Configurations.GetValueOrDefault(Node.Name);
 
-    public override void RememberSettings(string archiveId, string file) => World.Configurations[Node.Name] = Settings;
+    public override void RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores) =>
+        World.Configurations[Node.Name] = Settings;
+
+    public override string[] ListCopiedStores(string archiveId, IEnumerable<StoreSettings> stores) => [];
 
     public override IObjectStore OpenMedium(StoreSettings settings)
     {
