@@ -70,6 +70,15 @@ internal sealed class ArchiverCommand(ArchiverHost host, string name, string des
         return this;
     }
 
+    /// <summary>The same for an action that needs no volume. Its failures are recorded for <c>status</c>.</summary>
+    public Command WithStores(Func<TrackedStores, ParseResult, CancellationToken, Task<int>> run) =>
+        WithAction((parse, end) =>
+        {
+            var stores = new TrackedStores(host);
+            string words = Parents.FirstOrDefault() is { } group && group.Parents.Any() ? $"{group.Name} {Name}" : Name;
+            return stores.TrackAsync(parse.GetValue<string?>(Config), words, () => run(stores, parse, end));
+        });
+
     /// <summary>The same for an action on the configured volume, or that of an operand, and the archive. Its failures
     /// are recorded for <c>status</c>.</summary>
     public Command WithSession(

@@ -66,7 +66,7 @@ internal static class InitCommand
         var takeOver = command.AddFlag(
             "--take-over", "Archive a volume that belongs to another archive. Its offline files still need that one.");
         var config = command.AddConfig();
-        return command.WithAction(async (parse, cancellationToken) =>
+        return command.WithStores(async (stores, parse, end) =>
         {
             string file = Path.GetFullPath(parse.GetValue(config) ?? ArchiverConfiguration.DefaultFile);
             string? mount = parse.GetValue(volume);
@@ -88,7 +88,7 @@ internal static class InitCommand
                 string[] replaced = parse.GetValue(replace) ?? [];
                 string[] abandoned = parse.GetValue(abandon) ?? [];
                 return await SetUpAsync(
-                    host, file, replaced, abandoned, parse.GetValue(takeOver), mount is not null, cancellationToken);
+                    host, stores, file, replaced, abandoned, parse.GetValue(takeOver), mount is not null, end);
             }
             catch when (mount is not null)
             {
@@ -123,6 +123,7 @@ internal static class InitCommand
 
     private static async Task<int> SetUpAsync(
         ArchiverHost host,
+        TrackedStores tracked,
         string file,
         string[] replaced,
         string[] abandoned,
@@ -135,7 +136,7 @@ internal static class InitCommand
             await host.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
         foreach (string keyFile in settings.Stores.Select(store => store.KeyFile).OfType<string>())
             await host.RequireKeyApartAsync(keyFile, settings, cancellationToken);
-        using var setup = new StoreSetup(settings.Stores, host.OpenStore, host.Time);
+        using var setup = new StoreSetup(settings.Stores, tracked.Open, host.Time);
         await setup.InspectAsync(replaced, cancellationToken);
         if (setup.IsNewArchive && !takesOver)
             await RecoverMarkAsync(host, settings, setup, cancellationToken);

@@ -20,8 +20,7 @@ namespace ScoutFs.Archiver.Commands;
 internal static class KeyCommands
 {
     /// <summary>The command <c>list-keys</c>.</summary>
-    public static Command CreateList(ArchiverHost host) => WithStores(
-        host,
+    public static Command CreateList(ArchiverHost host) => WithKeyrings(
         new ArchiverCommand(host, "list-keys", "Lists the recovery and operator keys of the encrypted stores."),
         (keyring, _, end) => keyring.Holders.ListAsync(end));
 
@@ -35,7 +34,7 @@ internal static class KeyCommands
             "FILE", ArgumentArity.ExactlyOne, "File with the operator's public key (age1...) or secret key.");
         var generate = command.AddFlag("--generate", "Create FILE with a new secret key, unless it exists.");
         ArchiverCommand.ValidatePaths(file);
-        return WithStores(host, command, async (keyring, parse, end) =>
+        return WithKeyrings(command, async (keyring, parse, end) =>
         {
             var (wanted, path) = (parse.GetRequiredValue(name), Path.GetFullPath(parse.GetRequiredValue(file)));
             var holders = await keyring.Holders.ListAsync(end);
@@ -67,8 +66,7 @@ internal static class KeyCommands
             "Removes a key from the encrypted stores, and lists the others. Its holder may have kept a store's own "
             + "key, which stays the same.");
         var name = AddName(command);
-        return WithStores(
-            host,
+        return WithKeyrings(
             command,
             async (keyring, parse, end) =>
             {
@@ -90,8 +88,7 @@ internal static class KeyCommands
             + "after that.");
         var file = command.AddOperand<string>("FILE", ArgumentArity.ExactlyOne, "The copy that you keep off site.");
         ArchiverCommand.ValidatePaths(file);
-        return WithStores(
-            host,
+        return WithKeyrings(
             command,
             async (keyring, parse, end) =>
             {
@@ -121,14 +118,14 @@ internal static class KeyCommands
         ArchiverCommand.ValidatePaths(file);
         var only = command.AddValue<string?>("--store", "STORE", "The store, if several are encrypted.");
         _ = command.AddConfig();
-        return command.WithAction(async (parse, end) =>
+        return command.WithStores(async (stores, parse, end) =>
         {
             var settings = command.ReadSettings(parse);
             if (Choose(settings, parse.GetValue(only)) is not [var chosen])
                 throw new NodeException("Several stores are encrypted. Choose one with --store.", ExitCodes.Usage);
             string path = Path.GetFullPath(parse.GetRequiredValue(file));
             await host.RequireKeyApartAsync(path, settings, end);
-            using var store = host.OpenStore(chosen);
+            using var store = stores.Open(chosen);
             var key = await store.Keyring!.RequireAsync(end);
             host.Secrets.Create(path, key.ToFile(Keyring.Title));
             Console.WriteLine(
@@ -175,8 +172,7 @@ internal static class KeyCommands
                 ExitCodes.Usage);
 
     // Runs the work on each store, and prints the keys that it returns.
-    private static Command WithStores(
-        ArchiverHost host,
+    private static Command WithKeyrings(
         ArchiverCommand command,
         Func<Keyring, ParseResult, CancellationToken, Task<List<KeyHolders.Holder>>> work,
         string ifNone = "There is no recovery key. Run \"scoutfs-archiver init\".")
@@ -184,14 +180,14 @@ internal static class KeyCommands
         var only = command.AddValue<string?>("--store", "STORE", "Only this store. [default: all encrypted ones]");
         var json = command.AddFlag("--json", "Print one JSON object for each key.");
         _ = command.AddConfig();
-        return command.WithAction(async (parse, end) =>
+        return command.WithStores(async (stores, parse, end) =>
         {
             var (count, exitCode) = (0, ExitCodes.Success);
             foreach (var settings in Choose(command.ReadSettings(parse), parse.GetValue(only)))
             {
                 try
                 {
-                    using var store = host.OpenStore(settings);
+                    using var store = stores.Open(settings);
                     var holders = await work(store.Keyring!, parse, end);
                     holders.ForEach(holder => Print(settings.Name, holder, parse.GetValue(json)));
                     count += holders.Count;

@@ -141,7 +141,7 @@ internal static class TapeCommands
         var erase = verb != "label" ? null
             : command.AddValue<string?>("--erase-store", "ID", "Destroy data of the tape store with this ID.");
         var (only, json) = AddCommon(command);
-        return command.WithAction(async (parse, end) =>
+        return command.WithStores(async (tracked, parse, end) =>
         {
             var stores = Choose(command.ReadSettings(parse), parse.GetValue(only));
             if (stores.Count > 1 && verb is not ("flush" or "import"))
@@ -156,24 +156,27 @@ internal static class TapeCommands
             foreach (var store in stores)
             {
                 var failure = await Attempt.CatchAsync(
-                    () => ExecuteAsync(host, store, job, result => Print(store.Name, result), end), TapePool.IsFailure);
+                    () => ExecuteAsync(host, store, job, result => Print(store, result), end), TapePool.IsFailure);
                 if (failure is not null)
-                    Print(store.Name, new("", false, failure.Message));
+                    Print(store, TapeJobReply.Result.Of("", failure));
             }
 
             return isOk ? ExitCodes.Success : ExitCodes.Failed;
 
-            void Print(string store, TapeJobReply.Result result)
+            void Print(StoreSettings store, TapeJobReply.Result result)
             {
                 isOk &= result.IsOk;
                 var line = new JsonObject
                 {
-                    ["store"] = store,
+                    ["store"] = store.Name,
                     ["subject"] = result.Subject,
                     ["ok"] = result.IsOk,
                     ["message"] = result.Message,
                 };
-                string text = $"{(result.Subject is "" ? $"Store \"{store}\"" : result.Subject)}: {result.Message}";
+                string subject = result.Subject is "" ? $"Store \"{store.Name}\"" : result.Subject;
+                string text = $"{subject}: {result.Message}";
+                if (result.IsFault)
+                    tracked.NoteMoverFailure(store, text);
                 if (parse.GetValue(json))
                     Console.WriteLine(line.ToJsonString());
                 else

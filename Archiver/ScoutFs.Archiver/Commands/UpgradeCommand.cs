@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Merging;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
@@ -21,15 +22,18 @@ internal static class UpgradeCommand
             "Converts the archive to format 5, which has an indexed catalogue. From format 3 or 4, archivers may "
             + "keep running; otherwise stop them first. All of them must support format 5. Repeat the command to "
             + "resume.");
-        var config = command.AddConfig();
-        return command.WithAction(
-            (parse, cancellationToken) => RunAsync(host, parse.GetValue(config), cancellationToken));
+        _ = command.AddConfig();
+        return command.WithStores(async (tracked, parse, end) =>
+        {
+            var settings = command.ReadSettings(parse);
+            using var stores = await StoreSet.OpenAsync(settings.Stores, tracked.Open, host.Time, end);
+            stores.Process = host.Process;
+            return await RunAsync(host, stores.First, end);
+        });
     }
 
-    private static async Task<int> RunAsync(ArchiverHost host, string? config, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(ArchiverHost host, ArchiveStore store, CancellationToken cancellationToken)
     {
-        using var stores = await host.OpenStoresAsync(host.ReadSettings(config), cancellationToken);
-        var store = stores.First;
         await Console.Error.WriteLineAsync("Checking which archivers are running. This can take 40 seconds.");
         bool isUpgraded = await FormatUpgrade.RunAsync(store, host.Time, cancellationToken);
         string phase = "Indexing the catalogue";

@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Primitives;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Explorer;
@@ -12,6 +13,9 @@ internal interface IVerbTarget : IAsyncDisposable
 {
     /// <summary>The volume.</summary>
     IArchiveVolume Volume { get; }
+
+    /// <summary>Records the failures of the request.</summary>
+    FailureLedger Failures { get; }
 
     /// <summary>Whether the mount has issued each ticket.</summary>
     bool[] Check(byte[][] tickets);

@@ -4,6 +4,7 @@ using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Sessions;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Explorer;
@@ -15,6 +16,9 @@ internal sealed class SessionTarget(ArchiverSession session) : IVerbTarget
 {
     /// <inheritdoc/>
     public IArchiveVolume Volume => session.Volume;
+
+    /// <inheritdoc/>
+    public FailureLedger Failures => session.Stores.Failures;
 
     /// <inheritdoc/>
     public bool[] Check(byte[][] tickets) => FileTicket.Check(session.Volume.MountPoint, tickets);

@@ -118,8 +118,15 @@ internal sealed class VerbService(
         progress.IsQueued = true;
         using var held = await _running.HoldAsync(cancellationToken);
         progress.IsQueued = false;
-        var operation = await target.MakeOperationAsync(request, progress.Report, cancellationToken);
-        await new TreeWalk(target.Volume, operation, progress.Add).RunAsync(allowed, cancellationToken);
+        string command = request.ListsVersions ? "versions" : $"{request.Verb}".ToLowerInvariant();
+        _ = await (command == "status" ? WalkAsync() : target.Failures.TrackAsync(target.Volume, command, WalkAsync));
+
+        async Task<int> WalkAsync()
+        {
+            var operation = await target.MakeOperationAsync(request, progress.Report, cancellationToken);
+            await new TreeWalk(target.Volume, operation, progress.Add).RunAsync(allowed, cancellationToken);
+            return progress.HasFailed ? ExitCodes.Failed : ExitCodes.Success;
+        }
     }
 
     private sealed class Progress(MoverReport report)
@@ -130,8 +137,14 @@ internal sealed class VerbService(
 
         public bool IsQueued { get; set; }
 
-        public void Add(NamedFile file, ulong size, FileResult result) =>
+        public bool HasFailed { get; private set; }
+
+        public void Add(NamedFile file, ulong size, FileResult result)
+        {
+            if (result.Outcome == FileOutcome.Failed)
+                HasFailed = true;
             _finished.Enqueue(new(file.Ino, size, result));
+        }
 
         public VerbReply Take(bool isLast, string? error)
         {

@@ -55,11 +55,16 @@ internal class ArchiverHost
         settings.Open(Time, _traffic.GetOrAdd(settings.Name, name => new(name)));
 
     /// <summary>Connects to a store, with its tapes and its encryption.</summary>
-    public IObjectStore OpenStore(StoreSettings settings)
+    public IObjectStore OpenStore(StoreSettings settings) => OpenStore(settings, null);
+
+    /// <summary>The same, with a watchdog that also sees the requests for its keys.</summary>
+    public IObjectStore OpenStore(StoreSettings settings, StoreWatchdog? watchdog)
     {
         var store = settings.Tape is { } tape ? new TapeStore(OpenMedium(settings), tape.Delay, Time)
             : settings.IsDirectory ? OpenMedium(settings)
             : new ColdMetadataStore(OpenMedium(settings), Time);
+        if (watchdog is not null)
+            store = new WatchedStore(store, watchdog);
         return settings.KeyFile is { } file ? new EncryptedStore(store, file, Secrets) : store;
     }
 

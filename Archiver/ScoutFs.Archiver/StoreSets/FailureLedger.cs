@@ -48,28 +48,29 @@ internal sealed class FailureLedger(StoreSet set)
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            await SettleAsync(!IsWorkDone, exception);
+            await SettleAsync(volume, command, !IsWorkDone, exception);
             throw;
         }
 
-        await SettleAsync(exitCode != 0 && !IsWorkDone, null);
+        await SettleAsync(volume, command, exitCode != 0 && !IsWorkDone, null);
         return exitCode;
+    }
 
+    /// <summary>The same for a command that has ended.</summary>
+    public async Task SettleAsync(IArchiveVolume volume, string command, bool hasFailed, Exception? thrown)
+    {
         // The command's own result matters more, and not every user may write notes.
-        async Task SettleAsync(bool hasFailed, Exception? thrown)
-        {
-            using var timeout = new CancellationTokenSource(Timeout, set.Time);
-            _ = await Attempt.CatchAsync(
-                () => UpdateAsync(timeout.Token).WaitAsync(timeout.Token),
-                exception => IsExpected(exception) || exception is OperationCanceledException);
+        using var timeout = new CancellationTokenSource(Timeout, set.Time);
+        _ = await Attempt.CatchAsync(
+            () => UpdateAsync(timeout.Token).WaitAsync(timeout.Token),
+            exception => IsExpected(exception) || exception is OperationCanceledException);
 
-            async Task UpdateAsync(CancellationToken end) => await SaveAsync(
-                volume,
-                command,
-                hasFailed ? await CollectAsync(command, thrown, isService: false, end) : [],
-                (_, old) => !hasFailed && Supersedes(command, old),
-                end);
-        }
+        async Task UpdateAsync(CancellationToken end) => await SaveAsync(
+            volume,
+            command,
+            hasFailed ? await CollectAsync(command, thrown, isService: false, end) : [],
+            (_, old) => !hasFailed && Supersedes(command, old),
+            end);
     }
 
     /// <summary>The same at intervals for a named service, which retries: only recurring failures count.</summary>
@@ -110,6 +111,7 @@ internal sealed class FailureLedger(StoreSet set)
     {
         { Files: not null } => command == Run,
         { Request: { } request } when request.IsQuery() => false,
+        { Request.Verb: StoreRequest.Drive } => command == old.Command || command is Run or "tape flush",
         { Command: Clean or Verify or Run } => command == old.Command,
         { Command: "archive" } => command == old.Command || command == Run,
         _ => command == old.Command || command is Run or Verify,

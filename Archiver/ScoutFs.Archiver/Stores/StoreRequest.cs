@@ -9,7 +9,7 @@ internal sealed record StoreRequest(string Verb, string Key = "", long Bytes = 0
 {
     /// <summary>The values of <see cref="Verb"/>. They are stored.</summary>
     public const string Read = "read", Find = "find", List = "list", Write = "write", Delete = "delete",
-        Flush = "flush", Restore = "restore", Replicate = "replicate";
+        Flush = "flush", Restore = "restore", Replicate = "replicate", Maintain = "maintain", Drive = "drive";
 
     /// <summary>Whether it changes nothing, and may be repeated as a test.</summary>
     public bool IsQuery() => Verb is Read or Find or List;

@@ -72,12 +72,12 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
 
     /// <inheritdoc/>
     public Task RequireAvailableAsync(CancellationToken cancellationToken) =>
-        RunAsync(inner.RequireAvailableAsync, isWrite: false, cancellationToken);
+        new Session(watchdog).RunAsync(inner.RequireAvailableAsync, isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) => new Session(watchdog).GetAsync(
-        end => inner.AssessAsync(key, knownVersion, end), isWrite: false, cancellationToken);
+        string key, string? knownVersion, CancellationToken cancellationToken) => Begin(StoreRequest.Find, key)
+        .GetAsync(end => inner.AssessAsync(key, knownVersion, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
@@ -86,31 +86,35 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
 
     /// <inheritdoc/>
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) =>
-        RunAsync(end => inner.DropUnfinishedAsync(before, end), isWrite: true, cancellationToken);
+        Begin(StoreRequest.Delete, "")
+            .FinishAsync(end => inner.DropUnfinishedAsync(before, end), isWrite: true, cancellationToken);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> LocateAsync(string key, CancellationToken cancellationToken) =>
-        new Session(watchdog).GetAsync(end => inner.LocateAsync(key, end), isWrite: false, cancellationToken);
+        Begin(StoreRequest.Find, key).GetAsync(end => inner.LocateAsync(key, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public Task<MediaHealth?> ReadMediaHealthAsync(CancellationToken cancellationToken) =>
         new Session(watchdog).GetAsync(inner.ReadMediaHealthAsync, isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<bool> MaintainAsync(CancellationToken cancellationToken) =>
-        new Session(watchdog).GetAsync(inner.MaintainAsync, isWrite: true, cancellationToken);
+    public async Task<bool> MaintainAsync(CancellationToken cancellationToken)
+    {
+        bool result = false;
+        await Begin(StoreRequest.Maintain, "")
+            .FinishAsync(async end => result = await inner.MaintainAsync(end), isWrite: true, cancellationToken);
+        return result;
+    }
 
     /// <inheritdoc/>
     public Task FlushAsync(CancellationToken cancellationToken) =>
         Begin(StoreRequest.Flush, "").FinishAsync(inner.FlushAsync, isWrite: true, cancellationToken);
 
-    /// <summary>Does nothing: the other store belongs to the code that opened it.</summary>
-    public void Dispose()
-    {
-    }
+    /// <inheritdoc/>
+    public void Protect() => inner.Protect();
 
-    private Task RunAsync(Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken) =>
-        new Session(watchdog).RunAsync(call, isWrite, cancellationToken);
+    /// <inheritdoc/>
+    public void Dispose() => inner.Dispose();
 
     private Session Begin(string verb, string key, long bytes = 0) => new(watchdog, new(verb, key, bytes));
 

@@ -67,8 +67,10 @@ internal sealed class JobRunner(TapePool pool, TapeWriter writer, CacheEvictor e
             string? message = null;
             var failure = await Attempt.CatchAsync(async () => message = await work(), TapePool.IsFailure);
             hasFailed |= failure is not null;
-            if ((failure?.Message ?? message) is { } text)
-                report(new(subject, failure is null, text));
+            if (failure is not null)
+                report(TapeJobReply.Result.Of(subject, failure));
+            else if (message is not null)
+                report(new(subject, true, message));
         }
     }
 

@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using ScoutFs.Tape.Scsi;
 
 namespace ScoutFs.Archiver.TapeStores;
 
@@ -12,5 +14,16 @@ internal sealed record TapeJobReply(IReadOnlyList<TapeJobReply.Result> Results, 
     public const string Folder = "tape/replies/";
 
     /// <summary>The result for one cartridge or drive, or with an empty subject, for the store.</summary>
-    internal sealed record Result(string Subject, bool IsOk, string Message);
+    internal sealed record Result(string Subject, bool IsOk, string Message)
+    {
+        /// <summary>A device or the cache has failed, and no record of the store says so.</summary>
+        public bool IsFault { get; init; }
+
+        /// <summary>The result of failed work.</summary>
+        public static Result Of(string subject, Exception failure) => new(subject, false, failure.Message)
+        {
+            IsFault = failure is not TapeException tape
+                || tape.Fault is TapeFault.Device or TapeFault.Reset or TapeFault.Medium,
+        };
+    }
 }
