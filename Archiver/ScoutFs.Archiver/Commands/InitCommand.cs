@@ -10,7 +10,6 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Deleting;
-using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Replication;
@@ -151,9 +150,9 @@ internal static class InitCommand
         }
 
         // A store that another volume has at another location was copied, as for a drill, and not moved.
-        var last = host.RecallSettings(setup.Mark.Id);
+        var last = host.RecallSettings(setup.Mark.Id, settings.Volume);
         setup.IsSameVolume = last?.Volume == settings.Volume;
-        setup.Copied = host.ListCopiedStores(setup.Mark.Id, settings.Stores);
+        setup.Copied = host.ListCopiedStores(setup.Mark.Id, settings);
         var plan = new StoreRemoval();
         await ProgressLine.RunAsync(
             () => $"Checking the remaining stores: {setup.CheckedCount} copies",

@@ -99,8 +99,9 @@ internal static class RunCommand
                 return;
 
             // It reads no marks here, because a store that hangs must not delay the recalls from the others.
-            if (host.RecallSettings(session.Stores.ArchiveId) is null)
-                host.RememberSettings(session.Stores.ArchiveId, config ?? ArchiverConfiguration.DefaultFile, []);
+            var (archiveId, volume) = (session.Stores.ArchiveId, session.Settings.Volume);
+            if (host.RecallSettings(archiveId, volume)?.Volume != volume)
+                host.RememberSettings(archiveId, config ?? ArchiverConfiguration.DefaultFile, []);
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, host.Time)
             {
                 FlushTapes = session.Tapes is null ? null : end => session.Tapes.FlushAsync(report, end),

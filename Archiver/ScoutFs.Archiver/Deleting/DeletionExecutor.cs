@@ -88,8 +88,9 @@ internal sealed class DeletionExecutor(
                     fenced.Add((store, await StoreLabel.ReadAsync(store, end) ?? store.Label));
                     await StoreLabel.Of(StoreLabel.Removed, remaining).WriteAsync(store, end);
                 });
-                if (failure is not null)
-                    plan.Notices.Add($"Stop all archivers that still use {store.Name}. {failure.Message}");
+                plan.Notices.Add(failure is null
+                    ? $"Archivers that still use {store.Name} may stop archiving. Give them the new configuration."
+                    : $"Stop all archivers that still use {store.Name}. {failure.Message}");
             }
 
             if (plan.Fenced.Count > 0)

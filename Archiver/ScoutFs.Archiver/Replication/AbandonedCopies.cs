@@ -5,7 +5,6 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
-using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Replication;
 

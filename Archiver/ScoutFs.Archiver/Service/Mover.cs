@@ -475,8 +475,8 @@ internal sealed class Mover : IDisposable
     private async Task RepairStoreAsync(ulong markSeq, CancellationToken cancellationToken)
     {
         _report.Warn(
-            $"The archive {_store.Name} was rolled back, or has just become the first store. It is compared with the "
-            + "volume and repaired.");
+            $"The archive {_store.Name} was rolled back. It is compared with the volume and repaired. This is normal "
+            + "if it has just become the first store.");
         _ = await Copies.FillFirstAsync(cancellationToken);
         var check = new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Warn, _time)
         {

@@ -40,15 +40,16 @@ internal class ArchiverHost
     public virtual ArchiverSettings ReadSettings(string? file) => ArchiverConfiguration.Read(file);
 
     /// <inheritdoc cref="EarlierConfiguration.Read"/>
-    public virtual ArchiverSettings? RecallSettings(string archiveId) => EarlierConfiguration.Read(archiveId);
+    public virtual ArchiverSettings? RecallSettings(string archiveId, string volume) =>
+        EarlierConfiguration.Read(archiveId, volume);
 
     /// <inheritdoc cref="EarlierConfiguration.Write"/>
     public virtual void RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores) =>
         EarlierConfiguration.Write(archiveId, file, stores);
 
     /// <inheritdoc cref="EarlierConfiguration.ListCopied"/>
-    public virtual string[] ListCopiedStores(string archiveId, IEnumerable<StoreSettings> stores) =>
-        EarlierConfiguration.ListCopied(archiveId, stores);
+    public virtual string[] ListCopiedStores(string archiveId, ArchiverSettings settings) =>
+        EarlierConfiguration.ListCopied(archiveId, settings);
 
     /// <inheritdoc cref="StoreSettings.Open"/>
     public virtual IObjectStore OpenMedium(StoreSettings settings) =>

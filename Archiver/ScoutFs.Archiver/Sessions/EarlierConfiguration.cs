@@ -20,16 +20,18 @@ internal static class EarlierConfiguration
 {
     private const string Stamps = ".stamps";
 
-    /// <summary>Reads that of an archive; null: there is no valid one.</summary>
-    public static ArchiverSettings? Read(string archiveId) => Try(() => ArchiverConfiguration.Read(PathOf(archiveId)));
+    /// <summary>Reads that of a mount point, or else the archive's last one; null: there is no valid one.</summary>
+    public static ArchiverSettings? Read(string archiveId, string volume) =>
+        Try(() => ArchiverConfiguration.Read(PathOf(archiveId, volume)))
+        ?? Try(() => ArchiverConfiguration.Read(PathOf(archiveId, "")));
 
-    /// <summary>Names of those of some directory stores whose mark is now a copy of the one of then.</summary>
-    public static string[] ListCopied(string archiveId, IEnumerable<StoreSettings> stores)
+    /// <summary>Names of the directory stores whose mark was replaced by a copy since then.</summary>
+    public static string[] ListCopied(string archiveId, ArchiverSettings settings)
     {
-        string[] known = Try(() => File.ReadAllLines(PathOf(archiveId) + Stamps)) ?? [];
+        string[] known = Try(() => File.ReadAllLines(PathOf(archiveId, settings.Volume) + Stamps)) ?? [];
         return
         [
-            .. from store in stores
+            .. from store in settings.Stores
                let stamp = StampOf(store)
                where known.Any(old => old != stamp && old.Split(' ')[0] == stamp?.Split(' ')[0])
                select store.Name,
@@ -40,7 +42,8 @@ internal static class EarlierConfiguration
     /// <remarks>If that fails, the next "init" assumes that a removed store has whatever the others lack.</remarks>
     public static void Write(string archiveId, string file, IEnumerable<StoreSettings> stores) => _ = Try(() =>
     {
-        string path = PathOf(archiveId);
+        string path = PathOf(archiveId, ArchiverConfiguration.Read(file).Volume);
+        Replace(PathOf(archiveId, ""), File.ReadAllBytes(file));
         Replace(path, File.ReadAllBytes(file));
         Replace(path + Stamps, Encoding.UTF8.GetBytes(string.Join('\n', stores.Select(StampOf).OfType<string>())));
         return path;
@@ -73,8 +76,8 @@ internal static class EarlierConfiguration
     }
 
     // The ID comes from a store, and may be any text.
-    private static string PathOf(string archiveId) =>
-        Path.Join(StateDirectory.Prepare("archives"), DigestOf(archiveId) + ".json");
+    private static string PathOf(string archiveId, string volume) =>
+        Path.Join(StateDirectory.Prepare("archives"), DigestOf(archiveId + volume) + ".json");
 
     private static string DigestOf(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];

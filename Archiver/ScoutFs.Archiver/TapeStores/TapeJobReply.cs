@@ -22,8 +22,7 @@ internal sealed record TapeJobReply(IReadOnlyList<TapeJobReply.Result> Results, 
         /// <summary>The result of failed work.</summary>
         public static Result Of(string subject, Exception failure) => new(subject, false, failure.Message)
         {
-            IsFault = failure is not TapeException tape
-                || tape.Fault is TapeFault.Device or TapeFault.Reset or TapeFault.Medium,
+            IsFault = failure is not TapeException { Fault: not (TapeFault.Device or TapeFault.Reset) },
         };
     }
 }

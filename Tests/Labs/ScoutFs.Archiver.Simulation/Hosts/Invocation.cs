@@ -77,13 +77,13 @@ internal sealed class Invocation : ArchiverHost
 
     public override ArchiverSettings ReadSettings(string? file) => Settings;
 
-    public override ArchiverSettings? RecallSettings(string archiveId) =>
+    public override ArchiverSettings? RecallSettings(string archiveId, string volume) =>
         World.Configurations.GetValueOrDefault(Node.Name);
 
     public override void RememberSettings(string archiveId, string file, IEnumerable<StoreSettings> stores) =>
         World.Configurations[Node.Name] = Settings;
 
-    public override string[] ListCopiedStores(string archiveId, IEnumerable<StoreSettings> stores) => [];
+    public override string[] ListCopiedStores(string archiveId, ArchiverSettings settings) => [];
 
     public override IObjectStore OpenMedium(StoreSettings settings)
     {
