@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
+using ScoutFs.Archiver.Simulation.Workloads;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
@@ -40,6 +41,9 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/reuse-after-recovery", one => one.ReuseAfterRecoveryAsync(isDamaged: false)),
         .. from damage in new[] { "data", "checkpoint", "backup" }
            select Case($"12-evidence/reuse-reads/{damage}", one => one.ReuseDamagedAsync(damage)),
+        Case("12-evidence/reuse-reads/repacked", one => one.ReuseAfterCleaningAsync(1, isEncrypted: false)),
+        Case("12-evidence/reuse-reads/merged", one => one.ReuseAfterCleaningAsync(4, isEncrypted: true)),
+        Case("12-evidence/failed-command", one => one.FailCommandAsync()),
         Case("12-evidence/reuse-reads/exported", one => one.ReuseWithoutSuccessorAsync()),
         Case("12-evidence/reuse-reads/operator", one => one.ReuseInSingleDriveAsync()),
         Case("12-evidence/loss-during-reuse", one => one.InterruptReuseAsync()),
@@ -209,6 +213,47 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         _ = await ExpectAsync(0, damage == "checkpoint" ? "tape flush" : $"tape repack {First}");
         _ = await ExpectAsync(0, $"tape reuse {First}");
         _ = await ExpectAsync(0, "recall ~");
+    }
+
+    // The second cartridge has only what the cleaning has written, and is away when the first is to be erased.
+    private async Task ReuseAfterCleaningAsync(int containerCount, bool isEncrypted)
+    {
+        await Admin.InstallAsync(new() { Stores = "DT", CartridgeCount = 3, IsEncrypted = isEncrypted });
+        var (old, successor) = (Admin.CartridgesOf(Cache)[0], Admin.CartridgesOf(Cache)[1]);
+        foreach (int[] numbers in Enumerable.Range(0, 5 * containerCount).Chunk(5))
+        {
+            Array.ForEach(numbers, number => Admin.Files.Write($"file{number}", Applications.SmallBytes));
+            _ = await ExpectAsync(0, "run --once");
+        }
+
+        _ = Room.TryTakeOut(old);
+        foreach (int number in Enumerable.Range(0, 5 * containerCount).Where(number => number % 5 > 0))
+            Admin.Files.Remove($"file{number}");
+        foreach (string line in new[] { "run --once", "clean", "clean", "clean", "tape flush --evict" })
+        {
+            World.Scheduler.Now += TimeSpan.FromDays(3);
+            _ = await ExpectAsync(0, line);
+        }
+
+        _ = Room.TryTakeOut(successor);
+        Admin.Bring(Cache, old);
+        _ = await ExpectAsync(0, $"tape repack {old.Barcode}");
+        await UnchangedAsync(old, () => ExpectAsync(1, $"tape reuse {old.Barcode}", $"Import {successor.Barcode}"));
+        Admin.Bring(Cache, successor);
+        _ = await ExpectAsync(0, $"tape reuse {old.Barcode}");
+    }
+
+    private async Task FailCommandAsync()
+    {
+        await BeginAsync();
+        _ = await ExpectAsync(1, $"tape reuse {First}");
+        _ = await ExpectAsync(0, "status");
+        Admin.Tapes.ChooseFault = call => call.Task.Operation == Operation.Read ? ScsiFault.Error : ScsiFault.None;
+        _ = await ExpectAsync(1, $"tape verify {First}");
+        Admin.Tapes.Plan(ScsiFault.None);
+        _ = await ExpectAsync(1, "status", "\"tape verify\" failed");
+        _ = await ExpectAsync(0, "tape flush");
+        _ = await ExpectAsync(0, "status");
     }
 
     private async Task ReuseWithoutSuccessorAsync()

@@ -16,6 +16,7 @@ using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Releasing;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
 
@@ -73,6 +74,19 @@ internal sealed class VerbTests
         Assert.That((await RunAsync(Verb.Status))["11"].Message, Does.StartWith("Online, always kept online, 3 B."));
         Assert.That(await RunAsync(Verb.Release), Is.EqualTo(Both(FileResult.Done)));
         Assert.That((await RunAsync(Verb.Status))["11"].Message, Does.StartWith("Offline, 3 B."));
+    }
+
+    [Test]
+    public async Task Verb_ThatFails_IsRecordedUntilItSucceeds()
+    {
+        var failures = _archive.Contents.Store.Set.Failures;
+        _beforeWork = _ => throw new IOException("No space left.");
+        await Assert.ThatAsync(() => RunAsync(Verb.Release), Throws.Exception.Message.Contain("No space"));
+        Assert.That(await failures.ListAsync(_archive.Volume, None), Has.One.Contain("\"release\" failed"));
+
+        _beforeWork = _ => Task.CompletedTask;
+        _ = await RunAsync(Verb.Release);
+        Assert.That(await failures.ListAsync(_archive.Volume, None), Is.Empty);
     }
 
     [Test]
@@ -260,6 +274,8 @@ internal sealed class VerbTests
     private sealed class Target(VerbTests test) : IVerbTarget
     {
         public IArchiveVolume Volume => test._archive.Volume;
+
+        public FailureLedger Failures => test._archive.Contents.Store.Set.Failures;
 
         public bool[] Check(byte[][] tickets) => [.. tickets.Select(ticket => ticket[^1] == 1)];
 

@@ -122,6 +122,58 @@ internal sealed class RemovalPlannerTests
         await AssertVerdictAsync(site, 0);
     }
 
+    [Test]
+    public async Task RemovedStore_WithTheOldConfiguration_AllowsNoReleaseUntilItIsTakenBack()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        (site.Names, site.Release) = ("b", site.Release with { Copies = 1 });
+        _ = await site.InitAsync();
+
+        site.Names = "ab";
+        await Assert.ThatAsync(site.ReleaseAsync, Throws.TypeOf<StoreException>().With.Message.Contain("has removed"));
+        _ = await site.InitAsync();
+        Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
+    }
+
+    [Test]
+    public async Task Store_ThatGainsRecordsDuringItsRemoval_Stays()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        site.Disks['b'].Opening = key => site.Interleave(1, ObjectKind.Data.Has(key) ? ArchiveMoreAsync : null);
+        site.Names = "b";
+        await AssertRefusedAsync(site, "behind");
+
+        site.Names = "ab";
+        Assert.That(await site.RunOnceAsync());
+
+        async Task ArchiveMoreAsync()
+        {
+            (site.Disks['b'].Opening, site.Names) = (_ => { }, "ab");
+            site.Write(13);
+            await site.ArchiveAsync();
+        }
+    }
+
+    [Test]
+    public async Task FormerStore_ThatIsAnAliasOfTheNewOne_StaysUsable()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        site.Earlier = [site.Earlier[0] with { Directory = "/link" }];
+        _ = await site.InitAsync();
+
+        Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
+    }
+
+    [Test]
+    public async Task DamagedCopy_AtThePathOfItsOriginal_IsRefused()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        await site.DamageAsync('a', 10);
+        site.Copied = ["a"];
+
+        await AssertRefusedAsync(site, "file10");
+    }
+
     // Only the store "a" has a file that was deleted.
     private static async Task<SimulatedSite> BeginBehindAsync()
     {

@@ -55,6 +55,9 @@ internal sealed class SimulatedSite
     /// <summary>The stores of the last "init".</summary>
     public StoreSettings[] Earlier { get; set; } = [];
 
+    /// <summary>The stores whose disks were swapped for copies since then.</summary>
+    public string[] Copied { get; set; } = [];
+
     public FakeTimeProvider Time { get; set; } = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public List<string> Said { get; } = [];
@@ -116,7 +119,7 @@ internal sealed class SimulatedSite
     /// <summary>Does what "init" does, and returns the messages about stores that it left out.</summary>
     public async Task<IReadOnlyList<string>> InitAsync(params string[] replaced)
     {
-        using var setup = new StoreSetup(Settings, Open, Time);
+        using var setup = new StoreSetup(Settings, Open, Time) { Copied = Copied };
         await setup.InspectAsync(replaced, None);
         _ = await setup.PlanAsync(Volume, Earlier, Abandoned, None);
         _ = await setup.ApplyAsync(None);
@@ -270,6 +273,8 @@ internal sealed class SimulatedSite
 
         public override ArchiverSettings ReadSettings(string? file) =>
             site.MoverSettings with { MoreStores = site.Settings[1..], Overdue = TimeSpan.FromDays(1000) };
+
+        public override ArchiverSettings? RecallSettings(string archiveId, string volume) => ReadSettings(null);
 
         public override IObjectStore OpenMedium(StoreSettings settings) => site.Open(settings);
 

@@ -26,6 +26,18 @@ internal sealed class FailureLedgerTests
     }
 
     [Test]
+    public async Task DeniedWrite_InACommandWithoutAVolume_LastsUntilTheCommandSucceeds()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false, StoreMark.IndexFormat);
+        foreach (int exitCode in new[] { 1, 0 })
+        {
+            site.Disks['a'].Accepts = _ => exitCode == 0 ? true : throw new StoreException("Denied.");
+            Assert.That(await site.CommandAsync("upgrade"), Is.EqualTo(exitCode));
+            Assert.That(await site.CommandAsync("status"), Is.EqualTo(exitCode));
+        }
+    }
+
+    [Test]
     public async Task DeniedRead_ThatWorksAgain_ClearsWithoutACommand()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);

@@ -67,6 +67,13 @@ internal sealed class EncryptedStoreTests : IDisposable
 
         Assert.That((await ReadAsync("key")).SequenceEqual(bytes));
         Assert.That((await ReadAsync("key", Chunk + 5)).SequenceEqual(bytes.AsSpan(Chunk + 5)));
+        long? reported = await Store.FindLengthAsync("key", default);
+        foreach (int error in new[] { -1, 0, 1 })
+        {
+            Assert.That(
+                await Store.HasLengthAsync("key", reported, bytes.Length + error, default), Is.EqualTo(error == 0));
+        }
+
         stored[40] = (byte)(stored[40] == 'A' ? 'B' : 'A');
         await AssertDamagedAsync(stored);
     }

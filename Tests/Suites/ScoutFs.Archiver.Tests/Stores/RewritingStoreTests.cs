@@ -64,6 +64,21 @@ internal sealed class RewritingStoreTests : IDisposable
     }
 
     [Test]
+    public async Task Record_WithManyLockedVersions_ContinuesUnderAnotherKey(
+        [Values(Volume + "verified/0/a.1", Volume + "quota", Volume + "policy", "tape/cartridges/A")] string key)
+    {
+        const int Writes = 64;
+        _bucket.Mode = VersionedBucket.Protection.Locked;
+        _bucket.Add(key, "old", Many);
+        using RewritingStore store = Open(), reader = Open();
+        for (int i = 1; i <= Writes; i++)
+            await _time.RunAsync(store.WriteTextAsync(key, $"{i}", default));
+
+        Assert.That(_bucket.CountOf(key), Is.LessThan(Many + Writes));
+        Assert.That(await reader.ReadTextAsync(key, default), Is.EqualTo($"{Writes}"));
+    }
+
+    [Test]
     public async Task Write_OfEachRewrittenKindAtTheLimit_Succeeds()
     {
         _bucket.Limit = 2;
@@ -98,8 +113,10 @@ internal sealed class RewritingStoreTests : IDisposable
     public async Task Write_ForOneFile_TakesOneRequest([Values("contents", "verified", "unverified")] string folder)
     {
         using var store = Open();
+        await store.WriteTextAsync($"{Volume}{folder}/0/first.1", "text", default);
+        int before = _bucket.RequestCount;
         await store.WriteTextAsync($"{Volume}{folder}/0/a.1", "text", default);
-        Assert.That(_bucket.RequestCount, Is.EqualTo(1));
+        Assert.That(_bucket.RequestCount - before, Is.EqualTo(1));
     }
 
     [Test]

@@ -68,6 +68,18 @@ internal sealed class S3LifecycleTests
         return (await store.AssessAsync("key", known, default))!.Version;
     }
 
+    [TestCase(412, ExpectedResult = false)]
+    [TestCase(200, ExpectedResult = true)]
+    public async Task<bool> Service_WithoutETags_HasACaveatUnlessItComparesThem(int status)
+    {
+        using var server = new ScriptedS3();
+        server.Respond = request => Has(request, "?lifecycle")
+            ? ScriptedS3.Response(404, "<Error><Code>NoSuchLifecycleConfiguration</Code></Error>")
+            : ScriptedS3.Response(Has(request, "If-Match") ? status : 200, "", 0, "Server: proxy");
+        using var store = server.OpenStore(Timeout);
+        return (await store.AssessStoreAsync(default)).Caveat is not null;
+    }
+
     private static bool Has(string request, string text) => request.Contains(text, StringComparison.Ordinal);
 
     private static async Task<string> JudgeAsync(int status, string rules, string dataHeader = "Server: test")
@@ -76,7 +88,7 @@ internal sealed class S3LifecycleTests
         server.Respond = request => Has(request, "?lifecycle") ? ScriptedS3.Response(status, rules)
             : Has(request, "prefix=index%2F") ? ListingOf("index/00000000000000ab.json")
             : Has(request, "list-type") ? ListingOf(Contents + "0/1.1")
-            : ScriptedS3.Response(200, "", header: Has(request, Contents) ? dataHeader : "Server: test");
+            : ScriptedS3.Response(200, "", header: Has(request, Contents) ? dataHeader : "ETag: \"1\"");
         using var store = server.OpenStore(Timeout);
         var found = await store.AssessStoreAsync(default);
         return found.Fault is not null ? "fault" : found.Caveat is not null ? "caveat" : "";
