@@ -13,6 +13,7 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Replication;
 
@@ -154,6 +155,8 @@ internal sealed class StoreSetup(
         bool isUnchanged = earlier.Select(PlaceOf).SequenceEqual(configured.Select(PlaceOf));
         var copied = isArchived && isUnchanged && _replaced.Count == 0 ? Copied : [];
         string[] names = [.. Removed.Union(_replaced).Union(copied).Union(moved.Select(store => store.Name))];
+        if (isArchived && moved is [])
+            names = [.. names.Union(RequireSuccessorsAbandoned(abandoned))];
         var remaining = _found.Where(store => store.Mark is not null).Select(one => OpenAlone(one.Settings)).ToList();
         if (names.Length == 0 || remaining.Count == 0)
             return _plan = new StoreRemoval();
@@ -263,6 +266,19 @@ internal sealed class StoreSetup(
 
     // Buckets of different services can have the same name.
     private static (string, Uri?) PlaceOf(StoreSettings store) => (store.Location, store.Bucket?.Endpoint);
+
+    // A node that was not reconfigured must not revive a former store beside its successors, which it cannot fence.
+    private string[] RequireSuccessorsAbandoned(IReadOnlyCollection<string> abandoned)
+    {
+        var marked = _found.FindAll(store => store.Mark is not null);
+        if (marked is [] || marked.Exists(store => store.Label?.Name != StoreLabel.Removed))
+            return [];
+        string[] successors = marked[0].Label!.Stores.Split(' ');
+        return successors.All(abandoned.Contains) ? successors : throw new NodeException(NameText.Escape(
+            $"{marked[0].Store.Name} was removed from the archive, and this host does not know the current stores. "
+            + "Nothing was changed. Use the new configuration, or take the store back on the host that removed it. If "
+            + $"the current stores are lost, add --abandon {string.Join(" --abandon ", successors)}."));
+    }
 
     // In a set of several, a store with an outdated label would count as unavailable.
     private ArchiveStore OpenAlone(StoreSettings settings)

@@ -74,7 +74,10 @@ internal class ArchiverHost
 
     /// <summary>Creates the mover of a tape store.</summary>
     public TapeMover MakeTapeMover(StoreSettings settings, MoverReport report) =>
-        new(settings, () => OpenMedium(settings), Scsi, Process, report, Time) { OpenArchive = () => OpenStore(settings) };
+        new(settings, () => OpenMedium(settings), Scsi, Process, report, Time)
+        {
+            OpenArchive = () => OpenStore(settings),
+        };
 
     /// <summary>Connects to the daemon of a mount point, for the archive with some ID.</summary>
     public virtual async Task<IArchiveVolume> OpenVolumeAsync(

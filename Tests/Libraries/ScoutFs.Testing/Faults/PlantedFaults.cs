@@ -745,8 +745,8 @@ internal static class PlantedFaults
             ArchiverSimulation,
             new SourceChange(
                 Archiver + "Replication/RemovalPlanner.cs",
-                "await CompareRecordsAsync(",
-                "if (!PLANTED) await CompareRecordsAsync(")),
+                "await CompareRecordsAsync(number",
+                "if (!PLANTED) await CompareRecordsAsync(number")),
         new(
             "AR-14",
             "The restore of a directory leaves files out silently.",

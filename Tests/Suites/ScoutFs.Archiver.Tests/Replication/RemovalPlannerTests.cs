@@ -136,6 +136,20 @@ internal sealed class RemovalPlannerTests
     }
 
     [Test]
+    public async Task RemovedStore_OnAHostThatKnowsNoOther_IsRevivedOnlyWithAbandon()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        site.Names = "b";
+        _ = await site.InitAsync();
+
+        (site.Names, site.Earlier) = ("a", []);
+        await AssertRefusedAsync(site, "--abandon b");
+        site.Abandoned = ["b"];
+        _ = await site.InitAsync();
+        await AssertVerdictAsync(site, 0);
+    }
+
+    [Test]
     public async Task Store_ThatGainsRecordsDuringItsRemoval_Stays()
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
