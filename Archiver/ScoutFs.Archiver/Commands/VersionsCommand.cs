@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
 using System.IO;
@@ -8,6 +9,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Replication;
 using ScoutFs.Archiver.Sessions;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -18,7 +20,8 @@ using ScoutFs.Platform.Text;
 namespace ScoutFs.Archiver.Commands;
 
 /// <summary><c>versions</c>: what the archive has of a path.</summary>
-internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch search, bool isJson)
+internal sealed class VersionsCommand(
+    IArchiveVolume volume, HistorySearch search, HashSet<string> abandoned, bool isJson)
 {
     private bool _hasHeader;
 
@@ -37,7 +40,8 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
         {
             await session.CombineStoresAsync(cancellationToken);
             var search = await HistorySearch.OpenAsync(session, parse.GetValue(from), cancellationToken);
-            return await new VersionsCommand(session.Volume, search, parse.GetValue(json))
+            var abandoned = await AbandonedCopies.ListAsync(session.Store, search.Catalogue.Number, cancellationToken);
+            return await new VersionsCommand(session.Volume, search, abandoned, parse.GetValue(json))
                 .RunAsync(parse.GetRequiredValue(paths), cancellationToken);
         });
     }
@@ -100,6 +104,8 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
             _ => "special",
         };
         ulong size = version.Inode.IsFile ? version.Record.Size : 0;
+        bool isRestorable = version.IsRestorable && !(version.Record.Copy is { } copy
+            && abandoned.Contains(AbandonedCopies.KeyOf(search.Catalogue.Number, version.Record.Ino, copy)));
         string archived = ClockLog.TextOf(version.Time);
         if (isJson)
         {
@@ -109,7 +115,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
                 ["version"] = version.Id,
                 ["type"] = type,
                 ["state"] = state,
-                ["restorable"] = version.IsRestorable,
+                ["restorable"] = isRestorable,
                 ["size"] = size,
                 ["archived"] = archived,
                 ["mtime"] = ClockLog.TextOf(version.Record.Mtime.Seconds),
@@ -121,7 +127,7 @@ internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch searc
         if (!_hasHeader)
             Console.WriteLine(RowOf("VERSION", "ARCHIVED", "SIZE", "STATE", "PATH"));
         _hasHeader = true;
-        string shown = !version.IsRestorable ? "no copy"
+        string shown = !isRestorable ? "no copy"
             : version.Inode.IsFile ? size.ToString(CultureInfo.InvariantCulture)
             : type;
         Console.WriteLine(RowOf(version.Id, archived, shown, state, NameText.Escape(path)));

@@ -69,7 +69,7 @@ internal sealed class DeletionExecutor(
             return;
         throw new NodeException(string.Join('\n', plan.Losses
             .Append($"The store \"{name}\" was not removed, because it may have the only copy. "
-                + "Configure it at its earlier location, stop the archivers, and run \"scoutfs-archiver verify\" until "
+                + "Put it back as it was, stop the archivers, and run \"scoutfs-archiver verify\" until "
                 + $"that finds no fault. If the store is lost, run \"scoutfs-archiver init --abandon {name}\".")
             .Select(line => NameText.Escape(line))));
     }

@@ -55,7 +55,11 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
 
         await recall.RunAsync(fitting, NoteFailure, cancellationToken);
         foreach (var (ino, reason) in failed)
-            finish(ino, FileResult.Failed($"It was created, but its data was not recalled. {reason}"));
+        {
+            finish(ino, FileResult.Failed(
+                $"It was created, but its data was not recalled. {reason} Recall it later, or delete it."));
+        }
+
         var restored = inodes.Where(found => !failed.ContainsKey(found.Inode.Ino)).ToList();
         if (archiving is not null)
         {

@@ -9,7 +9,7 @@ using ScoutFs.Archiver.StoreSets;
 namespace ScoutFs.Archiver.Replication;
 
 /// <summary>Notes of the lost earlier versions and deleted files that an administrator has given up.</summary>
-/// <remarks>A note only silences the fault. Checks still read and repair the copy, and no record is removed.</remarks>
+/// <remarks>Checks still read and repair such a copy, and "verify" deletes the note of one that is back.</remarks>
 internal static class AbandonedCopies
 {
     /// <summary>Whether any of some stores has the note for a copy of a file.</summary>
@@ -23,6 +23,11 @@ internal static class AbandonedCopies
         IEnumerable<ArchiveStore> stores, ulong number, ulong ino, CopyRecord copy, CancellationToken end) =>
         Task.WhenAll(stores.Select(store => store.WriteDurablyAsync(KeyOf(number, ino, copy), copy.Key + "\n", end)));
 
-    private static string KeyOf(ulong number, ulong ino, CopyRecord copy) =>
+    /// <summary>The keys of a store's notes, for callers that ask about many copies.</summary>
+    public static ValueTask<HashSet<string>> ListAsync(ArchiveView store, ulong number, CancellationToken end) =>
+        store.ListAsync(ObjectKind.Abandoned.PrefixOf(number), end).Select(one => one.Key).ToHashSetAsync(null, end);
+
+    /// <summary>The key of a note.</summary>
+    public static string KeyOf(ulong number, ulong ino, CopyRecord copy) =>
         $"{ObjectKind.Abandoned.PrefixOf(number)}{ino:x}.{copy.Version:x}";
 }

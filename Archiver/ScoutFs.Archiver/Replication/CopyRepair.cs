@@ -21,8 +21,11 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
     private const string HistoryAdvice = "Restore that object from a backup or a former store, or give that version "
         + "up with \"scoutfs-archiver verify --accept-loss\".";
 
-    /// <summary>If set, history that is lost in all stores is given up, and this is told of each such copy.</summary>
-    public Action? Abandoning { get; init; }
+    /// <summary>History that is lost in all stores is given up.</summary>
+    public bool AcceptsLoss { get; init; }
+
+    /// <summary>Is told of each lost copy that is no fault, because it was given up now or earlier.</summary>
+    public Action? Abandoned { get; init; }
 
     /// <summary>Repairs the suspects of the <see cref="DamageLedger"/>, and saves all other damage.</summary>
     public static async Task SettleAsync(
@@ -143,15 +146,12 @@ internal sealed class CopyRepair(IArchiveVolume volume, ulong fsid, ContentsArch
         CopyCheck check, ulong ino, CopyRecord copy, int badCount, CancellationToken end)
     {
         bool isNoted = await AbandonedCopies.ContainsAsync(check.Available, fsid, ino, copy, end);
-        if (!(isNoted || (Abandoning is not null && badCount == check.Stores.All.Count))
+        if (!(isNoted || (AcceptsLoss && badCount == check.Stores.All.Count))
             || (await volume.DescribeAsync([ino], end) is [var file] && !IsEarlier(copy, file)))
             return false;
         if (!isNoted)
-        {
             await AbandonedCopies.AddAsync(check.Available, fsid, ino, copy, end);
-            Abandoning!();
-        }
-
+        Abandoned?.Invoke();
         return true;
     }
 }

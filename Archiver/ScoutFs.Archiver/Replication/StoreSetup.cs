@@ -96,8 +96,12 @@ internal sealed class StoreSetup(
                 + "Nothing was changed. A store that is added to an archive must be empty.");
         }
 
-        // An empty directory may be the mount point of a disk that is not mounted.
         var known = marked.SelectMany(store => store.Label?.Stores.Split(' ') ?? []).Except(replaced).ToList();
+        if (marked.Count > 0 && configured.Except(_found.Select(store => store.Settings)).Zip(_unavailable)
+            .FirstOrDefault(one => !known.Concat(replaced).Contains(one.First.Name)).Second is { } fault)
+            throw new NodeException($"{fault} A new store must be available, so nothing was changed.");
+
+        // An empty directory may be the mount point of a disk that is not mounted.
         foreach (var empty in _found.FindAll(store => store.Mark is null && known.Contains(store.Settings.Name)))
         {
             _unavailable.Add(
@@ -154,16 +158,16 @@ internal sealed class StoreSetup(
         // A store that came back from a backup must not prevent the change that brings its lost history back.
         bool isUnchanged = earlier.Select(PlaceOf).SequenceEqual(configured.Select(PlaceOf));
         var copied = isArchived && isUnchanged && _replaced.Count == 0 ? Copied : [];
-        string[] names = [.. Removed.Union(_replaced).Union(copied).Union(moved.Select(store => store.Name))];
-        if (isArchived && moved is [])
-            names = [.. names.Union(RequireSuccessorsAbandoned(abandoned))];
+        var leaving = moved.Where(store => !abandoned.Contains(store.Name)).Select(OpenAlone).ToList();
+        _ = await Task.WhenAll(leaving.Select(store => store.CheckAsync(end)));
+        _ = leaving.RemoveAll(store => !store.IsReadable);
+        var successors = isArchived ? await RequireSuccessorsLeaveAsync(leaving, abandoned, end) : [];
+        string[] names =
+            [.. Removed.Union(_replaced).Union(copied).Union(successors).Union(moved.Select(store => store.Name))];
         var remaining = _found.Where(store => store.Mark is not null).Select(one => OpenAlone(one.Settings)).ToList();
         if (names.Length == 0 || remaining.Count == 0)
             return _plan = new StoreRemoval();
 
-        var leaving = moved.Where(store => !abandoned.Contains(store.Name)).Select(OpenAlone).ToList();
-        _ = await Task.WhenAll(leaving.Select(store => store.CheckAsync(end)));
-        _ = leaving.RemoveAll(store => !store.IsReadable);
         string[] unread = [.. names.Except(leaving.Select(store => store.Label.Name))];
         var plan = new StoreRemoval
         {
@@ -267,17 +271,25 @@ internal sealed class StoreSetup(
     // Buckets of different services can have the same name.
     private static (string, Uri?) PlaceOf(StoreSettings store) => (store.Location, store.Bucket?.Endpoint);
 
-    // A node that was not reconfigured must not revive a former store beside its successors, which it cannot fence.
-    private string[] RequireSuccessorsAbandoned(IReadOnlyCollection<string> abandoned)
+    // A former store that returns in place of its successors must not split the archive: they are fenced or lost.
+    private async Task<List<string>> RequireSuccessorsLeaveAsync(
+        List<ArchiveStore> leaving, IReadOnlyCollection<string> abandoned, CancellationToken end)
     {
-        var marked = _found.FindAll(store => store.Mark is not null);
-        if (marked is [] || marked.Exists(store => store.Label?.Name != StoreLabel.Removed))
-            return [];
-        string[] successors = marked[0].Label!.Stores.Split(' ');
-        return successors.All(abandoned.Contains) ? successors : throw new NodeException(NameText.Escape(
-            $"{marked[0].Store.Name} was removed from the archive, and this host does not know the current stores. "
-            + "Nothing was changed. Use the new configuration, or take the store back on the host that removed it. If "
-            + $"the current stores are lost, add --abandon {string.Join(" --abandon ", successors)}."));
+        var former = _found.FindAll(store => store.Label?.Name == StoreLabel.Removed);
+        var members = _found.Except(former).Where(store => store.Mark is not null).ToList();
+        var successors = former.SelectMany(store => store.Label!.Stores.Split(' ').Where(name => members is []
+            || (name == store.Settings.Name && members.TrueForAll(one => (one.LabeledName ?? name) != name)))).ToList();
+        var open = successors.Except(abandoned).ToList();
+        foreach (var store in leaving.Where(store => open.Contains(store.Label.Name)))
+        {
+            if (await Attempt.OnStoreAsync(() => store.RequireMemberAsync(end)) is null)
+                _ = open.Remove(store.Label.Name);
+        }
+
+        return open is [] ? successors : throw new NodeException(NameText.Escape(
+            $"{former[0].Store.Name} has left the archive, and this host cannot read what has replaced it. Nothing was "
+            + "changed. Use the new configuration; to take the store back, add it there under a new name. If the "
+            + $"replacement is lost, add --abandon {string.Join(" --abandon ", open)}."));
     }
 
     // In a set of several, a store with an outdated label would count as unavailable.

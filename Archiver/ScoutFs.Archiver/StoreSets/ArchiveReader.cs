@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Runtime.ExceptionServices;
+using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Stores;
 
@@ -55,11 +56,16 @@ internal static class ArchiveReader
             .OrderBy(failure => (failure.Cause!.NeedsOperator, failure.Cause.RetryAfter is null)).FirstOrDefault();
         if (cold is not null && restore is not null)
             await restore(cold);
+
+        // The successor of a removed store may have the object, so readers wait for the new configuration.
+        bool isLost = failures.TrueForAll(failure => IsLoss(failure.Cause));
+        foreach (var (store, _) in isLost ? failures : [])
+            await store.RequireMemberAsync(CancellationToken.None);
         if (failures is [var only])
             ExceptionDispatchInfo.Throw(only.Cause);
         string message = string.Join(
             " ", failures.Select(failure => $"Store \"{failure.Store.Label.Name}\": {failure.Cause.Message}"));
-        throw failures.TrueForAll(failure => IsLoss(failure.Cause))
+        throw isLost
             ? new DamagedCopyException(message)
             : new StoreException(message)
             {

@@ -96,6 +96,16 @@ internal sealed class ArchiveStore : ArchiveView
     /// <summary>Whether it is the store that the archiver writes to.</summary>
     public bool IsFirst => Set.First == this;
 
+    private string RemovedMessage => $"\"init\" has removed {Name} from the archive, or has moved the store. Give this "
+        + "node the new configuration, and restart its archiver.";
+
+    /// <summary>Fails if it has left the archive.</summary>
+    public async Task RequireMemberAsync(CancellationToken cancellationToken)
+    {
+        if (await StoreLabel.ReadAsync(_unthrottled, cancellationToken) is { Name: StoreLabel.Removed })
+            throw new StoreException(RemovedMessage);
+    }
+
     /// <summary>Checks that it responds, holds the archive and has its label.</summary>
     /// <returns>Null, or why it cannot be used.</returns>
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
@@ -184,11 +194,7 @@ internal sealed class ArchiveStore : ArchiveView
         if (found == Label || (found is null && IsFirst))
             return null;
         if (found?.Name == StoreLabel.Removed)
-        {
-            return $"\"init\" has removed {Name} from the archive, or has moved the store. Give this node the new "
-                + "configuration, and restart its archiver. To take the store back, run \"scoutfs-archiver init\".";
-        }
-
+            return RemovedMessage;
         return found is null
             ? $"{Name} has not been set up as the store \"{Label.Name}\". Run \"scoutfs-archiver init\"."
             : $"{Name} is labeled as the store \"{found.Name}\" of ({found.Stores}), but this configuration has it as "

@@ -48,6 +48,7 @@ internal sealed class ArchiveCheck(
     // Set when the run begins.
     private CopyCheck? _copies;
     private bool _hasKnownLosses;
+    private HashSet<string> _abandoned = [];
     private volatile bool _hasAddedRecords;
     private SortedSet<ulong>? _groups;
 
@@ -142,6 +143,7 @@ internal sealed class ArchiveCheck(
         if (checksParts)
             await ForwardRepair.RunAsync(store, fsid, Report, cancellationToken);
         _hasKnownLosses = (await DamageLedger.ListAsync(store, fsid, cancellationToken)).Count > 0;
+        _abandoned = await AbandonedCopies.ListAsync(store, fsid, cancellationToken);
     }
 
     /// <summary>Checks some inodes that exist.</summary>
@@ -436,6 +438,15 @@ internal sealed class ArchiveCheck(
         var findings = await InspectAsync(copy, isRecorded: true, cancellationToken);
         if (findings.Any(found => found.IsFault))
             _earlier[(ino, copy)] = findings;
+
+        // The first store's note goes last, because only that one is listed.
+        string note = AbandonedCopies.KeyOf(fsid, ino, copy);
+        if (!IsQuick && _abandoned.Contains(note) && _copies!.Unavailable.Count == 0
+            && findings.Any(found => found.State == CopyState.Good))
+        {
+            foreach (var one in _copies.Stores.All.Reverse())
+                _ = await one.DiscardAsync(note, cancellationToken);
+        }
     }
 
     private async Task RepairEarlierAsync(CatalogueSnapshot snapshot, CancellationToken cancellationToken)
@@ -487,7 +498,8 @@ internal sealed class ArchiveCheck(
         bool isAbandoned = false;
         var repair = new CopyRepair(volume, fsid, _contents)
         {
-            Abandoning = AcceptsLoss ? () => isAbandoned = true : null,
+            AcceptsLoss = AcceptsLoss,
+            Abandoned = () => isAbandoned = true,
         };
         var (faults, current) = await repair.RepairAsync(_copies!, ino, copy, findings, cancellationToken);
         string name = faults is [] && !isAbandoned

@@ -35,6 +35,21 @@ internal sealed class AbandonedCopiesTests
     }
 
     [Test]
+    public async Task Version_ThatCameBack_IsAFaultWhenItIsLostAgain()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        string key = (await site.CopyOfAsync(10)).Key;
+        site.Volume.Delete(10);
+
+        // Each step flips the same bit.
+        foreach (var (line, exitCode) in new[] { ("verify --accept-loss", 0), ("verify", 0), ("verify", 1) })
+        {
+            site.Disks['a'].Damage(key);
+            Assert.That(await site.CommandAsync(line), Is.EqualTo(exitCode));
+        }
+    }
+
+    [Test]
     public async Task LostData_OfAnOfflineFile_CannotBeGivenUp()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Hosting;
@@ -146,6 +147,42 @@ internal sealed class RemovalPlannerTests
         await AssertRefusedAsync(site, "--abandon b");
         site.Abandoned = ["b"];
         _ = await site.InitAsync();
+        await AssertVerdictAsync(site, 0);
+    }
+
+    [Test]
+    public async Task MovedStore_BesideOneThatStayed_IsNotRevivedByTheOldConfiguration()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        await StoreLabel.Of(StoreLabel.Removed, ["a", "b"]).WriteAsync(site.Disks['a'], default);
+
+        await AssertRefusedAsync(site, "--abandon a");
+    }
+
+    [Test]
+    public async Task NewerFile_OnANodeWithARemovedStore_IsAnOutageAndNoLoss([Values] bool hasContainers)
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers);
+        (site.Names, site.Release) = ("b", site.Release with { Copies = 1 });
+        _ = await site.InitAsync();
+        site.Write(13);
+        _ = await site.RunOnceAsync();
+        _ = await site.ReleaseAsync();
+
+        site.Names = "a";
+        Assert.That(await site.RecallAsync(10), Is.EqualTo(SimulatedSite.DataOf(10)));
+        await Assert.ThatAsync(
+            () => site.RecallAsync(13), Throws.TypeOf<StoreException>().With.Property("IsLoss").False);
+    }
+
+    [Test]
+    public async Task NewStore_ThatIsUnavailable_ChangesNothing()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        (site.Names, site.Disks['b']) = ("ab", new SimulatedStore { CallsLeft = 0 });
+        await AssertRefusedAsync(site, "nothing was changed");
+
+        site.Names = "a";
         await AssertVerdictAsync(site, 0);
     }
 
