@@ -191,6 +191,15 @@ internal sealed class StoreSetup(
         };
         if (await Attempt.OnStoreAsync(() => planner.RunAsync(end)) is { } failure)
             plan.Add($"The stores could not be compared, so anything may be missing. {failure.Message}");
+
+        // After a rollback of the volume, nothing else shows what the first store has gained last.
+        var firsts = _found.Where(one => one.LabeledName is not null).Select(one => one.Label!.Stores.Split(' ')[0]);
+        foreach (string name in firsts.Intersect(Removed).Intersect(plan.Guarded).Except(moved.Select(one => one.Name)))
+        {
+            plan.Add($"This host does not know where the first store \"{name}\" is, so it cannot compare it. Run "
+                + "\"scoutfs-archiver init\" here with the earlier configuration first.");
+        }
+
         plan.Refresh = planner.CompareRecordsAsync;
         return _plan = plan;
     }

@@ -131,7 +131,7 @@ internal sealed class StoreSteps(World world, SeededRun run)
         if (objection is not null)
         {
             Site.Stores.Insert(index, store);
-            if (objection != init)
+            if (objection != init || init.Prints("with the earlier configuration"))
                 _ = await new Request(node, "init").RunAsync(world);
         }
 

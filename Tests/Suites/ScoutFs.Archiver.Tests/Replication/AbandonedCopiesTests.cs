@@ -27,7 +27,7 @@ internal sealed class AbandonedCopiesTests
         site.Disks['b'] = new SimulatedStore();
         foreach (string names in new[] { "ab", "b" })
         {
-            (site.Names, site.Earlier) = (names, []);
+            (site.Names, site.Disks['a'].CallsLeft) = (names, names == "b" ? 0 : int.MaxValue);
             _ = await site.InitAsync();
             Assert.That(await site.RunOnceAsync());
             Assert.That(await site.CommandAsync("verify"), Is.Zero);

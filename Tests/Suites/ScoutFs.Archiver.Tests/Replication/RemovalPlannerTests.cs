@@ -21,6 +21,14 @@ internal sealed class RemovalPlannerTests
 
         site.Names = "ab";
         Assert.That(await site.ReplicateAsync());
+        if (!isKnown)
+        {
+            site.Names = "b";
+            await AssertRefusedAsync(site, "with the earlier configuration");
+            site.Names = "ab";
+            _ = await site.InitAsync();
+        }
+
         site.Names = "b";
         _ = await site.InitAsync();
         Assert.That(await site.RunOnceAsync());
