@@ -64,9 +64,13 @@ internal sealed class RemovalPlanner(
         if (_rescuedCount > 0)
             plan.Notices.Add($"{_rescuedCount} bad copies in {Receiver.Name} were repaired from the old store.");
 
-        // "verify" repairs earlier versions only while damage is on record.
-        if (_hasBadCopies && volume is not null && plan.Guarded.Count > 0)
-            await Receiver.Set.Damage.DeferAsync(volume, _own!.Value, DamageLedger.BadCopies, end);
+        // "status" must show the damage, whether or not the plan is refused.
+        if (_hasBadCopies && plan.Guarded.Count > 0)
+        {
+            plan.Notices.Add("Copies are missing or damaged in the remaining stores. Run \"scoutfs-archiver verify\".");
+            if (volume is not null)
+                await Receiver.Set.Damage.DeferAsync(volume, _own!.Value, DamageLedger.BadCopies, end);
+        }
 
         // After the refusal, "status" reads the ledger of the store that was to leave.
         if (volume is not null && plan.Guarded.Count > 0 && plan.Damage.Contains((_own!.Value, DamageLedger.Catalogue)))
@@ -185,9 +189,9 @@ internal sealed class RemovalPlanner(
 
         foreach (var (ino, name, copy) in files.TakeWhile(_ => !plan.IsDecided))
         {
-            string? fault = await FindFaultAsync(copy, end);
+            string? fault = await FindFaultAsync(number, ino, copy, end);
             Checked();
-            if (fault is null || (IsBlind && await AbandonedCopies.ContainsAsync(remaining, number, ino, copy, end)))
+            if (fault is null)
                 continue;
             bool isOffline = number == _own && await volume!.PeekEachAsync([ino], null, end) is [var file]
                 && file.Inode.OfflineBlocks > 0 && OfflineCopy.Of(file) == copy;
@@ -198,7 +202,7 @@ internal sealed class RemovalPlanner(
         }
     }
 
-    private async Task<string?> FindFaultAsync(CopyRecord copy, CancellationToken end)
+    private async Task<string?> FindFaultAsync(ulong number, ulong ino, CopyRecord copy, CancellationToken end)
     {
         var faults = new List<CopyFinding>();
         foreach (var store in remaining)
@@ -208,16 +212,23 @@ internal sealed class RemovalPlanner(
                 ? await _checks[store].VouchAsync(store, copy, end)
                 : await _checks[store].InspectAsync(store, copy, isQuick: true, end);
             if (found.State == CopyState.Good)
-                return null;
+                break;
             faults.Add(found);
         }
 
-        if (faults[0].State == CopyState.Bad && leaving.Count > 0 && plan.Periods.Count == 0
+        if (faults is [{ State: CopyState.Bad }, ..] && leaving.Count > 0 && plan.Periods.Count == 0
             && await TryRescueAsync(copy, end))
         {
             _rescuedCount++;
             return null;
         }
+
+        if (faults is [] || (faults.TrueForAll(found => found.State == CopyState.Bad)
+            && await AbandonedCopies.ContainsAsync(remaining, number, ino, copy, end)))
+            return null;
+        _hasBadCopies |= plan.Periods.Count == 0 && faults.Exists(found => found.State == CopyState.Bad);
+        if (faults.Count < remaining.Count)
+            return null;
 
         // What is lost already is not lost by this change.
         bool isLeaving = IsBlind || await leaving.ToAsyncEnumerable().AnyAsync(
@@ -225,8 +236,6 @@ internal sealed class RemovalPlanner(
                 (await _checks[store].InspectAsync(store, copy, isQuick: false, token)).State != CopyState.Bad,
             end);
 
-        if (isLeaving && plan.Periods.Count == 0 && faults.Exists(found => found.State == CopyState.Bad))
-            _hasBadCopies = true;
         return isLeaving ? string.Join(' ', faults.Select(found => found.Message)) : null;
     }
 

@@ -184,6 +184,17 @@ internal sealed class RemovalPlannerTests
     }
 
     [Test]
+    public async Task Damage_ThatAnotherStoreCovers_StillReachesStatus()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        await site.DamageAsync('a', 10);
+        site.Copied = ["a"];
+        _ = await site.InitAsync();
+
+        Assert.That(await site.CommandAsync("status"), Is.EqualTo(1));
+    }
+
+    [Test]
     public async Task NewStore_ThatIsUnavailable_ChangesNothing()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
