@@ -260,7 +260,10 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
                 Version = store.NextVersion,
             });
             _ = Find(key, fault);
-            if (store == World.Site.Stores[0] && key.Contains("/reached/", StringComparison.Ordinal))
+
+            // "tape recover" writes the markers of all volumes.
+            if (store == World.Site.Stores[0] && command.Args[0] != "tape"
+                && key.Contains("/reached/", StringComparison.Ordinal))
                 World.Numbers[command.Node.Volume] = ManualRecovery.NumberOf(key);
         }
 
