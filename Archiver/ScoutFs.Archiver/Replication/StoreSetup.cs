@@ -154,10 +154,7 @@ internal sealed class StoreSetup(
             .Where(old => Removed.Contains(old.Name) || (isArchived && IsSameVolume
                 && _found.Exists(one => one.Settings.Name == old.Name || one is { LabeledName: null, Mark: { } })))
             .ToList();
-
-        // A store that came back from a backup must not prevent the change that brings its lost history back.
-        bool isUnchanged = earlier.Select(PlaceOf).SequenceEqual(configured.Select(PlaceOf));
-        var copied = isArchived && isUnchanged && _replaced.Count == 0 ? Copied : [];
+        var copied = isArchived && _replaced.Count == 0 ? await ListCopiesAsync(volume!, earlier, end) : [];
         var leaving = moved.Where(store => !abandoned.Contains(store.Name)).Select(OpenAlone).ToList();
         _ = await Task.WhenAll(leaving.Select(store => store.CheckAsync(end)));
         _ = leaving.RemoveAll(store => !store.IsReadable);
@@ -279,6 +276,19 @@ internal sealed class StoreSetup(
 
     // Buckets of different services can have the same name.
     private static (string, Uri?) PlaceOf(StoreSettings store) => (store.Location, store.Bucket?.Endpoint);
+
+    // The stores that are copies although no configuration shows a move.
+    private async Task<IReadOnlyCollection<string>> ListCopiesAsync(
+        IArchiveVolume volume, IReadOnlyList<StoreSettings> earlier, CancellationToken end)
+    {
+        // A store that came back from a backup must not prevent the change that brings its lost history back.
+        if (earlier is not [])
+            return earlier.Select(PlaceOf).SequenceEqual(configured.Select(PlaceOf)) ? Copied : [];
+        if (configured is not [var only] || _found[0].Mark is null || Removed.Any())
+            return [];
+        var epoch = await VolumeEpoch.FindAsync(volume, OpenAlone(only), end);
+        return await epoch.FindStoreRollbackAsync(end) is null ? [] : [only.Name];
+    }
 
     // A former store that returns in place of its successors must not split the archive: they are fenced or lost.
     private async Task<List<string>> RequireSuccessorsLeaveAsync(

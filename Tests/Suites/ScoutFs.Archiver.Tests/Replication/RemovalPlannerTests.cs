@@ -195,6 +195,19 @@ internal sealed class RemovalPlannerTests
     }
 
     [Test]
+    public async Task OutdatedCopy_OnAHostWithoutAnEarlierConfiguration_IsRefused()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        var swapForCopy = site.Disks['a'].TakeBackup();
+        site.Write(13);
+        _ = await site.RunOnceAsync();
+        swapForCopy();
+        site.Earlier = [];
+
+        await AssertRefusedAsync(site, "behind");
+    }
+
+    [Test]
     public async Task NewStore_ThatIsUnavailable_ChangesNothing()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
