@@ -233,6 +233,11 @@ internal sealed class Replicator(
                 throw new StoreException(pullFailure.Message, inner: pullFailure);
             if (!isPulled || !isPushed || !isStable)
                 return false;
+
+            // If the first store has lost a merged part, the repair needs this store's sources of that merge.
+            if (theirs.Keys.Any(deleted.Contains)
+                && (await CatalogueProof.ListAsync(_stores.First, fsid, cancellationToken)).Gaps.Count > 0)
+                return true;
             string[] current = [.. ours.Keys.Except(deleted)];
             await CatalogueReplicas.CopyProofAsync(replica, fsid, current, cancellationToken);
             await DeleteAsync(replica, fsid, deleted, current, theirs, cancellationToken);

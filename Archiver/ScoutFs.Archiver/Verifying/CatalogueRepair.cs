@@ -141,6 +141,7 @@ internal sealed class CatalogueRepair(
         foreach (string part in gaps.Where(gap => !gap.IsMissing).Select(gap => gap.Part!))
             await SetAsideAsync(part, cancellationToken);
         CatalogueGap[] ofRecords = [.. gaps.Where(gap => gap.Range.LowIno <= KeyRanges.LastIno)];
+        await RecoverSourcesAsync(ofRecords, cancellationToken);
         if (ofRecords.Length > 0)
             await RefillAsync(ofRecords, cancellationToken);
         await CloseAsync(gaps, cancellationToken);
@@ -149,6 +150,28 @@ internal sealed class CatalogueRepair(
             : "The catalogue was repaired from the volume and the containers' indexes. Earlier versions and deleted "
                 + "files that only the lost part had may be missing.");
         return null;
+    }
+
+    // A store that never got a merged part still has the parts that it has replaced.
+    private async Task RecoverSourcesAsync(CatalogueGap[] gaps, CancellationToken end)
+    {
+        var replaced = await Tombstones.ListAsync(store, fsid, end);
+        foreach (var other in store.Set.All.Skip(1))
+        {
+            foreach (string part in (await CatalogueReader.ListOnceAsync(other, fsid, end)).Where(replaced.Contains))
+            {
+                var range = PartName.Of(part).Range;
+                if (gaps.Any(gap => gap.Range.SharesInodes(range) && gap.Range.Last >= range.First))
+                    await AppendAgainAsync(other, part, end);
+            }
+        }
+    }
+
+    private async Task AppendAgainAsync(ArchiveView source, string part, CancellationToken end)
+    {
+        var lines = CatalogueReader.ReadLinesAsync(source, [part], KeyRanges.Inodes, _ => { }, end);
+        await foreach (var records in lines.Chunk(VolumeRefill.BatchRecords))
+            await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), end);
     }
 
     private async Task RefillAsync(CatalogueGap[] gaps, CancellationToken cancellationToken)
@@ -223,11 +246,7 @@ internal sealed class CatalogueRepair(
     // Turns a damaged part into a missing one. Its readable records stay in the catalogue, and its bytes in the store.
     private async Task SetAsideAsync(string part, CancellationToken cancellationToken)
     {
-        await foreach (var records in CatalogueReader
-            .ReadLinesAsync(store, [part], KeyRanges.Inodes, _ => { }, cancellationToken)
-            .Chunk(VolumeRefill.BatchRecords))
-            await CatalogueWriter.AppendAsync(store, fsid, records, time.GetUtcNow(), cancellationToken);
-
+        await AppendAgainAsync(store, part, cancellationToken);
         using var bytes = new ScratchFile();
         await using (var readable = new SalvageStream(store, part))
         {

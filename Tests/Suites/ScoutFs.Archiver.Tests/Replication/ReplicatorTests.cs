@@ -22,6 +22,28 @@ internal sealed class ReplicatorTests(bool hasContainers)
     private static readonly ulong[] Four = [10, 11, 12, 13];
 
     [Test]
+    public async Task MergedPart_ThatIsLostBeforeItsReplication_IsRepairedFromItsSources([Values] bool isDamaged)
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        site.Clean = site.Clean with { Keep = TimeSpan.FromDays(30) };
+        await site.CleanAsync();
+        site.Volume.Delete(10);
+        foreach (string part in site.KeysOf('a').Where(ObjectKind.Part.Has))
+        {
+            if (isDamaged)
+                site.Disks['a'].Damage(part);
+            else
+                await site.Disks['a'].DeleteAsync(part, default);
+        }
+
+        _ = await site.ReplicateAsync();
+        Assert.That(await site.CommandAsync("verify"), Is.EqualTo(1));
+        Assert.That(await site.CommandAsync("verify"), Is.Zero);
+        foreach (char name in site.Names)
+            Assert.That(await site.ListIntactAsync(name), Does.Contain(10));
+    }
+
+    [Test]
     public async Task RunOnce_WithThreeStores_MakesEachACompleteArchive()
     {
         var site = await SimulatedSite.BeginAsync("abc", hasContainers);
