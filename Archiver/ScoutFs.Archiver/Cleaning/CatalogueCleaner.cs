@@ -187,7 +187,7 @@ internal sealed class CatalogueCleaner(
         var entries = new List<InodeRecord>();
         var unnamed = hasIndex ? new UnnamedCopies(volume, view, fsid, expiry) : null;
         await expiry.BeginStepAsync(isDense: true, end);
-        await WriteAsync([.. (await catalogue.ListLossesAsync(end)).Where(loss => !expiry.Limit.IsAfter(loss))]);
+        await WriteAsync([.. (await catalogue.ListLossesAsync(end)).Where(loss => !expiry.TryExpireLoss(loss))]);
         await foreach (var records in catalogue.ReadInodesAsync(unread.Add, end))
         {
             unnamed?.See(records);

@@ -140,6 +140,15 @@ internal sealed class Expiry(IArchiveVolume volume, ArchiveView store, ulong fsi
         return (history.Kept, presence);
     }
 
+    /// <summary>Decides whether the record of a loss is removed. The history then starts no earlier than it.</summary>
+    public bool TryExpireLoss(InodeRecord loss)
+    {
+        if (!Limit.IsAfter(loss))
+            return false;
+        _historyStart = Math.Max(_historyStart, Times.Apply([loss])[0].Time);
+        return true;
+    }
+
     /// <summary>Adds an object or a container that no record names.</summary>
     public void AddUnnamed(ulong ino, CopyRecord copy) => _expired.Add(ino, copy);
 

@@ -192,7 +192,7 @@ internal sealed class IncrementalCleaning(
         await catalogue.RefreshAsync(inodes, cancellationToken);
         var unnamed = new UnnamedCopies(volume, store, fsid, expiry);
         var losses = await catalogue.ListLossesAsync(cancellationToken);
-        List<InodeRecord> lines = [.. losses.Where(expiry.Limit.IsAfter).Select(loss => loss.ToExpiry())];
+        List<InodeRecord> lines = [.. losses.Where(expiry.TryExpireLoss).Select(loss => loss.ToExpiry())];
         var due = new List<(long Time, ulong Ino)>();
         var added = new HashSet<ulong>();
 

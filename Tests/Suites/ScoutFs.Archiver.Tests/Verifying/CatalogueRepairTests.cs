@@ -15,6 +15,7 @@ using ScoutFs.Archiver.Ownership;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Recalling;
 using ScoutFs.Archiver.Replication;
+using ScoutFs.Archiver.Retention;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Tests.Simulated;
@@ -42,6 +43,21 @@ internal sealed class CatalogueRepairTests
     }
 
     private SimulatedStore Disk => _site.Disks['a'];
+
+    [Test]
+    public async Task Loss_ThatHasExpired_StillLimitsTheHistory()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        await site.CleanAsync();
+        foreach (string part in site.KeysOf('a').Where(ObjectKind.Part.Has))
+            await site.Disks['a'].DeleteAsync(part, default);
+        Assert.That(await site.CommandAsync("verify"), Is.EqualTo(1));
+        long beforeRepair = site.Time.GetUtcNow().AddMinutes(-30).ToUnixTimeSeconds();
+        await site.CleanAsync();
+
+        var coverage = new HistoryCoverage(site.Contents.Store, SimulatedVolume.Fsid);
+        Assert.That(await coverage.FindGapAsync(beforeRepair, default), Is.Not.Null);
+    }
 
     [Test]
     public async Task EachPart_WhenHarmed_FailsARebuildThatStillSalvagesAllData(
