@@ -58,7 +58,7 @@ internal sealed class EncryptedStoreTests : IDisposable
     }
 
     [Test]
-    public async Task AgeFile_ForSeveralRecipients_IsReadAndAuthenticated()
+    public async Task AgeProgram_WithSeveralRecipients_WritesAnAcceptedFile()
     {
         byte[] bytes = RandomNumberGenerator.GetBytes(3 * Chunk);
         string own = _host.KeyOf(MemorySecrets.KeyFile).Recipient;
