@@ -61,7 +61,7 @@ internal sealed class ContainerWriter(ArchiveView store, string key, bool readsB
             {
                 var before = await StoreRetry.OnceAsync(async () =>
                 {
-                    var found = store.Evidence is null ? null : await store.AssessAsync(key, null, cancellationToken);
+                    var found = store.Evidence is null ? null : await store.AssessAsync(key, cancellationToken);
                     return await HasAsync(key, _hash!, cancellationToken) ? found : throw Differs();
                 });
                 var intact = index.Select(member => member.Sha256).Except(Lost);

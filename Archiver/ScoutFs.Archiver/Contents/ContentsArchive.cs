@@ -166,7 +166,7 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
         // Data that was just compared is not read a second time.
         if (isCompared && copy.MapSha256 is not null)
         {
-            var map = compared is null ? null : await store.AssessAsync(copy.MapKey, null, cancellationToken);
+            var map = compared is null ? null : await store.AssessAsync(copy.MapKey, cancellationToken);
             _ = await ReadMapAsync(copy, cancellationToken);
             if (map is not null)
                 await store.Evidence!.RecordAsync(copy.Key, compared!.And(map), [copy.Sha256], cancellationToken);
@@ -183,7 +183,7 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
             {
                 isCompared = !await writer.TryCompleteNewAsync(cancellationToken);
                 if (isCompared && copy.IsMapped && store.Evidence is not null)
-                    compared = await store.AssessAsync(copy.Key, null, cancellationToken);
+                    compared = await store.AssessAsync(copy.Key, cancellationToken);
                 if (isCompared)
                     await CompareAsync(copy, pieces, checksWhole: false, cancellationToken);
                 return !copy.IsMapped
@@ -208,7 +208,7 @@ internal sealed class ContentsArchive(IArchiveVolume volume, ArchiveView store, 
             if (readsBack)
             {
                 var before = store.Evidence is null ? null : await CopyEvidence.AssessAsync(
-                    store, copy.Key, copy.IsMapped ? copy.MapKey : null, null, cancellationToken);
+                    store, copy.Key, copy.IsMapped ? copy.MapKey : null, cancellationToken);
                 string? fault = await FindFaultAsync(copy, written, cancellationToken);
                 if (fault is null && store.Evidence is { } evidence)
                     await evidence.RecordAsync(copy.Key, before, [copy.Sha256], cancellationToken);

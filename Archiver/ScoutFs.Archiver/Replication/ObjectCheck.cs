@@ -62,11 +62,11 @@ internal sealed class ObjectCheck
     {
         string key = (await contents.FindKeysAsync(copy, end))[0];
         var note = readsEvidence && store.Evidence is { } evidence ? await evidence.FindAsync(key, end) : null;
-        var found = await CopyEvidence.AssessAsync(store, key, copy.IsMapped ? copy.MapKey : null, note?.Version, end);
+        var found = await CopyEvidence.AssessAsync(store, key, copy.IsMapped ? copy.MapKey : null, end);
 
         // What vouches for a member on tape is its index, so that must be on tape too.
         if (copy.IsMember && found is { IsReadBack: true, Fault: null })
-            found = found with { Fault = (await store.AssessAsync(ContainerKey.IndexOf(key), null, end))?.Fault };
+            found = found with { Fault = (await store.AssessAsync(ContainerKey.IndexOf(key), end))?.Fault };
         return new ObjectCheck(store, contents, key, found, note);
     }
 

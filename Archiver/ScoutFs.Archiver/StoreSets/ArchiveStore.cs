@@ -172,9 +172,8 @@ internal sealed class ArchiveStore : ArchiveView
     }
 
     /// <inheritdoc/>
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
-        await _unthrottled.AssessAsync(key, knownVersion, cancellationToken) is { } found
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        await _unthrottled.AssessAsync(key, cancellationToken) is { } found
             ? found with { IsCold = IsCold || found.IsCold }
             : null;
 

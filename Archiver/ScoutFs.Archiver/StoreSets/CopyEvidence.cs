@@ -66,12 +66,11 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
 
     /// <summary>Assesses a data object together with its map, if it has one.</summary>
     public static async Task<Assessment?> AssessAsync(
-        IObjectStore store, string key, string? mapKey, string? knownVersion, CancellationToken cancellationToken)
+        IObjectStore store, string key, string? mapKey, CancellationToken cancellationToken)
     {
-        string[]? known = knownVersion?.Split(' ');
-        var data = await store.AssessAsync(key, known?[0], cancellationToken);
+        var data = await store.AssessAsync(key, cancellationToken);
         return data is null || mapKey is null ? data
-            : await store.AssessAsync(mapKey, known?[^1], cancellationToken) is { } map ? data.And(map)
+            : await store.AssessAsync(mapKey, cancellationToken) is { } map ? data.And(map)
             : null;
     }
 
@@ -178,7 +177,7 @@ internal sealed class CopyEvidence(IObjectStore store, string location, TimeProv
         {
             // A repair or a cleaning may have replaced the object since it was read.
             note = before.Version is { } version
-                && (await AssessAsync(store, key, mapKey, version, cancellationToken))?.Version == version
+                && (await AssessAsync(store, key, mapKey, cancellationToken))?.Version == version
                     ? new EvidenceNote(_place, before.Bytes, version, new Dictionary<ulong, long>())
                     : null;
         }

@@ -91,9 +91,8 @@ internal sealed class DeferredObjects(IArchiveVolume volume, ArchiveView source,
         HasDeferred ? Task.CompletedTask : source.FlushAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public override Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
-        source.AssessAsync(key, knownVersion, cancellationToken);
+    public override Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        source.AssessAsync(key, cancellationToken);
 
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(source);

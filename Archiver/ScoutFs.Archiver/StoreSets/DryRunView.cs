@@ -78,9 +78,8 @@ internal sealed class DryRunView(ArchiveView store, ScratchFile written) : Archi
         Task.CompletedTask;
 
     /// <inheritdoc/>
-    public override Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
-        store.AssessAsync(key, knownVersion, cancellationToken);
+    public override Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        store.AssessAsync(key, cancellationToken);
 
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(store);

@@ -73,9 +73,8 @@ internal sealed class ReserveStore(
     }
 
     /// <inheritdoc/>
-    public override Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
-        inner.AssessAsync(key, knownVersion, cancellationToken);
+    public override Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        inner.AssessAsync(key, cancellationToken);
 
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);

@@ -29,9 +29,8 @@ internal sealed class StoreConnection(string location, string? archiveId, Func<I
     public void Close() => Interlocked.Exchange(ref _store, null)?.Dispose();
 
     /// <inheritdoc/>
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
-        await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).AssessAsync(key, cancellationToken);
 
     /// <inheritdoc/>
     protected override async ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken)

@@ -95,8 +95,7 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : ArchiveVi
         Task.WhenAll(stores.Select(store => store.FlushAsync(cancellationToken)));
 
     /// <inheritdoc/>
-    public override Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
+    public override Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
         throw new NotSupportedException("Only one store can vouch for a copy.");
 
     /// <inheritdoc/>

@@ -89,8 +89,7 @@ internal sealed class AzureStore : ITieredStore
     }
 
     /// <inheritdoc/>
-    public async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken)
+    public async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
         if (await FindAsync(key, cancellationToken) is not { } found)
             return null;

@@ -27,10 +27,9 @@ internal sealed class ColdMetadataStore(IObjectStore inner, TimeProvider time) :
     private volatile StrongBox<long>? _checked, _requested;
 
     /// <inheritdoc/>
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken)
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
-        var found = await Inner.AssessAsync(key, knownVersion, cancellationToken);
+        var found = await Inner.AssessAsync(key, cancellationToken);
         if (key != StoreMark.Key || found is not { Fault: null } || IsRecent(_checked, CheckInterval))
             return found;
         var records = ObjectKind.All.Where(kind => kind.IsArchivedData);

@@ -145,8 +145,7 @@ internal sealed class DirectoryStore : IObjectStore
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.Run(RequireMark, cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
+    public async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
         await FindLengthAsync(key, cancellationToken) is { } bytes
             ? new Assessment(bytes, FileVersion.Find(PathOf(key)), Fault: null)
             : null;

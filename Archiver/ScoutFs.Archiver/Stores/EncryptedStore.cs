@@ -53,10 +53,9 @@ internal sealed class EncryptedStore(IObjectStore inner, string keyFile, SecretF
             .Select(found => found with { Bytes = LengthOf(found.Key, found.Bytes) });
 
     /// <inheritdoc/>
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken)
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
-        if (await Inner.AssessAsync(key, knownVersion, cancellationToken) is not { } found)
+        if (await Inner.AssessAsync(key, cancellationToken) is not { } found)
             return null;
         return key == StoreMark.Key
             ? found with { Fault = found.Fault ?? await Keyring.Holders.FindFaultAsync(cancellationToken) }

@@ -54,8 +54,7 @@ internal abstract class ForwardingStore : IObjectStore
 
     /// <inheritdoc/>
     /// <remarks>Abstract, because a wrapper that changes keys, bytes or risks must not inherit an answer.</remarks>
-    public abstract Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken);
+    public abstract Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken);
 
     /// <inheritdoc/>
     public virtual async Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>

@@ -55,10 +55,9 @@ internal interface IObjectStore : IDisposable
     /// <summary>Says whether an object can count as a copy, now and in the future, without reading it.</summary>
     /// <param name="key">Its name. <see cref="StoreMark.Key"/> stands for what all objects depend on, such as the
     /// store's key and lifecycle rules; a copy counts only if that does too.</param>
-    /// <param name="knownVersion">The version that the caller has verified, or null.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Null if there is no such object.</returns>
-    Task<Assessment?> AssessAsync(string key, string? knownVersion, CancellationToken cancellationToken);
+    Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken);
 
     /// <summary>Requests that an object in a cold storage class becomes readable. It may be repeated.</summary>
     Task RequestRestoreAsync(string key, CancellationToken cancellationToken);

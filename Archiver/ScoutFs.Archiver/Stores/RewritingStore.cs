@@ -83,10 +83,9 @@ internal sealed class RewritingStore(IObjectStore medium, ObjectVersions? versio
         : ChangeAsync(key, null, cancellationToken);
 
     /// <inheritdoc/>
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
         (await FindAsync(key, cancellationToken)).Key is { } stored
-            ? await Inner.AssessAsync(stored, knownVersion, cancellationToken)
+            ? await Inner.AssessAsync(stored, cancellationToken)
             : null;
 
     /// <inheritdoc/>

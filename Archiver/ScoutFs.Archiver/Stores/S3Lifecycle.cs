@@ -85,7 +85,7 @@ internal sealed class S3Lifecycle(S3Store store, AmazonS3Client client, S3Locati
             {
                 if (await store.ListAsync(folder, cancellationToken).FirstOrDefaultAsync(cancellationToken)
                     is { Key: { } first }
-                    && await store.AssessAsync(first, null, cancellationToken) is { Fault: { } fault })
+                    && await store.AssessAsync(first, cancellationToken) is { Fault: { } fault })
                     return fault;
             }
         }

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -19,10 +18,9 @@ internal sealed class S3Store : IObjectStore
 {
     // How long a restored object stays readable.
     private const int RestoreDays = 7;
-    private const int MaxUploaded = 1000;
 
-    private const string NoVersions = "The service neither reports nor compares ETags, so a release does not notice "
-        + "a verified copy that was overwritten with the same length. Let any proxy pass ETag or If-Match.";
+    private const string NoVersions = "The service reports no ETag for HEAD requests, so each release downloads its "
+        + "copies again. Let any proxy pass that header.";
 
     // Each includes the retries of the SDK.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
@@ -36,9 +34,6 @@ internal sealed class S3Store : IObjectStore
     private readonly S3Listings _listings;
     private readonly MarkWitness _mark;
     private readonly bool _isSlow;
-
-    // The ETags of recent uploads of file data, until their read-back.
-    private readonly ConcurrentDictionary<string, string> _uploaded = new(StringComparer.Ordinal);
 
     // The service has refused If-None-Match.
     private volatile bool _lacksConditions;
@@ -163,8 +158,7 @@ internal sealed class S3Store : IObjectStore
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => _mark.RequireAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken)
+    public async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
         if (await TryHeadAsync(key, cancellationToken) is not { } found)
             return null;
@@ -172,13 +166,8 @@ internal sealed class S3Store : IObjectStore
         if (found.Expiration is { } expiry)
             fault ??= BucketRule.DescribeExpiry(expiry.RuleId, $"{key} on {expiry.ExpiryDate:yyyy-MM-dd}");
 
-        // A proxy may remove the ETag from the responses to reads. The service still compares a known one.
         string? version = found.ETag is { Length: > 0 } ? found.ETag : null;
-        if (version is null && (_uploaded.TryRemove(key, out string? etag) ? etag : knownVersion) is { } known
-            && await TryHeadAsync(key, cancellationToken, known) is not null)
-            version = known;
-        if (key == StoreMark.Key && string.IsNullOrEmpty(found.ETag)
-            && await TryHeadAsync(key, cancellationToken, "\"none\"") is not null)
+        if (key == StoreMark.Key && version is null)
             caveat = $"{caveat} {NoVersions}".TrimStart();
         return new Assessment(found.ContentLength, version, fault)
         {
@@ -290,26 +279,12 @@ internal sealed class S3Store : IObjectStore
     private static HttpStatusCode? StatusOf(Exception exception) =>
         (exception.InnerException as AmazonS3Exception)?.StatusCode;
 
-    private async Task<GetObjectMetadataResponse?> TryHeadAsync(
-        string key, CancellationToken cancellationToken, string? etag = null)
+    private async Task<GetObjectMetadataResponse?> TryHeadAsync(string key, CancellationToken cancellationToken)
     {
-        var request = new GetObjectMetadataRequest
-        {
-            BucketName = _place.Bucket,
-            Key = _place.Prefix + key,
-            EtagToMatch = etag,
-        };
+        var request = new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
         return await Attempt.OrDefaultAsync(
             () => CallAsync("find", key, end => _client.GetObjectMetadataAsync(request, end), cancellationToken),
-            exception => StatusOf(exception) is HttpStatusCode.NotFound or HttpStatusCode.PreconditionFailed);
-    }
-
-    private void NoteUploaded(string key, string? etag)
-    {
-        if (_uploaded.Count >= MaxUploaded)
-            _uploaded.Clear();
-        if (etag is { Length: > 0 } && StoreKeys.IsOfContents(key))
-            _uploaded[key] = etag;
+            exception => StatusOf(exception) is HttpStatusCode.NotFound);
     }
 
     // The request gets the value of If-None-Match. Services other than Amazon's may refuse that header or silently
@@ -482,7 +457,6 @@ internal sealed class S3Store : IObjectStore
                     return store.UploadAsync(
                         key, end => store._client.PutObjectAsync(whole, end), cancellationToken);
                 });
-                store.NoteUploaded(key, stored.ETag);
                 store.Versions.OnWritten(stored.VersionId);
                 return;
             }
@@ -495,14 +469,13 @@ internal sealed class S3Store : IObjectStore
                 PartETags = [.. Parts.Select((etag, index) => new PartETag(index + 1, etag))],
                 IfNoneMatch = ifNoneMatch,
             };
-            var completed = await store.CallAsync(
+            _ = await store.CallAsync(
                 "complete",
                 key,
                 end => store._client.CompleteMultipartUploadAsync(request, end),
                 cancellationToken,
                 UploadTimeout);
             _uploadId = null;
-            store.NoteUploaded(key, completed.ETag);
         }
     }
 }

@@ -107,18 +107,17 @@ internal sealed partial class SegmentedStore(IObjectStore inner, TimeProvider ti
     }
 
     /// <inheritdoc/>
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken)
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
-        var plain = await inner.AssessAsync(key, knownVersion, cancellationToken);
+        var plain = await inner.AssessAsync(key, cancellationToken);
         if (plain is not null || !IsFileData(key) || await FindManifestAsync(key, cancellationToken) is not { } manifest
-            || await inner.AssessAsync(SegmentManifest.KeyOf(key), null, cancellationToken) is not { } whole)
+            || await inner.AssessAsync(SegmentManifest.KeyOf(key), cancellationToken) is not { } whole)
             return plain;
 
         whole = whole with { Bytes = 0 };
         for (long number = 0; number * manifest.SegmentBytes < manifest.Bytes; number++)
         {
-            if (await inner.AssessAsync(manifest.SegmentOf(key, number), null, cancellationToken) is not { } segment)
+            if (await inner.AssessAsync(manifest.SegmentOf(key, number), cancellationToken) is not { } segment)
                 return null;
             whole = whole.And(segment);
             string? digest = whole.Version is null

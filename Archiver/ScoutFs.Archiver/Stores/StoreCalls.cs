@@ -139,7 +139,7 @@ internal static class StoreCalls
 
     /// <summary>Assesses what all objects of a store depend on.</summary>
     public static async Task<Assessment> AssessStoreAsync(this IObjectStore store, CancellationToken end) =>
-        await store.AssessAsync(StoreMark.Key, null, end)
+        await store.AssessAsync(StoreMark.Key, end)
         ?? throw new StoreException($"{store.Name} has no {StoreMark.Key}. Check that the store is available.");
 
     /// <summary>Why its objects might not be recoverable, so that none counts; null: there is no such reason.</summary>
@@ -148,7 +148,7 @@ internal static class StoreCalls
 
     /// <inheritdoc cref="Assessment.IsCold"/>
     public static async Task<bool> IsColdAsync(this IObjectStore store, string key, CancellationToken end) =>
-        await store.AssessAsync(key, null, end) is { IsCold: true };
+        await store.AssessAsync(key, end) is { IsCold: true };
 
     /// <summary>Lists the keys in a folder, without the folder.</summary>
     public static ValueTask<List<string>> ListNamesAsync(

@@ -66,9 +66,8 @@ internal sealed class TieredStore(ITieredStore blobs, BlobTier tier, TimeProvide
     }
 
     /// <inheritdoc/>
-    public override Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
-        blobs.AssessAsync(key, knownVersion, cancellationToken);
+    public override Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        blobs.AssessAsync(key, cancellationToken);
 
     /// <inheritdoc/>
     public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)

@@ -75,9 +75,8 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         new Session(watchdog).RunAsync(inner.RequireAvailableAsync, isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) => Begin(StoreRequest.Find, key)
-        .GetAsync(end => inner.AssessAsync(key, knownVersion, end), isWrite: false, cancellationToken);
+    public Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        Begin(StoreRequest.Find, key).GetAsync(end => inner.AssessAsync(key, end), isWrite: false, cancellationToken);
 
     /// <inheritdoc/>
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>

@@ -126,11 +126,10 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
     }
 
     /// <inheritdoc/>
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken)
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
         if (!TapeKeys.IsVersioned(key))
-            return await Inner.AssessAsync(key, knownVersion, cancellationToken);
+            return await Inner.AssessAsync(key, cancellationToken);
         if (await Cache.FindAsync(key, cancellationToken) is not { } entry)
             return null;
         var cached = new Assessment(

@@ -65,7 +65,7 @@ internal sealed class StoreConnection(Invocation command, SimStore store) : ITie
     }
 
     // Damage to a bucket or a cold directory stands for an overwrite by another program, so it changes the version.
-    public async Task<Assessment?> AssessAsync(string key, string? knownVersion, CancellationToken cancellationToken)
+    public async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
         if (Find(key, await BeginAsync("stat", key, cancellationToken)) is not { } found)
             return null;

@@ -207,7 +207,7 @@ internal sealed class CopyEvidenceTests(bool hasContainers)
         var store = _site.Contents.Store.Set.All[^1];
         CopyRecord copy = await _site.CopyOfAsync(ino);
         return await store.Evidence!.FindAsync(copy.Key, default) is { } note
-            && store.Evidence.Proves(note, (await store.AssessAsync(copy.Key, null, default))!, copy);
+            && store.Evidence.Proves(note, (await store.AssessAsync(copy.Key, default))!, copy);
     }
 
     private async Task OverwriteAsync()

@@ -31,9 +31,8 @@ internal sealed class GatedStore(IObjectStore inner) : ForwardingStore
         return await inner.OpenAsync(key, offset, length, cancellationToken);
     }
 
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
-        await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).AssessAsync(key, cancellationToken);
 
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
 

@@ -114,7 +114,7 @@ internal sealed class SimulatedStore : IObjectStore
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     // Each write has an array of its own, so damage within that array is silent. Some tests write no mark.
-    public Task<Assessment?> AssessAsync(string key, string? knownVersion, CancellationToken cancellationToken)
+    public Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken)
     {
         lock (_mutex)
         {

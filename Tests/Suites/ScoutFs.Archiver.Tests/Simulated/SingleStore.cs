@@ -28,9 +28,8 @@ internal static class SingleStore
     {
         public override string Name => store.Name;
 
-        public override async Task<Assessment?> AssessAsync(
-            string key, string? knownVersion, CancellationToken cancellationToken) =>
-            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+        public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, cancellationToken);
 
         protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(store);
     }

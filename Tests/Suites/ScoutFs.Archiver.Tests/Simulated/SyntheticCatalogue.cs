@@ -77,9 +77,8 @@ internal sealed class SyntheticCatalogue : ForwardingStore
             yield return found;
     }
 
-    public override async Task<Assessment?> AssessAsync(
-        string key, string? knownVersion, CancellationToken cancellationToken) =>
-        await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+    public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+        await (await GetInnerAsync(cancellationToken)).AssessAsync(key, cancellationToken);
 
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken)
     {

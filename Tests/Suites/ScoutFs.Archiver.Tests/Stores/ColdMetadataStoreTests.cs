@@ -32,9 +32,8 @@ internal sealed class ColdMetadataStoreTests
 
     private sealed class Listing(IObjectStore disk, List<string> cold) : OwningStore(disk)
     {
-        public override Task<Assessment?> AssessAsync(
-            string key, string? knownVersion, CancellationToken cancellationToken) =>
-            Inner.AssessAsync(key, knownVersion, cancellationToken);
+        public override Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+            Inner.AssessAsync(key, cancellationToken);
 
         public override IAsyncEnumerable<StoredObject> ListAsync(string folder, CancellationToken cancellationToken) =>
             Inner.ListAsync(folder, cancellationToken)

@@ -309,9 +309,8 @@ internal sealed class EncryptedStoreTests : IDisposable
 
     private sealed class DelayedStore(IObjectStore inner) : OwningStore(inner)
     {
-        public override async Task<Assessment?> AssessAsync(
-            string key, string? knownVersion, CancellationToken cancellationToken) =>
-            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+        public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, cancellationToken);
 
         public Task Trip { get; set; } = Task.CompletedTask;
 

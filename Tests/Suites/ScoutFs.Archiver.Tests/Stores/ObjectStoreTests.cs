@@ -50,15 +50,15 @@ internal abstract class ObjectStoreTests(string wrapper)
     public async Task Version_OfAnObject_ChangesOnlyWithItsBytes()
     {
         const string Key = "volumes/0000000000000001/contents/0/1.1";
-        Assert.That(await _store.AssessAsync(Key, null, default), Is.Null);
+        Assert.That(await _store.AssessAsync(Key, default), Is.Null);
         await _store.WriteTextAsync(Key, "one", default);
-        var first = await _store.AssessAsync(Key, null, default);
+        var first = await _store.AssessAsync(Key, default);
         _ = await _store.ReadTextAsync(Key, default);
         Assert.That(first is { Bytes: 3, Version: not null });
-        Assert.That(await _store.AssessAsync(Key, first!.Version, default), Is.EqualTo(first));
+        Assert.That(await _store.AssessAsync(Key, default), Is.EqualTo(first));
 
         await _store.WriteTextAsync(Key, "two", default);
-        Assert.That((await _store.AssessAsync(Key, first.Version, default))!.Version, Is.Not.EqualTo(first.Version));
+        Assert.That((await _store.AssessAsync(Key, default))!.Version, Is.Not.EqualTo(first!.Version));
     }
 
     [Test]

@@ -56,28 +56,19 @@ internal sealed class S3LifecycleTests
     public bool Rule_ForAPrefix_CoversOnlyThatStore(string prefix) =>
         BucketRule.Judge([new("r", prefix, Deletes: true)], "archive/").Fault is not null;
 
-    [TestCase("ETag: \"new\"", "\"old\"", ExpectedResult = "\"new\"")]
-    [TestCase("Server: proxy", "\"new\"", ExpectedResult = "\"new\"")]
-    [TestCase("Server: proxy", "\"old\"", ExpectedResult = null)]
-    [TestCase("Server: proxy", null, ExpectedResult = null)]
-    public async Task<string?> Version_OfAnObject_IsAnETagThatTheServiceConfirms(string header, string? known)
-    {
-        using var server = new ScriptedS3();
-        server.Respond = request => ScriptedS3.Response(Has(request, "If-Match: \"old\"") ? 412 : 200, "", 0, header);
-        using var store = server.OpenStore(Timeout);
-        return (await store.AssessAsync("key", known, default))!.Version;
-    }
-
-    [TestCase(412, ExpectedResult = false)]
-    [TestCase(200, ExpectedResult = true)]
-    public async Task<bool> Service_WithoutETags_HasACaveatUnlessItComparesThem(int status)
+    [TestCase("ETag: \"new\"", ExpectedResult = "\"new\"")]
+    [TestCase("Server: proxy", ExpectedResult = null)]
+    public async Task<string?> Version_OfAnObject_IsTheETagThatTheServiceReportsNow(string header)
     {
         using var server = new ScriptedS3();
         server.Respond = request => Has(request, "?lifecycle")
             ? ScriptedS3.Response(404, "<Error><Code>NoSuchLifecycleConfiguration</Code></Error>")
-            : ScriptedS3.Response(Has(request, "If-Match") ? status : 200, "", 0, "Server: proxy");
+            : ScriptedS3.Response(200, "", 0, Has(request, "PUT ") ? "ETag: \"uploaded\"" : header);
         using var store = server.OpenStore(Timeout);
-        return (await store.AssessStoreAsync(default)).Caveat is not null;
+        await store.WriteTextAsync(Contents + "0/1.1", "", default);
+        string? version = (await store.AssessAsync(Contents + "0/1.1", default))!.Version;
+        Assert.That((await store.AssessStoreAsync(default)).Caveat, version is null ? Does.Contain("ETag") : Is.Null);
+        return version;
     }
 
     private static bool Has(string request, string text) => request.Contains(text, StringComparison.Ordinal);

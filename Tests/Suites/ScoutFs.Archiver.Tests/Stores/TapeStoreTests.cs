@@ -47,11 +47,11 @@ internal sealed class TapeStoreTests
         var old = await PlaceAsync(Key, CartridgeState.Open);
         Assert.That(await _store.TryWriteNewTextAsync(Key, "new", default), Is.False);
         Assert.That(await _store.LocateAsync(Key, default), Is.EqualTo(["T1"]));
-        Assert.That(await _store.AssessAsync(Key, null, default) is { Fault: null, IsReadBack: true });
+        Assert.That(await _store.AssessAsync(Key, default) is { Fault: null, IsReadBack: true });
 
         await _store.WriteTextAsync(Key, "new", default);
 
-        Assert.That((await _store.AssessAsync(Key, null, default))!.Fault, Does.Contain("not on tape"));
+        Assert.That((await _store.AssessAsync(Key, default))!.Fault, Does.Contain("not on tape"));
         Assert.That(await _cache.IsDeadAsync(old, default));
     }
 
@@ -94,7 +94,7 @@ internal sealed class TapeStoreTests
         {
             _ = await PlaceAsync(entry.Key, CartridgeState.Open);
             Assert.That(await store.LocateAsync(Key, default), Has.Count.EqualTo(index + 1));
-            Assert.That((await store.AssessAsync(Key, null, default))!.Fault is null, Is.EqualTo(index == 3));
+            Assert.That((await store.AssessAsync(Key, default))!.Fault is null, Is.EqualTo(index == 3));
         }
     }
 

@@ -124,9 +124,8 @@ internal sealed class WatchedStoreTests
                 ? Task.FromResult<Stream>(new Reader(this))
                 : base.OpenAsync(key, offset, length, cancellationToken);
 
-        public override async Task<Assessment?> AssessAsync(
-            string key, string? knownVersion, CancellationToken cancellationToken) =>
-            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+        public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, cancellationToken);
 
         protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(disk);
 

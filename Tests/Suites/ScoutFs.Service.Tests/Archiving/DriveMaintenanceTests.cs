@@ -89,9 +89,8 @@ internal sealed class DriveMaintenanceTests
     {
         public override string Name => inner.Name;
 
-        public override async Task<Assessment?> AssessAsync(
-            string key, string? knownVersion, CancellationToken cancellationToken) =>
-            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, knownVersion, cancellationToken);
+        public override async Task<Assessment?> AssessAsync(string key, CancellationToken cancellationToken) =>
+            await (await GetInnerAsync(cancellationToken)).AssessAsync(key, cancellationToken);
 
         protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
 
