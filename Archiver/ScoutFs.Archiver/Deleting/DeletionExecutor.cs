@@ -31,9 +31,21 @@ internal sealed class DeletionExecutor(
 
     /// <summary>Deletes catalogue parts whose successors are durable and were read back.</summary>
     public static async Task ReplacePartsAsync(
-        ArchiveView store, IEnumerable<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
+        ArchiveView store, IReadOnlyList<string> parts, IReadOnlyCollection<string> sources, CancellationToken end)
     {
         await CatalogueProof.MoveReceiptsAsync(store, parts, sources, end);
+
+        // Without receipts, only the tombstones can reveal that a successor was lost before its replication.
+        if (store.Set.All.Count > 1 && !await StoreMark.HasProofAsync(store, end))
+        {
+            await store.FlushAsync(end);
+            foreach (string source in sources)
+            {
+                var range = PartName.Of(source).Range;
+                await Tombstones.WriteAsync(
+                    store, source, end, parts.Where(part => PartName.Of(part).Range.SharesInodes(range)));
+            }
+        }
 
         // An expiry must outlast the line that it cancels.
         await DeleteReplacedAsync(store, sources.OrderBy(source => PartName.Of(source).Range.Last), end);

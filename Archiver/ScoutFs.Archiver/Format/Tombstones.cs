@@ -33,9 +33,43 @@ internal static class Tombstones
             .Select(name => StoreKeys.OfVolume(fsid) + name.Replace(Separator, "/", StringComparison.Ordinal))
             .Where(key => StoreKeys.IsOfContents(key) || IsPart(key))];
 
-    /// <summary>Writes the tombstone of an object.</summary>
-    public static Task WriteAsync(IObjectStore first, string key, CancellationToken cancellationToken) =>
-        first.WriteTextAsync(KeyOf(key), "deleted\n", cancellationToken);
+    /// <summary>Writes the tombstone of an object, unless it has one. That of a part may name its successors.</summary>
+    public static async Task WriteAsync(
+        IObjectStore first, string key, CancellationToken end, IEnumerable<string>? successors = null)
+    {
+        if (!MayNameSuccessors(key) || await first.FindLengthAsync(KeyOf(key), end) is null)
+            await first.WriteTextAsync(KeyOf(key), string.Join('\n', ["deleted", .. successors ?? [], ""]), end);
+    }
+
+    /// <summary>Those of some replaced parts whose records went to a part that is neither present nor deleted.
+    /// </summary>
+    public static async Task<List<string>> SelectOrphansAsync(
+        IObjectStore first,
+        IEnumerable<string> parts,
+        ICollection<string> present,
+        HashSet<string> deleted,
+        CancellationToken end)
+    {
+        Dictionary<string, bool> verdicts = [];
+        return await parts.ToAsyncEnumerable().Where(IsOrphanAsync).ToListAsync(end);
+
+        async ValueTask<bool> IsOrphanAsync(string part, CancellationToken token)
+        {
+            if (!deleted.Contains(part))
+                return !present.Contains(part);
+            if (verdicts.TryAdd(part, false) && MayNameSuccessors(part))
+            {
+                // The replication to another store may have withdrawn the tombstone since it was listed.
+                verdicts[part] = await first.ReadTextAsync(KeyOf(part), token) is not { } text
+                    || await text.Split('\n').Where(IsPart).ToAsyncEnumerable().AnyAsync(IsOrphanAsync, token);
+            }
+
+            return verdicts[part];
+        }
+    }
+
+    /// <summary>False for indexed parts, which exist only in formats whose receipts reveal a lost successor.</summary>
+    public static bool MayNameSuccessors(string key) => IsPart(key) && !PartName.Of(key).IsIndexed;
 
     private static string FolderOf(ulong fsid) => ObjectKind.Deleted.PrefixOf(fsid);
 }

@@ -51,6 +51,9 @@ internal sealed class Replicator(
     // The tombstones that each store needs no longer.
     private readonly ConcurrentDictionary<(ArchiveStore, ulong), HashSet<string>> _applied = new();
 
+    // The replaced parts whose successors each store has received. They pile up if a store denies deleting.
+    private readonly ConcurrentDictionary<(ArchiveStore, ulong), HashSet<string>> _superseded = new();
+
     /// <summary>Data objects that were copied.</summary>
     public long ObjectCount => _parts.ObjectCount;
 
@@ -234,7 +237,9 @@ internal sealed class Replicator(
             if (!isPulled || !isPushed || !isStable)
                 return false;
 
-            // If the first store has lost a merged part, the repair needs this store's sources of that merge.
+            // If the first store has lost a merged part, it needs this store's sources of that merge.
+            if (await ReviveOrphansAsync())
+                return false;
             if (theirs.Keys.Any(deleted.Contains)
                 && (await CatalogueProof.ListAsync(_stores.First, fsid, cancellationToken)).Gaps.Count > 0)
                 return true;
@@ -243,6 +248,19 @@ internal sealed class Replicator(
             await DeleteAsync(replica, fsid, deleted, current, theirs, cancellationToken);
             await _stores.Damage.ClearAsync(fsid, DamageLedger.FullOf(replica), cancellationToken);
             return true;
+        }
+
+        // Without their tombstones, the next attempt copies them back.
+        async Task<bool> ReviveOrphansAsync()
+        {
+            var replaced = deleted.Where(Tombstones.MayNameSuccessors).ToList();
+            var recent = replaced.Except(_superseded.GetValueOrDefault((replica, fsid)) ?? []);
+            var orphans =
+                await Tombstones.SelectOrphansAsync(_stores.First, recent, ours.Keys, deleted, cancellationToken);
+            foreach (string part in orphans)
+                await _stores.First.DeleteAsync(Tombstones.KeyOf(part), cancellationToken);
+            _superseded[(replica, fsid)] = [.. replaced.Except(orphans)];
+            return orphans.Count > 0;
         }
     }
 

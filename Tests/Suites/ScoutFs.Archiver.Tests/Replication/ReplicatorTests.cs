@@ -44,6 +44,25 @@ internal sealed class ReplicatorTests(bool hasContainers)
     }
 
     [Test]
+    public async Task MergedPart_ThatIsLostInAFormatWithoutReceipts_IsReplacedByItsSources(
+        [Values(1, 2)] int merges, [Values("ab", "abc")] string names)
+    {
+        var site = await SimulatedSite.BeginAsync(names, hasContainers, format: hasContainers ? 2 : 1);
+        site.Clean = site.Clean with { Keep = TimeSpan.FromDays(30) };
+        for (int merge = 0; merge < merges; merge++)
+            await site.CleanAsync();
+        site.Volume.Delete(10);
+        var merged = site.KeysOf('a').Where(ObjectKind.Part.Has).Except(site.KeysOf('b')).ToList();
+        Assert.That(merged, Is.Not.Empty);
+        foreach (string part in merged)
+            await site.Disks['a'].DeleteAsync(part, default);
+
+        Assert.That(await site.ReplicateAsync());
+        foreach (char name in site.Names)
+            Assert.That(await site.ListIntactAsync(name), Does.Contain(10));
+    }
+
+    [Test]
     public async Task RunOnce_WithThreeStores_MakesEachACompleteArchive()
     {
         var site = await SimulatedSite.BeginAsync("abc", hasContainers);
