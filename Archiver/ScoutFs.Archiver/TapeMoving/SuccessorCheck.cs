@@ -71,6 +71,7 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
     private async IAsyncEnumerable<TapePlace> ListPlacesAsync([EnumeratorCancellation] CancellationToken end)
     {
         using var archive = pool.OpenArchive();
+        HashSet<string> families = [];
         await foreach (var entry in Cache.ListEntriesAsync(old.Label, end))
         {
             if (!TapeKeys.IsVersioned(entry.Key))
@@ -82,6 +83,7 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
             {
                 foreach (string key in await ListReplacementsAsync(archive, entry.Key, end))
                 {
+                    _ = families.Add(FamilyOf(key));
                     if (await Cache.FindAsync(key, end) is { } current)
                         yield return await RequirePlaceAsync(current, end);
                 }
@@ -92,6 +94,36 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
                 yield return place;
             }
         }
+
+        if (families.Count > 0)
+            await RequirePointersAsync(families, end);
+    }
+
+    // One name for all generations of a container, their indexes and its forward.
+    private static string FamilyOf(string key) =>
+        ContainerKey.TryParse(key) is { First: var first } ? ContainerKey.ForwardOf(first) : key;
+
+    // A missing pointer is no evidence that a replacement was deleted. The queue and the indexes show all of them.
+    private async Task RequirePointersAsync(HashSet<string> families, CancellationToken end)
+    {
+        if (await Cache.ListAsync(TapeKeys.Queue, end).FirstOrDefaultAsync(IsOrphanAsync, end) is { } queued)
+            throw Lacks(queued.Key);
+        foreach (var cartridge in (await Cache.ListCartridgesAsync(end)).Where(one => one.Label.Id is not ""))
+        {
+            await foreach (var entry in Cache.ListEntriesAsync(cartridge.Label, end).Where(IsOrphanAsync))
+            {
+                if (await Cache.LocateAsync(entry.Version, end) is { Place.Barcode: var barcode })
+                {
+                    throw TapePool.Refusal(
+                        $"The cache has lost its record of {entry.Key}, which replaces data on {old.Barcode}. Run "
+                        + $"\"scoutfs-archiver tape scan {barcode}\", and repeat the command.");
+                }
+            }
+        }
+
+        async ValueTask<bool> IsOrphanAsync(BundleEntry entry, CancellationToken token) =>
+            families.Contains(FamilyOf(entry.Key))
+            && await Cache.FindAsync(entry.Key, token) is null && !await Cache.IsDeadAsync(entry, token);
     }
 
     // A cleaning moves the live members of a container to a later generation, or to a merged container.
@@ -102,7 +134,7 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
             return [key];
         string forward = ContainerKey.ForwardOf(key);
         var containers = ContainerKey.GenerationsOf(key).ToList();
-        if (await Cache.HasAsync(TapeKeys.Pointers + forward, end))
+        if (await Cache.FindAsync(forward, end) is not null)
         {
             containers.AddRange(ContainerKey.GenerationsOf(
                 ContainerKey.ParseForward(key, await archive.ReadTextAsync(forward, end)) ?? throw Lacks(forward)));

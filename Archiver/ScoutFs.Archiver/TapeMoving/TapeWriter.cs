@@ -196,8 +196,10 @@ internal sealed class TapeWriter(TapePool pool) : IDisposable
     // cache may now have the only copy. Returns it if its pointer could be repaired.
     private async Task<BundleEntry?> ResolveOrphanAsync(BundleEntry marker, CancellationToken end)
     {
-        if (await Cache.FindPlaceAsync(marker.Version, end) is { } place)
-            await Cache.RepairPointerAsync(place.Member.Entry, end);
+        var published = (await Cache.FindPlaceAsync(marker.Version, end))?.Member.Entry ?? BundleEntry.TryParse(
+            await Cache.Medium.ReadTextAsync(TapeKeys.Queue + TapeKeys.NameOf(marker), end) ?? "");
+        if (published is not null)
+            await Cache.RepairPointerAsync(published, end);
 
         bool wasPublished = await Cache.HasAsync(TapeKeys.Pointers + marker.Key, end)
             || await Cache.HasAsync(TapeKeys.PlaceOf(marker.Version), end);

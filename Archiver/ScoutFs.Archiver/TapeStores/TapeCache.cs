@@ -117,7 +117,7 @@ internal sealed class TapeCache(IObjectStore medium, TimeProvider time, Action? 
         return true;
     }
 
-    /// <summary>Replaces a missing or damaged pointer, given a version that was on tape, unless that was deleted.
+    /// <summary>Replaces a missing or damaged pointer, given a published version, unless that was deleted.
     /// </summary>
     public async Task RepairPointerAsync(BundleEntry entry, CancellationToken end)
     {

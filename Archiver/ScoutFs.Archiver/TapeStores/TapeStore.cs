@@ -7,6 +7,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Primitives;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Platform.Threading;
@@ -280,13 +281,20 @@ internal sealed class TapeStore(IObjectStore medium, TimeSpan delay, TimeProvide
         private async Task<bool> PublishAsync(bool mayReplace, CancellationToken end)
         {
             var entry = started with { Bytes = _length, Sha256 = Convert.ToHexStringLower(_hash.GetHashAndReset()) };
-            _ = await store.Cache.WriteAsync(TapeKeys.Queue + TapeKeys.NameOf(entry), "", end);
+            string marker = TapeKeys.Queue + TapeKeys.NameOf(entry);
+            _ = await store.Cache.WriteAsync(marker, "", end);
             await StoreAsync(null, end);
             await store.FlushAsync(end);
-            if (await store.Cache.PointAsync(entry, mayReplace, end))
-                return true;
-            await store.Cache.DropAsync(entry, end);
-            return false;
+            if (!await store.Cache.PointAsync(entry, mayReplace, end))
+            {
+                await store.Cache.DropAsync(entry, end);
+                return false;
+            }
+
+            // A cleaning deletes the source before this is on tape, so the mover must be able to repair its pointer.
+            if (ContainerKey.IsReplacement(entry.Key))
+                _ = await store.Cache.WriteAsync(marker, entry.ToLine(), end);
+            return true;
         }
     }
 }

@@ -6,6 +6,7 @@ using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
 using ScoutFs.Archiver.Simulation.Models;
 using ScoutFs.Archiver.Simulation.Workloads;
+using ScoutFs.Archiver.TapeStores;
 using static ScoutFs.Archiver.Simulation.TapeWorkloads.TapeAdministrator;
 
 namespace ScoutFs.Archiver.Simulation.TapeWorkloads;
@@ -43,6 +44,11 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
            select Case($"12-evidence/reuse-reads/{damage}", one => one.ReuseDamagedAsync(damage)),
         Case("12-evidence/reuse-reads/repacked", one => one.ReuseAfterCleaningAsync(1, isEncrypted: false)),
         Case("12-evidence/reuse-reads/merged", one => one.ReuseAfterCleaningAsync(4, isEncrypted: true)),
+        .. from count in new[] { 1, 4 }
+           from loss in new[] { "missing", "damaged", "queued" }
+           select Case(
+               $"12-evidence/reuse-reads/pointers-{loss}-{count}",
+               one => one.ReuseAfterCleaningAsync(count, isEncrypted: false, loss)),
         Case("12-evidence/failed-command", one => one.FailCommandAsync()),
         Case("12-evidence/reuse-reads/exported", one => one.ReuseWithoutSuccessorAsync()),
         Case("12-evidence/reuse-reads/operator", one => one.ReuseInSingleDriveAsync()),
@@ -216,7 +222,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
     }
 
     // The second cartridge has only what the cleaning has written, and is away when the first is to be erased.
-    private async Task ReuseAfterCleaningAsync(int containerCount, bool isEncrypted)
+    private async Task ReuseAfterCleaningAsync(int containerCount, bool isEncrypted, string? pointerLoss = null)
     {
         await Admin.InstallAsync(new() { Stores = "DT", CartridgeCount = 3, IsEncrypted = isEncrypted });
         var (old, successor) = (Admin.CartridgesOf(Cache)[0], Admin.CartridgesOf(Cache)[1]);
@@ -232,6 +238,8 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         foreach (string line in new[] { "run --once", "clean", "clean", "clean", "tape flush --evict" })
         {
             World.Scheduler.Now += TimeSpan.FromDays(3);
+            if (pointerLoss is "queued" && line is "tape flush --evict")
+                LosePointers();
             _ = await ExpectAsync(0, line);
         }
 
@@ -240,7 +248,22 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         _ = await ExpectAsync(0, $"tape repack {old.Barcode}");
         await UnchangedAsync(old, () => ExpectAsync(1, $"tape reuse {old.Barcode}", $"Import {successor.Barcode}"));
         Admin.Bring(Cache, successor);
+        if (pointerLoss is "missing" or "damaged")
+        {
+            LosePointers();
+            string remedy = $"tape scan {successor.Barcode}";
+            await UnchangedAsync(old, () => ExpectAsync(1, $"tape reuse {old.Barcode}", remedy));
+            _ = await ExpectAsync(0, remedy);
+        }
+
         _ = await ExpectAsync(0, $"tape reuse {old.Barcode}");
+
+        void LosePointers()
+        {
+            var keys = Cache.Objects.Keys.Where(key => key.StartsWith(TapeKeys.Pointers, StringComparison.Ordinal));
+            foreach (string key in keys.ToList())
+                Cache.Replace(key, pointerLoss is "damaged" ? new([1], 0) : null);
+        }
     }
 
     private async Task FailCommandAsync()
