@@ -223,15 +223,14 @@ internal sealed class RemovalPlanner(
             return null;
         }
 
-        if (faults is [] || (faults.TrueForAll(found => found.State == CopyState.Bad)
-            && await AbandonedCopies.ContainsAsync(remaining, number, ino, copy, end)))
-            return null;
-        _hasBadCopies |= plan.Periods.Count == 0 && faults.Exists(found => found.State == CopyState.Bad);
+        bool isGivenUp = faults is not [] && faults.TrueForAll(found => found.State == CopyState.Bad)
+            && await AbandonedCopies.ContainsAsync(remaining, number, ino, copy, end);
+        _hasBadCopies |= !isGivenUp && plan.Periods.Count == 0 && faults.Exists(found => found.State == CopyState.Bad);
         if (faults.Count < remaining.Count)
             return null;
 
         // What is lost already is not lost by this change.
-        bool isLeaving = IsBlind || await leaving.ToAsyncEnumerable().AnyAsync(
+        bool isLeaving = (IsBlind && !isGivenUp) || await leaving.ToAsyncEnumerable().AnyAsync(
             async (store, token) =>
                 (await _checks[store].InspectAsync(store, copy, isQuick: false, token)).State != CopyState.Bad,
             end);

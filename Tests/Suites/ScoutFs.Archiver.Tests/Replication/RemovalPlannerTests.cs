@@ -58,6 +58,27 @@ internal sealed class RemovalPlannerTests
     }
 
     [Test]
+    public async Task Store_ThatHasAGivenUpVersionAgain_StaysUntilThatIsRescued()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
+        site.Clean = site.Clean with { Keep = TimeSpan.FromDays(30) };
+        string key = (await site.CopyOfAsync(10)).Key;
+        site.Volume.Write(10, "file10", SimulatedSite.DataOf(20));
+        _ = await site.RunOnceAsync();
+        foreach (char name in site.Names)
+            await site.Disks[name].DeleteAsync(key, default);
+        _ = await site.CommandAsync("verify --accept-loss");
+        Assert.That(site.KeysOf('a').Where(ObjectKind.Abandoned.Has), Is.Not.Empty);
+        _ = await site.Disks['b'].WriteAsync(key, 0, [SimulatedSite.DataOf(10)], mayReplace: true, default);
+
+        (site.Names, site.Disks['a'].Accepts) = ("a", one => one != key);
+        await AssertRefusedAsync(site, "file10");
+        site.Disks['a'].Accepts = _ => true;
+        _ = await site.InitAsync();
+        Assert.That(site.Disks['a'].Objects[key], Is.EqualTo(SimulatedSite.DataOf(10)));
+    }
+
+    [Test]
     public async Task FurtherStore_AfterAnUnnoticedRollbackOfAllElse_KeepsItsCopies([Values(5000, 6000)] int bytes)
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
