@@ -151,8 +151,8 @@ internal static class InitCommand
 
         // A store that another volume has at another location was copied, as for a drill, and not moved.
         var last = host.RecallSettings(setup.Mark.Id, settings.Volume);
-        setup.IsSameVolume = last?.Volume == settings.Volume;
-        setup.Copied = host.ListCopiedStores(setup.Mark.Id, settings);
+        setup.Leaving.IsSameVolume = last?.Volume == settings.Volume;
+        setup.Leaving.Copied = host.ListCopiedStores(setup.Mark.Id, settings);
         var plan = new StoreRemoval();
         await ProgressLine.RunAsync(
             () => $"Checking the remaining stores: {setup.CheckedCount} copies",
@@ -188,7 +188,7 @@ internal static class InitCommand
 
         if (owner is not null)
             Console.WriteLine($"Took the volume over. Files that are offline now still need the archive {owner}.");
-        foreach (string name in setup.Removed)
+        foreach (string name in setup.Leaving.Removed)
         {
             string which = settings.Stores.Any(store => store.Name == name) ? "store that used to be" : "store";
             Console.WriteLine(NameText.Escape(

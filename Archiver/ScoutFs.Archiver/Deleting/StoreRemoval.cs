@@ -25,7 +25,7 @@ internal sealed class StoreRemoval
     public Func<CancellationToken, Task> Refresh { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>What else the administrator must know.</summary>
-    public List<string> Notices { get; } = [];
+    public List<string> Notices { get; init; } = [];
 
     /// <summary>The records that are lost, with the numbers of their volumes.</summary>
     public List<(ulong Number, HistoryLoss Loss)> Periods { get; } = [];

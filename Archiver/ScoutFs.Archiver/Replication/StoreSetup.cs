@@ -13,7 +13,6 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
-using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Replication;
 
@@ -21,10 +20,9 @@ namespace ScoutFs.Archiver.Replication;
 internal sealed class StoreSetup(
     IReadOnlyList<StoreSettings> configured, Func<StoreSettings, IObjectStore> open, TimeProvider time) : IDisposable
 {
-    private readonly List<Found> _found = [];
+    private readonly List<FoundStore> _found = [];
     private readonly List<string> _unavailable = [];
     private readonly List<StoreSet> _sets = [];
-    private IReadOnlyCollection<string> _replaced = [];
     private StoreRemoval? _plan;
 
     /// <summary>The copies that <see cref="PlanAsync"/> has checked so far.</summary>
@@ -43,18 +41,8 @@ internal sealed class StoreSetup(
     /// <summary>The first store can be set up.</summary>
     public bool HasFirst => _found[0].Settings == configured[0];
 
-    /// <summary>Names of the stores that the labels list and the configuration no longer has. A store that is
-    /// configured under another name is still there.</summary>
-    public IEnumerable<string> Removed => _found
-        .Where(store => store.LabeledName is not null || _found.TrueForAll(other => other.LabeledName is null))
-        .SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
-        .Except(configured.Select(store => _found.Find(one => one.Settings == store)?.LabeledName ?? store.Name));
-
-    /// <summary>The earlier stores were those of the same mount point, and not of the original of a drill.</summary>
-    public bool IsSameVolume { get; set; } = true;
-
-    /// <summary>Names of the stores whose path now leads to a copy, as after a swap of disks.</summary>
-    public IReadOnlyCollection<string> Copied { get; set; } = [];
+    /// <summary>The stores that this change takes out of the archive.</summary>
+    public LeavingStores Leaving => field ??= new(configured, _found, OpenAlone);
 
     /// <summary>Reads all stores, and changes nothing.</summary>
     /// <param name="replaced">Names of stores that may be empty although they have been in use.</param>
@@ -75,7 +63,7 @@ internal sealed class StoreSetup(
                 if (mark is null && store.Keyring is null
                     && await Keyring.HasRemainsAsync(store, cancellationToken))
                     throw StoreMark.NeedsKey(store, null);
-                _found.Add(new Found(settings, store, mark, await StoreLabel.ReadAsync(store, cancellationToken)));
+                _found.Add(new(settings, store, mark, await StoreLabel.ReadAsync(store, cancellationToken)));
             }
             catch (StoreException exception)
             {
@@ -111,7 +99,8 @@ internal sealed class StoreSetup(
             empty.Store.Dispose();
         }
 
-        _replaced = [.. replaced.Where(name => _found.Exists(one => one.Mark is null && one.Settings.Name == name))];
+        Leaving.Replaced =
+            [.. replaced.Where(name => _found.Exists(one => one.Mark is null && one.Settings.Name == name))];
         IsNewArchive = marked.Count == 0;
         Mark = marked.Select(store => store.Mark!).MaxBy(mark => mark.Format) ?? Mark;
     }
@@ -150,28 +139,23 @@ internal sealed class StoreSetup(
     {
         // A new volume is about to be rebuilt, from whichever store or backup is left.
         bool isArchived = volume is not null && (await volume.FindMarkAsync(end)).Seq > 0;
-        var moved = earlier.ExceptBy(configured.Select(PlaceOf), PlaceOf)
-            .Where(old => Removed.Contains(old.Name) || (isArchived && IsSameVolume
-                && _found.Exists(one => one.Settings.Name == old.Name || one is { LabeledName: null, Mark: { } })))
-            .ToList();
-        var copied = isArchived && _replaced.Count == 0 ? await ListCopiesAsync(volume!, earlier, end) : [];
-        var leaving = moved.Where(store => !abandoned.Contains(store.Name)).Select(OpenAlone).ToList();
-        _ = await Task.WhenAll(leaving.Select(store => store.CheckAsync(end)));
-        _ = leaving.RemoveAll(store => !store.IsReadable);
-        var successors = isArchived ? await RequireSuccessorsLeaveAsync(leaving, abandoned, end) : [];
-        string[] names =
-            [.. Removed.Union(_replaced).Union(copied).Union(successors).Union(moved.Select(store => store.Name))];
+        var (names, moved, leaving) = await Leaving.FindAsync(isArchived ? volume : null, earlier, abandoned, end);
+
+        // This is no error, because the same command runs on each node, and only the first removes the store.
+        List<string> notices = [.. abandoned.Except(names).Select(name =>
+            $"--abandon {name} had no effect: this configuration takes no store of that name out of the archive.")];
         var remaining = _found.Where(store => store.Mark is not null).Select(one => OpenAlone(one.Settings)).ToList();
         if (names.Length == 0 || remaining.Count == 0)
-            return _plan = new StoreRemoval();
+            return _plan = new StoreRemoval { Notices = notices };
 
         string[] unread = [.. names.Except(leaving.Select(store => store.Label.Name))];
         var plan = new StoreRemoval
         {
-            Guarded = [.. names.Except(abandoned).Except(isArchived ? unread.Intersect(_replaced) : unread)],
-            Fenced = isArchived && IsSameVolume ? leaving : [],
+            Guarded = [.. names.Except(abandoned).Except(isArchived ? unread.Intersect(Leaving.Replaced) : unread)],
+            Fenced = isArchived && Leaving.IsSameVolume ? leaving : [],
+            Notices = notices,
         };
-        plan.Notices.AddRange(unread.Except(_replaced).Except(abandoned).Select(name =>
+        plan.Notices.AddRange(unread.Except(Leaving.Replaced).Except(abandoned).Select(name =>
             $"The former store \"{name}\" could not be read, so it was not compared. Stop all archivers that still use "
             + "it, and keep it until \"scoutfs-archiver verify\" finds no fault on any volume of the archive."));
         using var joined = new StoreSet(
@@ -191,7 +175,8 @@ internal sealed class StoreSetup(
 
         // After a rollback of the volume, nothing else shows what the first store has gained last.
         var firsts = _found.Where(one => one.LabeledName is not null).Select(one => one.Label!.Stores.Split(' ')[0]);
-        foreach (string name in firsts.Intersect(Removed).Intersect(plan.Guarded).Except(moved.Select(one => one.Name)))
+        var unlocated = Leaving.Removed.Except(moved.Select(one => one.Name));
+        foreach (string name in firsts.Intersect(unlocated).Intersect(plan.Guarded))
         {
             plan.Add($"This host does not know where the first store \"{name}\" is, so it cannot compare it. Run "
                 + "\"scoutfs-archiver init\" here with the earlier configuration first.");
@@ -274,43 +259,6 @@ internal sealed class StoreSetup(
         _sets.ForEach(set => set.Dispose());
     }
 
-    // Buckets of different services can have the same name.
-    private static (string, Uri?) PlaceOf(StoreSettings store) => (store.Location, store.Bucket?.Endpoint);
-
-    // The stores that are copies although no configuration shows a move.
-    private async Task<IReadOnlyCollection<string>> ListCopiesAsync(
-        IArchiveVolume volume, IReadOnlyList<StoreSettings> earlier, CancellationToken end)
-    {
-        // A store that came back from a backup must not prevent the change that brings its lost history back.
-        if (earlier is not [])
-            return earlier.Select(PlaceOf).SequenceEqual(configured.Select(PlaceOf)) ? Copied : [];
-        if (configured is not [var only] || _found[0].Mark is null || Removed.Any())
-            return [];
-        var epoch = await VolumeEpoch.FindAsync(volume, OpenAlone(only), end);
-        return await epoch.FindStoreRollbackAsync(end) is null ? [] : [only.Name];
-    }
-
-    // A former store that returns in place of its successors must not split the archive: they are fenced or lost.
-    private async Task<List<string>> RequireSuccessorsLeaveAsync(
-        List<ArchiveStore> leaving, IReadOnlyCollection<string> abandoned, CancellationToken end)
-    {
-        var former = _found.FindAll(store => store.Label?.Name == StoreLabel.Removed);
-        var members = _found.Except(former).Where(store => store.Mark is not null).ToList();
-        var successors = former.SelectMany(store => store.Label!.Stores.Split(' ').Where(name => members is []
-            || (name == store.Settings.Name && members.TrueForAll(one => (one.LabeledName ?? name) != name)))).ToList();
-        var open = successors.Except(abandoned).ToList();
-        foreach (var store in leaving.Where(store => open.Contains(store.Label.Name)))
-        {
-            if (await Attempt.OnStoreAsync(() => store.RequireMemberAsync(end)) is null)
-                _ = open.Remove(store.Label.Name);
-        }
-
-        return open is [] ? successors : throw new NodeException(NameText.Escape(
-            $"{former[0].Store.Name} has left the archive, and this host cannot read what has replaced it. Nothing was "
-            + "changed. Use the new configuration; to take the store back, add it there under a new name. If the "
-            + $"replacement is lost, add --abandon {string.Join(" --abandon ", open)}."));
-    }
-
     // In a set of several, a store with an outdated label would count as unavailable.
     private ArchiveStore OpenAlone(StoreSettings settings)
     {
@@ -355,11 +303,5 @@ internal sealed class StoreSetup(
                 await StoreNotes.CopyAsync(source, stores.First, fsid, cancellationToken);
             }
         }
-    }
-
-    private sealed record Found(StoreSettings Settings, IObjectStore Store, StoreMark? Mark, StoreLabel? Label)
-    {
-        // Null: it has no label, or has left the archive, whose stores may have changed again since.
-        public string? LabeledName => Label?.Name is not StoreLabel.Removed ? Label?.Name : null;
     }
 }

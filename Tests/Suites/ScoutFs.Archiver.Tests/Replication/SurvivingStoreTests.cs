@@ -79,7 +79,7 @@ internal sealed class SurvivingStoreTests
         using var setup = new StoreSetup(
             [new StoreSettings("/b", null, "", "") { Name = "a" }], _ => site.Disks['b'], site.Time);
         await setup.InspectAsync([], None);
-        Assert.That(setup.Removed, Is.EqualTo(["a"]));
+        Assert.That(setup.Leaving.Removed, Is.EqualTo(["a"]));
     }
 
     [Test]

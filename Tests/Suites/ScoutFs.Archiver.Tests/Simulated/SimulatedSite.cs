@@ -119,7 +119,7 @@ internal sealed class SimulatedSite
     /// <summary>Does what "init" does, and returns the messages about stores that it left out.</summary>
     public async Task<IReadOnlyList<string>> InitAsync(params string[] replaced)
     {
-        using var setup = new StoreSetup(Settings, Open, Time) { Copied = Copied };
+        using var setup = new StoreSetup(Settings, Open, Time) { Leaving = { Copied = Copied } };
         await setup.InspectAsync(replaced, None);
         _ = await setup.PlanAsync(Volume, Earlier, Abandoned, None);
         _ = await setup.ApplyAsync(None);

@@ -1,0 +1,101 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Ownership;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.StoreSets;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Archiver.Replication;
+
+/// <summary>Decides which stores a new configuration takes out of an archive: those that it omits or moves, those
+/// whose place now has an empty disk or a copy, and the successors of a former store that it brings back.</summary>
+/// <param name="configured">The new configuration.</param>
+/// <param name="found">Its available stores.</param>
+/// <param name="openAlone">Opens a store whatever its label.</param>
+internal sealed class LeavingStores(
+    IReadOnlyList<StoreSettings> configured, List<FoundStore> found, Func<StoreSettings, ArchiveStore> openAlone)
+{
+    /// <summary>Names of the stores that the labels list and the configuration no longer has. A store that is
+    /// configured under another name is still there.</summary>
+    public IEnumerable<string> Removed => found
+        .Where(store => store.LabeledName is not null || found.TrueForAll(other => other.LabeledName is null))
+        .SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
+        .Except(configured.Select(store => found.Find(one => one.Settings == store)?.LabeledName ?? store.Name));
+
+    /// <summary>The earlier stores were those of the same mount point, and not of the original of a drill.</summary>
+    public bool IsSameVolume { get; set; } = true;
+
+    /// <summary>Names of the stores whose path now leads to a copy, as after a swap of disks.</summary>
+    public IReadOnlyCollection<string> Copied { get; set; } = [];
+
+    /// <summary>Names of the stores that the administrator has replaced by empty ones.</summary>
+    public IReadOnlyCollection<string> Replaced { get; set; } = [];
+
+    /// <summary>Returns the names of all leaving stores, the known locations, and those that can be read.</summary>
+    /// <param name="archived">The volume; null if it is not mounted, or has never been archived.</param>
+    /// <param name="earlier">The stores before the change, as far as this host knows them.</param>
+    /// <param name="abandoned">Names of stores that are given up, and not read.</param>
+    /// <param name="end">Cancels the call.</param>
+    public async Task<(string[] Names, List<StoreSettings> Located, List<ArchiveStore> Readable)> FindAsync(
+        IArchiveVolume? archived,
+        IReadOnlyList<StoreSettings> earlier,
+        IReadOnlyCollection<string> abandoned,
+        CancellationToken end)
+    {
+        var located = earlier.ExceptBy(configured.Select(PlaceOf), PlaceOf)
+            .Where(old => Removed.Contains(old.Name) || (archived is not null && IsSameVolume
+                && found.Exists(one => one.Settings.Name == old.Name || one is { LabeledName: null, Mark: { } })))
+            .ToList();
+        var copied = archived is not null && Replaced.Count == 0 ? await ListCopiesAsync(archived, earlier, end) : [];
+        var readable = located.Where(store => !abandoned.Contains(store.Name)).Select(openAlone).ToList();
+        _ = await Task.WhenAll(readable.Select(store => store.CheckAsync(end)));
+        _ = readable.RemoveAll(store => !store.IsReadable);
+        var successors = archived is null ? [] : await RequireSuccessorsLeaveAsync(readable, abandoned, end);
+        var names = Removed.Union(Replaced).Union(copied).Union(successors).Union(located.Select(one => one.Name));
+        return ([.. names], located, readable);
+    }
+
+    // Buckets of different services can have the same name.
+    private static (string, Uri?) PlaceOf(StoreSettings store) => (store.Location, store.Bucket?.Endpoint);
+
+    // The stores that are copies although no configuration shows a move.
+    private async Task<IReadOnlyCollection<string>> ListCopiesAsync(
+        IArchiveVolume volume, IReadOnlyList<StoreSettings> earlier, CancellationToken end)
+    {
+        // A store that came back from a backup must not prevent the change that brings its lost history back.
+        if (earlier is not [])
+            return earlier.Select(PlaceOf).SequenceEqual(configured.Select(PlaceOf)) ? Copied : [];
+        if (configured is not [var only] || found[0].Mark is null || Removed.Any())
+            return [];
+        var epoch = await VolumeEpoch.FindAsync(volume, openAlone(only), end);
+        return await epoch.FindStoreRollbackAsync(end) is null ? [] : [only.Name];
+    }
+
+    // A former store that returns in place of its successors must not split the archive: they are fenced or lost.
+    private async Task<List<string>> RequireSuccessorsLeaveAsync(
+        List<ArchiveStore> leaving, IReadOnlyCollection<string> abandoned, CancellationToken end)
+    {
+        var former = found.FindAll(store => store.Label?.Name == StoreLabel.Removed);
+        var members = found.Except(former).Where(store => store.Mark is not null).ToList();
+        var successors = former.SelectMany(store => store.Label!.Stores.Split(' ').Where(name => members is []
+            || (name == store.Settings.Name && members.TrueForAll(one => (one.LabeledName ?? name) != name)))).ToList();
+        var open = successors.Except(abandoned).ToList();
+        foreach (var store in leaving.Where(store => open.Contains(store.Label.Name)))
+        {
+            if (await Attempt.OnStoreAsync(() => store.RequireMemberAsync(end)) is null)
+                _ = open.Remove(store.Label.Name);
+        }
+
+        return open is [] ? successors : throw new NodeException(NameText.Escape(
+            $"{former[0].Store.Name} has left the archive, and this host cannot read what has replaced it. Nothing was "
+            + "changed. Use the new configuration; to take the store back, add it there under a new name. If the "
+            + $"replacement is lost, add --abandon {string.Join(" --abandon ", open)}."));
+    }
+}
