@@ -52,7 +52,7 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         }
         catch (StoreException exception) when (exception.IsDenied)
         {
-            // The tombstones stay, or its old parts would be taken for lost ones. They may name those that are done.
+            // The tombstones stay, or its old parts would be taken for lost ones. They may name each other.
             return [.. done.Where(part => !Tombstones.MayNameSuccessors(part)), .. deleted.Where(StoreKeys.IsOfContents)];
         }
 

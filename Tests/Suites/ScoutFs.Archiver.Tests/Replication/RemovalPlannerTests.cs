@@ -67,8 +67,8 @@ internal sealed class RemovalPlannerTests
         _ = await site.RunOnceAsync();
         foreach (char name in site.Names)
             await site.Disks[name].DeleteAsync(key, default);
-        _ = await site.CommandAsync("verify --accept-loss");
-        Assert.That(site.KeysOf('a').Where(ObjectKind.Abandoned.Has), Is.Not.Empty);
+        Assert.That(await site.CommandAsync("verify --accept-loss"), Is.Zero);
+        Assert.That(site.Disks['a'].Objects.Keys.Where(ObjectKind.Abandoned.Has), Is.Not.Empty);
         _ = await site.Disks['b'].WriteAsync(key, 0, [SimulatedSite.DataOf(10)], mayReplace: true, default);
 
         (site.Names, site.Disks['a'].Accepts) = ("a", one => one != key);
