@@ -47,6 +47,18 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
         return [.. copies.Except(copies.DistinctBy(copy => (copy.Version, copy.Size))).Where(copy => copy != inUse)];
     }
 
+    /// <summary>The records of an inode, in which the latest copy of each version stands for those that it replaces.
+    /// Nothing checks or repairs a replaced copy, so a restore must not use one.</summary>
+    public static IReadOnlyList<InodeRecord> WithLatestCopies(IReadOnlyList<InodeRecord> records)
+    {
+        if (records.Count == 1)
+            return records;
+        var copies = records.Select(record => record.Copy).OfType<CopyRecord>().ToLookup(DataOf);
+        return [.. records.Select(one => one.Copy is null ? one : one with { Copy = copies[DataOf(one.Copy)].Last() })];
+
+        static (ulong, ulong, string) DataOf(CopyRecord copy) => (copy.Version, copy.Size, copy.Sha256);
+    }
+
     /// <summary>The state of an inode at a time; null when it did not exist.</summary>
     public static InodeRecord? At(IReadOnlyList<InodeRecord> records, long time) =>
         records.LastOrDefault(record => record.Time <= time) is { IsGone: false } state ? state : null;

@@ -24,8 +24,11 @@ internal sealed class StoreRemoval
     /// <summary>Adds the records that those have gained since the plan was made.</summary>
     public Func<CancellationToken, Task> Refresh { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>A message for each argument that has had no effect.</summary>
+    public IReadOnlyList<string> Mistakes { get; init; } = [];
+
     /// <summary>What else the administrator must know.</summary>
-    public List<string> Notices { get; init; } = [];
+    public List<string> Notices { get; } = [];
 
     /// <summary>The records that are lost, with the numbers of their volumes.</summary>
     public List<(ulong Number, HistoryLoss Loss)> Periods { get; } = [];

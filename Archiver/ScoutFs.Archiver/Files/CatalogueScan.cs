@@ -55,7 +55,7 @@ internal sealed class CatalogueScan(ArchiveView store, ulong number)
         await catalogue.SelectAsync(inodes.Union(KeyRanges.Of([0])), cancellationToken);
         _losses = await catalogue.ListLossesAsync(cancellationToken);
         await foreach (var inode in catalogue.ReadInodesAsync(damage => _damage.Add(damage.Message), cancellationToken))
-            yield return _times!.Apply(inode);
+            yield return _times!.Apply(InodeHistory.WithLatestCopies(inode));
     }
 
     /// <summary>The reasons why a search of the history that was read may have a wrong result.</summary>

@@ -102,6 +102,10 @@ internal sealed record FilePlan(FileStep Step, string Reason)
             return "Its data is newer than the copy.";
         if (isExcluded)
             return ExcludedReason;
+
+        // After a repair, a restore or a rebuild would still look for the copy that was lost.
+        if (tag.Record is "")
+            return "Its copy is not in the catalogue yet.";
         if (settings is null)
             return null;
         if (settings.KeptBy is { } directory)

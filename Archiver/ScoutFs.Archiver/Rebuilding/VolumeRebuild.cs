@@ -105,7 +105,7 @@ internal sealed class VolumeRebuild(IArchiveVolume volume, ArchiveView store, Ac
             catalogue.ReadInodesAsync(Skip, cancellationToken).Select(records =>
             {
                 Progress.Read();
-                return times.Apply(records);
+                return times.Apply(InodeHistory.WithLatestCopies(records));
             });
 
         async Task RequireRecordsAsync()

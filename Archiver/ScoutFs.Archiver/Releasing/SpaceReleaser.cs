@@ -451,7 +451,7 @@ internal sealed class SpaceReleaser(
             if (isExcluded || policy.KeptBy is not null || inode.Size < policy.MinSize
                 || inode.OnlineBlocks <= policy.KeptBlocks)
                 _kept.Add(file.Ino);
-            else if (!found.HasNewVersion)
+            else if (!found.HasNewVersion && tag?.Record is not "")
                 _recent.Add(file.Ino);
             return null;
         }

@@ -142,18 +142,18 @@ internal sealed class StoreSetup(
         var (names, moved, leaving) = await Leaving.FindAsync(isArchived ? volume : null, earlier, abandoned, end);
 
         // This is no error, because the same command runs on each node, and only the first removes the store.
-        List<string> notices = [.. abandoned.Except(names).Select(name =>
+        string[] mistakes = [.. abandoned.Except(names).Select(name =>
             $"--abandon {name} had no effect: this configuration takes no store of that name out of the archive.")];
         var remaining = _found.Where(store => store.Mark is not null).Select(one => OpenAlone(one.Settings)).ToList();
         if (names.Length == 0 || remaining.Count == 0)
-            return _plan = new StoreRemoval { Notices = notices };
+            return _plan = new StoreRemoval { Mistakes = mistakes };
 
         string[] unread = [.. names.Except(leaving.Select(store => store.Label.Name))];
         var plan = new StoreRemoval
         {
             Guarded = [.. names.Except(abandoned).Except(isArchived ? unread.Intersect(Leaving.Replaced) : unread)],
             Fenced = isArchived && Leaving.IsSameVolume ? leaving : [],
-            Notices = notices,
+            Mistakes = mistakes,
         };
         plan.Notices.AddRange(unread.Except(Leaving.Replaced).Except(abandoned).Select(name =>
             $"The former store \"{name}\" could not be read, so it was not compared. Stop all archivers that still use "

@@ -121,7 +121,9 @@ internal sealed class RemovalPlannerTests
     public async Task Store_ThatIsAbandoned_LeavesAnAcceptedLoss()
     {
         var site = await BeginBehindAsync();
-        (site.Names, site.Abandoned) = ("b", ["a"]);
+        (site.Names, site.Abandoned) = ("b", ["typo"]);
+        await AssertRefusedAsync(site, "--abandon typo had no effect");
+        site.Abandoned = ["a"];
         _ = await site.InitAsync();
         _ = await site.RunOnceAsync();
 
