@@ -480,6 +480,8 @@ internal sealed class ChangeArchiverTests
         archive.Volume.SetTag(10, rebuilt);
         Assert.That(await archive.ReleaseAsync(), Is.Zero);
         Assert.That(archive.Store.Objects[other], Is.EqualTo(Bytes(2, 7)));
+        Assert.That(await archive.ReleaseAsync(), Is.Zero);
+        await archive.ArchiveAsync();
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
         _ = await archive.RecallAsync(10);
         Assert.That(archive.Volume.Read(10), Is.EqualTo(Bytes(1, 100)));

@@ -97,6 +97,7 @@ internal sealed class ColdStoreTests(bool hasContainers)
         var site = await BeginAsync("a");
         await site.DamageAsync('a', 10);
         Assert.That((await site.VerifyAsync()).Repaired, Is.Positive);
+        await site.ArchiveAsync();
         site.Disks['a'].Freeze();
 
         _ = await site.ReleaseAsync();
