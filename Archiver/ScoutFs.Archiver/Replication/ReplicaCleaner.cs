@@ -53,7 +53,8 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
         catch (StoreException exception) when (exception.IsDenied)
         {
             // The tombstones stay, or its old parts would be taken for lost ones. They may name each other.
-            return [.. done.Where(part => !Tombstones.MayNameSuccessors(part)), .. deleted.Where(StoreKeys.IsOfContents)];
+            _ = done.RemoveAll(Tombstones.MayNameSuccessors);
+            return [.. done, .. deleted.Where(StoreKeys.IsOfContents)];
         }
 
         var data = deleted.Where(StoreKeys.IsOfContents).ToList();
