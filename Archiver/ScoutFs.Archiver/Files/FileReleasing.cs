@@ -19,6 +19,10 @@ internal sealed class FileReleasing(
     // The first attempt may only replace a bad copy, or lose a race with a mover that tags the file.
     private const int MaxAttempts = 2;
 
+    /// <summary>Makes the operation that records the new copies of repaired files; null: a mover must do that.
+    /// </summary>
+    public Func<CancellationToken, Task<IFileOperation>>? MakeArchiving { get; init; }
+
     /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
@@ -42,6 +46,13 @@ internal sealed class FileReleasing(
             await releaser.ReleaseNowAsync(pending, cancellationToken);
             List<ulong> inos = [.. pending.Select(file => file.Inode.Ino)];
             files = await volume.DescribeAsync(inos, cancellationToken);
+            if (MakeArchiving is not null && files.Where(file => file.Tag?.Record is "").ToList() is [_, ..] repaired)
+            {
+                // A failure shows as the reason why the file stays online.
+                await (await MakeArchiving(cancellationToken)).RunAsync(repaired, (_, _) => { }, cancellationToken);
+                files = await volume.DescribeAsync(inos, cancellationToken);
+            }
+
             foreach (ulong ino in inos.Except(files.Select(file => file.Inode.Ino)))
                 finish(ino, FileResult.Deleted);
         }

@@ -66,6 +66,9 @@ internal static class FileOperations
         var (exclude, time) = (settings.Archive.Exclude, session.Time);
         var releaser = new SpaceReleaser(
             volume, epoch.Number, settings.Release, exclude, ContentsOf(session), report, time);
-        return new FileReleasing(volume, releaser, new ExcludedPaths(exclude), time);
+        return new FileReleasing(volume, releaser, new ExcludedPaths(exclude), time)
+        {
+            MakeArchiving = end => MakeArchivingAsync(session, report, end),
+        };
     }
 }
