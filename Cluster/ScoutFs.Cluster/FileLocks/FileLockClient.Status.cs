@@ -105,7 +105,8 @@ public sealed partial class FileLockClient
             : string.Create(CultureInfo.InvariantCulture, $"{unawareCount} mounts that run");
         string limitation = (isServed, IsStrict) switch
         {
-            (false, true) => "File locks are refused (ENOLCK) because of file_locks=cluster: " + cause,
+            (false, true) => $"File locks are refused (ENOLCK): {cause} If no other node locks the same files, mount "
+                + "with file_locks=auto.",
             (false, false) => "File locks apply only within this node: " + cause,
             _ when unawareCount > 0 => $"File locks do not exclude {mounts} the Linux module or an earlier release.",
             _ => "",

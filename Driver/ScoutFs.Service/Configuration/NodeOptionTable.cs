@@ -233,7 +233,7 @@ internal static class NodeOptionTable
         {
             Meaning = "scope of flock and fcntl locks in cluster mode on Linux. Under a leader without file locks, "
                 + "auto applies them within the node and cluster refuses them; local never involves other nodes",
-            Default = "auto",
+            Default = "cluster",
         },
         NodeOption.Number(
             "cluster_cache", 0, 1,

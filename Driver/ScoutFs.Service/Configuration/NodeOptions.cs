@@ -56,7 +56,7 @@ internal sealed record NodeOptions
     public int MaxFuseMinor { get; init; } = FuseOptions.AnyProtocolMinor;
 
     /// <summary>Where flock and fcntl locks apply in cluster mode.</summary>
-    public FileLockScope FileLocks { get; init; }
+    public FileLockScope FileLocks { get; init; } = FileLockScope.Cluster;
 
     /// <summary>The CA certificate; null if none is given.</summary>
     public string? AuthorityPath { get; init; }

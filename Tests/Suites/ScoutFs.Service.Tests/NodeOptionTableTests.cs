@@ -16,6 +16,10 @@ public sealed class NodeOptionTableTests
     private static string Drive => OperatingSystem.IsWindows() ? "C:" : "";
 
     [Test]
+    public void FileLocks_ByDefault_NeverBecomeLocal() =>
+        Assert.That(NodeOptionTable.Parse(["cluster"]).FileLocks, Is.EqualTo(FileLockScope.Cluster));
+
+    [Test]
     public void Parse_OptionsOfReference_AreTaken()
     {
         var options = NodeOptionTable.Parse(
