@@ -135,7 +135,7 @@ public sealed class NodeAdminClient : IDisposable
     /// <exception cref="NodeAdminException">The change failed; the message gives the reason.</exception>
     public async Task<LinuxNodesReply> SetLinuxNodesAsync(
         LinuxNodesChange change, CancellationToken cancellationToken) => await _channel.CallAsync(
-        options => _calls.SetLinuxNodesAsync(change, options), AdminChannel.WaitTimeout, cancellationToken);
+        options => _calls.SetLinuxNodesAsync(change, options), TimeSpan.FromMinutes(3), cancellationToken);
 
     /// <summary>Changes the names of the files that only one Windows node at a time may open for writing.</summary>
     /// <returns>The list after the change.</returns>

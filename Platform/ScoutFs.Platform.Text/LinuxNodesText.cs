@@ -29,6 +29,14 @@ public static class LinuxNodesText
     /// <summary>Whether a value allows any node.</summary>
     public static bool AllowsAny(ReadOnlySpan<byte> value) => Parse(value) is { IsEmpty: false };
 
+    /// <summary>Whether a kernel-module node may be mounted. A lost or invalid list admits no node, but unmounts none
+    /// either, so only a valid list and backup without addresses rule that out.</summary>
+    /// <param name="value">The setting's xattr; null or empty if there is none.</param>
+    /// <param name="backup">The backup's xattr, which begins with an 8-byte ID; null or empty if there is none.</param>
+    public static bool MayBeMounted(byte[]? value, byte[]? backup) =>
+        Parse(value) is not { IsEmpty: true }
+        || (backup?.Length > sizeof(ulong) && AllowsAny(backup.AsSpan(sizeof(ulong))));
+
     /// <summary>Parses dotted-decimal addresses; null if one is invalid or there are too many.</summary>
     public static ImmutableSortedSet<uint>? ParseAddresses(IReadOnlyCollection<string> texts)
     {

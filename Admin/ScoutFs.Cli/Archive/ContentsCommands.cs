@@ -53,7 +53,7 @@ internal static class ContentsCommands
 
             await ArchiveCommand.CallAsync(
                 "release ioctl failed", () => opened.ReleaseAsync(dataVersion, from, bytes, cancellationToken));
-            if (await opened.AllowsLinuxNodesAsync(cancellationToken))
+            if (await opened.MayHaveLinuxNodesAsync(cancellationToken))
                 console.Note($"Warning: {LinuxReadersWarning}");
             return 0;
         });

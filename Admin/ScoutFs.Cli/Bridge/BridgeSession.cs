@@ -146,7 +146,7 @@ internal sealed class BridgeSession : IDisposable
 
         await foreach (string answer in node.Calls.CallAsync(name, message.ToJsonString(), cancellationToken))
             Answer(answer, mountPoint, message["ino"]);
-        if (name == "Release" && await NodeArchiveFile.AllowsLinuxNodesAsync(node.Archive, cancellationToken))
+        if (name == "Release" && await NodeArchiveFile.MayHaveLinuxNodesAsync(node.Archive, cancellationToken))
             _output.Note(ContentsCommands.LinuxReadersWarning);
     }
 

@@ -66,7 +66,7 @@ internal static class ClusterChangeCommands
             new("set-options", "Changes mount options that the volume stores for all nodes.")
             {
                 Examples = { new("cluster set-options /mnt/archive fence_timeout_s=120", "Keep the other options") },
-                Notes = { "Except for fence, a node uses them from its next mount. Its own options take precedence." },
+                Notes = { "Mounted nodes apply them immediately. Their own options take precedence." },
             },
             _ => new() { Kind = ChangeKind.SetOptions },
             new Argument<string>("LIST")

@@ -12,9 +12,9 @@ internal static class LinuxReaders
     /// <summary>Why no file of the volume may be released, and what to do; null if files may be.</summary>
     public static async Task<string?> WhyNotReleaseAsync(
         IArchiveVolume volume, ReleaseSettings settings, CancellationToken cancellationToken) =>
-        !settings.AreLinuxReadersServed && await volume.AllowsLinuxNodesAsync(cancellationToken)
-            ? "Files are copied but not released: the volume allows Linux kernel-module nodes, where a reader of a "
-                + "released file would wait forever. If another agent stages files for them, set "
-                + "release.linuxReadersServed to true."
+        !settings.AreLinuxReadersServed && await volume.MayHaveLinuxNodesAsync(cancellationToken)
+            ? "Files are copied but not released: Linux kernel-module nodes may be mounted (see \"scoutfs "
+                + "linux-nodes\"), where a reader of a released file would wait forever. Recall any released files. If "
+                + "another agent stages files for those nodes, set release.linuxReadersServed to true."
             : null;
 }

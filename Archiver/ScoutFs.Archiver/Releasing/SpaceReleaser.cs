@@ -389,6 +389,8 @@ internal sealed class SpaceReleaser(
                 _ = releases.Remove(file.Inode.Ino);
         }
 
+        if (releases.Count > 0 && await IsRefusedAsync(cancellationToken))
+            return (examined, 0, 0);
         foreach (var (ino, exception) in await gate.ReleaseAsync(releases.Values, cancellationToken))
         {
             _ = releases.Remove(ino);

@@ -161,8 +161,10 @@ internal sealed class ClientVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public async Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodesText.AllowsAny(
-        await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, SettingNames.LinuxNodes, cancellationToken)));
+    public async Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodesText.MayBeMounted(
+        await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, SettingNames.LinuxNodes, cancellationToken)),
+        await RunAsync(_volume.GetXattrAsync(
+            InodeState.RootIno, SettingNames.BackupOf(SettingNames.LinuxNodes, _volume.Fsid), cancellationToken)));
 
     /// <inheritdoc/>
     public async ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken)

@@ -44,8 +44,8 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Reads the volume's FSID, committed seq and free space.</summary>
     Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken);
 
-    /// <summary>Whether the volume allows nodes that run the Linux kernel module.</summary>
-    Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken);
+    /// <summary>Whether a node that runs the Linux kernel module may be mounted.</summary>
+    Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken);
 
     /// <summary>How names are compared. The result may be some seconds old.</summary>
     ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken);

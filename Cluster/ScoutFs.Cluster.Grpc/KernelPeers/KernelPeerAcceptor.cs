@@ -119,7 +119,8 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
             return;
         }
 
-        if (Disk.Ref<WireGreeting>(first.AsSpan(ReliableSession.HeaderBytes)).Fsid != fsid)
+        var greeting = Disk.Ref<WireGreeting>(first.AsSpan(ReliableSession.HeaderBytes));
+        if (greeting.Fsid != fsid)
         {
             errorLog.Refuse(link.Peer, "A kernel-module node sent a greeting for another volume.");
             await RefuseAsync(link, header.Id);
@@ -129,7 +130,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
         // The peer finds the leader in the quorum blocks, so it may connect just before or after the term.
         if (network.Accept(peer) is not { } endpoint)
             return;
-        string obstacle = await network.FindLinuxObstacleAsync(peer.Addr);
+        string obstacle = await network.FindLinuxObstacleAsync(greeting.Rid, peer.Addr);
         if (obstacle.Length > 0)
         {
             errorLog.Refuse(link.Peer, obstacle);

@@ -410,8 +410,8 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     }
 
     /// <summary>Returns why a kernel-module node may not have a session; empty if it may.</summary>
-    internal ValueTask<string> FindLinuxObstacleAsync(uint address) =>
-        _receiver?.FindLinuxObstacleAsync(address, CancellationToken.None) ?? new("");
+    internal ValueTask<string> FindLinuxObstacleAsync(ulong rid, uint address) =>
+        _receiver?.FindLinuxObstacleAsync(rid, address, CancellationToken.None) ?? new("");
 
     /// <summary>Registers a connection and returns the leader's endpoint; null if this node is not the
     /// leader.</summary>

@@ -34,7 +34,10 @@ internal static class MixedRequests
 
         // Nothing but its address tells the kind of a mount without a slot.
         bool hasSlot = slot != default;
-        if (hasSlot ? QuorumSnapshot.HasLinux(block) : await node.Admission.MayTalkAsync(address, cancellationToken))
+        bool isLinux = hasSlot
+            ? QuorumSnapshot.HasLinux(block)
+            : await node.Admission.MayTalkAsync(request.First, address, cancellationToken);
+        if (isLinux)
             return AdminMessage.Done();
         if (refusal is not null)
             return refusal;

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Linq;
 using System.Threading;
@@ -223,6 +224,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         return started;
     }
 
+    /// <summary>Applies the list of kernel-module nodes, from settings that the caller has just read.</summary>
+    public void Observe(SecuritySettings settings) => _context.Admission.Observe(settings);
+
+    /// <summary>Changes <see cref="NodeTiming.Heartbeat"/>, from the next heartbeat on.</summary>
+    public void SetHeartbeatTimeout(TimeSpan timeout) => _context.Timing = _context.Timing with { Heartbeat = timeout };
+
     /// <summary>Finds the current leader; null if there is none or the quorum blocks are unreadable.</summary>
     public async ValueTask<QuorumLeader?> FindLeaderAsync(CancellationToken cancellationToken)
     {
@@ -250,6 +257,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         ulong leading = (await FindLeaderAsync(cancellationToken))?.Rid ?? 0;
         return clients is null ? null : MembersOf(clients, leading, term: null);
     }
+
+    /// <summary>Returns those of some IPv4 addresses at which a kernel-module node may be mounted now.</summary>
+    public async Task<ImmutableSortedSet<uint>> FindLinuxMountsAsync(
+        ImmutableSortedSet<uint> addresses, CancellationToken cancellationToken) => addresses.IsEmpty
+        ? addresses
+        : await LinuxMounts.FindAsync(
+            _context, _channel, await ListMembersAsync(cancellationToken), addresses, cancellationToken);
 
     /// <summary>Looks for evidence that a mount of another node is running.</summary>
     /// <returns>A clause that states the evidence; empty if this node has none.</returns>
@@ -370,8 +384,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _voter?.ReceiveUnauthenticated(message);
     }
 
-    ValueTask<string> INodeReceiver.FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken) =>
-        _context.Admission.FindObstacleAsync(address, cancellationToken);
+    ValueTask<string> INodeReceiver.FindLinuxObstacleAsync(
+        ulong rid, uint address, CancellationToken cancellationToken) =>
+        _context.Admission.FindObstacleAsync(rid, address, cancellationToken);
 
     IFrameEndpoint? INodeReceiver.Accept(InetAddress peer) => _leadership.Accept(peer);
 

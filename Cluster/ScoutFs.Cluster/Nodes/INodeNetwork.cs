@@ -131,10 +131,11 @@ public interface INodeReceiver
     void OnUnprotectedMessage(in QuorumMessage message);
 
     /// <summary>Checks whether a kernel-module node may have a session with this leader.</summary>
+    /// <param name="rid">The mount ID in its greeting.</param>
     /// <param name="address">IPv4 address of the node.</param>
     /// <param name="cancellationToken">Signaled when the node disconnects.</param>
     /// <returns>Empty if it may; otherwise a message with the reason and how to allow it.</returns>
-    ValueTask<string> FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken);
+    ValueTask<string> FindLinuxObstacleAsync(ulong rid, uint address, CancellationToken cancellationToken);
 
     /// <summary>Mount ID of the node; 0: it cannot compare disks.</summary>
     ulong Rid => 0;

@@ -27,7 +27,7 @@ internal static class IncompatibleLeader
         if (leader.IsInCluster || context.Fencing.IsDead(leader.Rid))
             return false;
         return leader.IsStandalone || !context.Network.HearsLinux
-            || !await context.Admission.MayTalkAsync(leader.Slot.Address, cancellationToken);
+            || !await context.Admission.MayTalkAsync(leader.Rid, leader.Slot.Address, cancellationToken);
     }
 
     /// <summary>Checks whether a node may mount.</summary>

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -45,6 +46,13 @@ internal static class LeaderTransfer
             if (eligible.Length == 0)
                 return (null, Describe(before, wanted, [.. others.Select(static other => other.Nr)]));
 
+            if (await FindUnlistedAsync(context, leadership.Term, cancellationToken) is { } unlisted)
+            {
+                return (null, $"The kernel-module node at {QuorumSlot.TextOf(unlisted)} is mounted but no longer "
+                    + "allowed, so a new leader could fence it. First unmount it, or allow it again with \"scoutfs "
+                    + "cluster restore-settings\" or \"scoutfs linux-nodes\".");
+            }
+
             // The volume would be without a leader for as long as the voters wait for a successor that has failed.
             if (Array.FindAll(eligible, other => leadership.Term?.Sessions?.IsConnected(other.Rid) == true)
                 is [var chosen, ..])
@@ -65,6 +73,25 @@ internal static class LeaderTransfer
             ? "No other node with a quorum slot is"
             : $"The node of quorum slot {wanted} is not";
         return (null, $"{missing} connected, so this node remains the leader. See \"scoutfs cluster sessions\".");
+    }
+
+    // The backup does not count here, because a successor that runs an earlier release ignores it.
+    private static async ValueTask<uint?> FindUnlistedAsync(
+        NodeContext context, LeaderTerm? term, CancellationToken cancellationToken)
+    {
+        if (term is not { Leader: { } leader, Sessions: { } sessions })
+            return null;
+        foreach (var (rid, client) in leader.Commit.Stable.Clients)
+        {
+            uint address = client.Address.Addr;
+            if (sessions.Find(rid)?.Features == LinkFeatures.None
+                && await context.Admission.IsWithdrawnAsync(address, cancellationToken))
+            {
+                return address;
+            }
+        }
+
+        return null;
     }
 
     private static async ValueTask<(QuorumLeader? Leader, string Obstacle)> WaitAsync(

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -24,6 +25,8 @@ public sealed record RefusedLinuxNode(uint Address, DateTimeOffset At, string Re
 /// <remarks>
 /// <para>The setting is read from the last commit, without a cluster lock: a new leader grants no locks until all
 /// mounts have greeted, including those that are waiting for this decision.</para>
+/// <para>A mount that the volume records may also reconnect from an address that only the backup has. Otherwise the
+/// loss of the setting would get a healthy node fenced at the next change of leader.</para>
 /// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class LinuxAdmission
@@ -47,17 +50,19 @@ internal sealed class LinuxAdmission
     private readonly Lock _stateMutex = new();
 
     // Guarded by _mutex.
-    private LinuxNodes _nodes = LinuxNodes.None;
-    private string _fault = "";
+    private Rules _rules = new(LinuxNodes.None, "");
     private long? _readAt;
     private long? _checkedAt;
 
-    // Written under _mutex, never reset: a Linux node stays mounted after its permission is withdrawn.
+    // Never reset: a Linux node stays mounted after its permission is withdrawn.
     private volatile bool _hasAllowed;
     private volatile bool _hasRead;
 
+    private volatile bool _isOutdated;
+
     // Guarded by _stateMutex.
     private readonly Dictionary<uint, RefusedLinuxNode> _refused = [];
+    private readonly HashSet<uint> _admitted = [];
 
     /// <summary>Creates the admission check of a node.</summary>
     /// <param name="meta">Metadata device, used only by this object; the caller keeps ownership.</param>
@@ -81,9 +86,30 @@ internal sealed class LinuxAdmission
         }
     }
 
-    /// <summary>False only if this node has read the setting and it never allowed a Linux node; does no I/O.</summary>
+    /// <summary>False only if this node has read the setting and it always ruled out Linux nodes; no I/O.</summary>
     /// <remarks>Always true before this node has a session with a Linux node.</remarks>
     public bool MayHaveLinux => !_hasRead || _hasAllowed;
+
+    /// <summary>Takes note of settings that the caller has read. No later decision uses older ones.</summary>
+    public void Observe(SecuritySettings settings)
+    {
+        if (settings.MayHaveLinux)
+            _hasAllowed = true;
+        _isOutdated = true;
+    }
+
+    /// <summary>Whether this node has admitted a kernel-module node from an address that is not allowed now.</summary>
+    public async ValueTask<bool> IsWithdrawnAsync(uint address, CancellationToken cancellationToken)
+    {
+        lock (_stateMutex)
+        {
+            if (!_admitted.Contains(address))
+                return false;
+        }
+
+        _isOutdated = true;
+        return !(await GetAsync(cancellationToken)).Allowed.Contains(address);
+    }
 
     /// <summary>Returns <see cref="MayHaveLinux"/> after rereading an outdated setting; true if that fails.</summary>
     public async ValueTask<bool> CheckForLinuxAsync(CancellationToken cancellationToken)
@@ -134,21 +160,22 @@ internal sealed class LinuxAdmission
     public async ValueTask<LinuxNodes> GetAsync(CancellationToken cancellationToken) =>
         (await ReadAsync(cancellationToken)).Nodes;
 
-    /// <summary>Whether this node may have a session with the node at an address, whichever is the leader.</summary>
-    public async ValueTask<bool> MayTalkAsync(uint address, CancellationToken cancellationToken) =>
-        (await ReadAsync(cancellationToken)).Nodes.Allowed.Contains(address);
+    /// <summary>Whether this node may have a session with a mount at an address, whichever is the leader.</summary>
+    public async ValueTask<bool> MayTalkAsync(ulong rid, uint address, CancellationToken cancellationToken) =>
+        (await ReadAsync(cancellationToken)).Admits(rid, address);
 
-    /// <summary>Whether the node at an address may have a session with this leader.</summary>
+    /// <summary>Whether a mount at an address may have a session with this leader.</summary>
     /// <returns>Empty if it may; otherwise an error message.</returns>
-    public async ValueTask<string> FindObstacleAsync(uint address, CancellationToken cancellationToken)
+    public async ValueTask<string> FindObstacleAsync(ulong rid, uint address, CancellationToken cancellationToken)
     {
-        var (nodes, fault) = await ReadAsync(cancellationToken);
-        if (nodes.Allowed.Contains(address))
+        var rules = await ReadAsync(cancellationToken);
+        if (rules.Admits(rid, address))
         {
-            Forget(address);
+            NoteAdmitted(address);
             return "";
         }
 
+        string fault = rules.Fault;
         string obstacle = fault.Length > 0 ? fault : "This volume does not allow a kernel-module node at that address. "
             + $"To allow it, run \"scoutfs linux-nodes {_mountPoint} allow {QuorumSlot.TextOf(address)}\". Its "
             + "traffic will be neither encrypted nor authenticated.";
@@ -156,23 +183,25 @@ internal sealed class LinuxAdmission
         return obstacle;
     }
 
-    private async ValueTask<(LinuxNodes Nodes, string Fault)> ReadAsync(CancellationToken cancellationToken)
+    private async ValueTask<Rules> ReadAsync(CancellationToken cancellationToken)
     {
         if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
-            return (LinuxNodes.None, Leaving);
+            return new(LinuxNodes.None, Leaving);
         try
         {
-            if (_readAt is not { } last || _time.GetElapsedTime(last) >= ReadInterval)
+            if (_isOutdated || _readAt is not { } last || _time.GetElapsedTime(last) >= ReadInterval)
             {
-                (_nodes, _fault) = await ReadVolumeAsync(cancellationToken);
+                _isOutdated = false;
+                _readAt = null;
+                _rules = await ReadVolumeAsync(cancellationToken);
                 _readAt = _time.GetTimestamp();
             }
 
-            return (_nodes, _fault);
+            return _rules;
         }
         catch (OperationCanceledException)
         {
-            return (LinuxNodes.None, Leaving);
+            return new(LinuxNodes.None, Leaving);
         }
         finally
         {
@@ -180,21 +209,25 @@ internal sealed class LinuxAdmission
         }
     }
 
-    private async ValueTask<(LinuxNodes Nodes, string Fault)> ReadVolumeAsync(CancellationToken cancellationToken)
+    private async ValueTask<Rules> ReadVolumeAsync(CancellationToken cancellationToken)
     {
         try
         {
-            var nodes = await LinuxNodes.ReadAsync(_meta, cancellationToken);
-            _hasAllowed |= nodes is not { Allowed.IsEmpty: true };
+            var settings = await SecuritySettings.ReadAsync(_meta, cancellationToken);
+            if (settings.MayHaveLinux)
+                _hasAllowed = true;
             _hasRead = true;
-            return nodes is not null
-                ? (nodes, "")
-                : (LinuxNodes.None, $"{LinuxNodes.XattrName} of the volume's root directory is corrupt, so kernel-"
-                    + $"module nodes are refused. Run \"scoutfs linux-nodes {_mountPoint} refuse\" to clear it.");
+            string fault = LinuxNodes.TryParse(settings.ValueOf(LinuxNodes.XattrName), out var nodes)
+                ? ""
+                : $"{LinuxNodes.XattrName} of the volume's root directory is corrupt, so kernel-module nodes are "
+                    + $"refused. Replace it with \"scoutfs linux-nodes {_mountPoint} allow\" or \"refuse\".";
+            var former = settings.FormerLinuxHosts;
+            var mounts = former.IsEmpty ? [] : await RecordedClients.ReadAsync(_meta, cancellationToken) ?? [];
+            return new(nodes, fault) { FormerHosts = former, RecordedRids = [.. mounts.Select(static one => one.Rid)] };
         }
         catch (VolumeException exception)
         {
-            return (LinuxNodes.None, "The list of allowed kernel-module nodes cannot be read, so they are all "
+            return new(LinuxNodes.None, "The list of allowed kernel-module nodes cannot be read, so they are all "
                 + "refused for now: " + exception.Message);
         }
     }
@@ -209,9 +242,22 @@ internal sealed class LinuxAdmission
         }
     }
 
-    private void Forget(uint address)
+    private void NoteAdmitted(uint address)
     {
         lock (_stateMutex)
+        {
             _ = _refused.Remove(address);
+            _ = _admitted.Add(address);
+        }
+    }
+
+    private sealed record Rules(LinuxNodes Nodes, string Fault)
+    {
+        public ImmutableSortedSet<uint> FormerHosts { get; init; } = [];
+
+        public HashSet<ulong> RecordedRids { get; init; } = [];
+
+        public bool Admits(ulong rid, uint address) =>
+            Nodes.Allowed.Contains(address) || (FormerHosts.Contains(address) && RecordedRids.Contains(rid));
     }
 }

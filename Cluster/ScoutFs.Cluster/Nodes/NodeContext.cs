@@ -72,7 +72,7 @@ internal sealed class NodeContext
     public required LeaderOptions Leader { get; init; }
 
     /// <summary>Timeouts and poll intervals.</summary>
-    public required NodeTiming Timing { get; init; }
+    public required NodeTiming Timing { get; set; }
 
     /// <summary>Receives what the node is waiting for while it has no leader.</summary>
     public required Action<string> Waiting { get; init; }

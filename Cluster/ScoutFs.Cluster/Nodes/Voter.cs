@@ -244,6 +244,7 @@ internal sealed class Voter : IDisposable
                 (isLeaving, successor) = (_isExiting, _handover?.Term == _member.Term ? _handover.Value.To : null);
             isLeaving |= !TryFollowSlots();
             _hold.Step(message);
+            _member.HeartbeatTimeout = _context.Timing.Heartbeat;
             _member.IneligibleSlots = (ushort)(await FindUnwantedAsync(message) | _hold.Excluded);
             var (role, term) = (_member.Role, _member.Term);
             if (successor is { } next)
@@ -451,7 +452,7 @@ internal sealed class Voter : IDisposable
         int unwanted = _linux.Members;
         bool isCandidacy = message is { Kind: QuorumMessageKind.RequestVote } && _member.Role != QuorumRole.Leader;
         if (isCandidacy && message!.Value.From is var from && (unwanted & (1 << from)) != 0
-            && await _context.Admission.MayTalkAsync(_slots[from].Address, CancellationToken.None))
+            && (await _context.Admission.GetAsync(CancellationToken.None)).Allowed.Contains(_slots[from].Address))
         {
             unwanted &= ~(1 << from);
         }

@@ -40,9 +40,6 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     public static bool TryParse(ReadOnlySpan<byte> value, out LinuxNodes nodes) =>
         TryCreate(LinuxNodesText.Parse(value), out nodes);
 
-    /// <summary>Whether a value of the xattr allows any node.</summary>
-    public static bool AllowsAny(ReadOnlySpan<byte> value) => LinuxNodesText.AllowsAny(value);
-
     /// <summary>Parses dotted-decimal addresses.</summary>
     /// <returns>False if one is invalid or there are too many.</returns>
     public static bool TryParseAddresses(IReadOnlyCollection<string> texts, out LinuxNodes nodes) =>

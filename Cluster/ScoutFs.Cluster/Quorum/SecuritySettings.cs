@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using System.Text;
 using System.Threading;
@@ -30,6 +31,17 @@ public sealed class SecuritySettings(StoredSettings stored)
 
     /// <summary>The revoked host names.</summary>
     public string[] Revoked => LinesOf(ValueOf(SettingNames.Revoked));
+
+    /// <summary>The addresses from which a kernel-module node may mount; none if the list is invalid.</summary>
+    public ImmutableSortedSet<uint> AllowedLinuxHosts => LinuxNodesText.Parse(ValueOf(SettingNames.LinuxNodes)) ?? [];
+
+    /// <summary>The addresses that only the backup still allows. Their nodes may still be mounted.</summary>
+    public ImmutableSortedSet<uint> FormerLinuxHosts =>
+        (LinuxNodesText.Parse(Stored.FindBackup(SettingNames.LinuxNodes)?.Value) ?? []).Except(AllowedLinuxHosts);
+
+    /// <summary>See <see cref="LinuxNodesText.MayBeMounted"/>.</summary>
+    public bool MayHaveLinux => LinuxNodesText.MayBeMounted(
+        Stored.Find(SettingNames.LinuxNodes)?.Value, Stored.FindBackup(SettingNames.LinuxNodes)?.ToBackup());
 
     /// <summary>The settings that were removed or replaced without a command.</summary>
     public IEnumerable<string> Damaged => SettingNames.Security.Where(IsDamaged);
@@ -80,6 +92,12 @@ public sealed class SecuritySettings(StoredSettings stored)
             }
         }
     }
+
+    /// <summary>The <see cref="BackupUpdates"/> that remove no address of a kernel-module node that may be mounted.
+    /// </summary>
+    /// <param name="unmounted">Addresses that are known to have no such node.</param>
+    public IReadOnlyList<SettingChange> BackupUpdatesAfter(ImmutableSortedSet<uint> unmounted) =>
+        [.. BackupUpdates.Where(one => one.Name != SettingNames.LinuxNodes || FormerLinuxHosts.IsSubsetOf(unmounted))];
 
     /// <summary>The value in force of a security setting; null if there is none.</summary>
     public byte[]? ValueOf(string name)

@@ -122,9 +122,14 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
     public override Task<LinuxNodesReply> SetLinuxNodes(LinuxNodesChange request, ServerCallContext context) =>
         RunAsync(async () =>
         {
-            var nodes = await LinuxNodesSetting.ChangeAsync(node.Mount?.FileSystem, request, context.CancellationToken);
-            string warning = node.LinuxSpace is { } space ? await space.RefreshAsync(context.CancellationToken) : "";
-            return new LinuxNodesReply { Allowed = { nodes.Allowed.Select(QuorumSlot.TextOf) }, Warning = warning };
+            var (nodes, warnings) = await new LinuxNodesSetting(node.Mount?.FileSystem, node.Member, time)
+                .ChangeAsync(request, context.CancellationToken);
+            string shortage = node.LinuxSpace is { } space ? await space.RefreshAsync(context.CancellationToken) : "";
+            return new LinuxNodesReply
+            {
+                Allowed = { nodes.Allowed.Select(QuorumSlot.TextOf) },
+                Warning = string.Join(' ', warnings.Append(shortage)).Trim(),
+            };
         });
 
     /// <inheritdoc/>

@@ -130,8 +130,8 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         }
 
         var stored = await StoreOptionsAsync(options, cancellationToken);
-        return $"The stored options {(change.IsDryRun ? "would be" : "are")} {stored}. Except for fence, a node uses "
-            + "them from its next mount.";
+        return $"The stored options {(change.IsDryRun ? "would be" : "are")} {stored}. A node's own options take "
+            + "precedence.";
     }
 
     private async Task<ClusterSettings> StoreOptionsAsync(string[] options, CancellationToken cancellationToken)
@@ -211,7 +211,7 @@ internal sealed class ChangeRequests(IMountedNode node, IBlockDevice meta, Clust
         if (node.Mount.IsFrozen)
             throw new NodeException("The volume is frozen. Try again after \"scoutfs cluster thaw\".");
         await SettingChanges.ApplyAsync(node.Fs, stored => decide(new SecuritySettings(stored)), cancellationToken);
-        if (node is ClusterNode)
-            _ = await AskAllAsync(new(AdminKind.ReloadSettings), cancellationToken);
+        if (node is ClusterNode member)
+            await SettingChanges.PublishAsync(member, cancellationToken);
     }
 }

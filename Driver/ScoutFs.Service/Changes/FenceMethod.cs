@@ -17,7 +17,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Changes;
 
-/// <summary>Replaces the fence agent of a running node when the volume stores another method.</summary>
+/// <summary>Replaces the fence agent of a running node when the volume stores another method or timeout.</summary>
 /// <remarks>Any method proves that a mount is dead, so nodes may differ for a moment. SCSI reservations are the
 /// exception: they must exist before a node writes.</remarks>
 internal sealed class FenceMethod(
@@ -28,7 +28,7 @@ internal sealed class FenceMethod(
     /// <summary>Creates the agent that options select.</summary>
     public required Func<NodeOptions, IFenceAgent> CreateAgent { get; init; }
 
-    /// <summary>The options that have selected the current agent.</summary>
+    /// <summary>The node's options, combined with the stored ones that were last applied.</summary>
     public NodeOptions Options { get; private set; } = plan.Options;
 
     /// <summary>Fails unless this node could use stored settings, and could fence the other hosts with them.</summary>
@@ -41,7 +41,8 @@ internal sealed class FenceMethod(
                 + "docs/how-to/configure-fencing.md.");
         }
 
-        if (FindChange(settings) is not { } options)
+        var options = Merge(settings);
+        if (options.Fence == Options.Fence)
             return;
         await using var agent = CreateAgent(options);
         await agent.JoinAsync([], cancellationToken);
@@ -55,17 +56,22 @@ internal sealed class FenceMethod(
             throw new NodeException(failed.Text);
     }
 
-    /// <summary>Uses the method of stored settings. Calls must not overlap.</summary>
+    /// <summary>Uses the method and timeouts of stored settings. Calls must not overlap.</summary>
     public async Task ApplyAsync(ClusterSettings settings, CancellationToken cancellationToken)
     {
-        if (FindChange(settings) is not { } options)
-            return;
-        var agent = CreateAgent(options);
-        await agent.JoinAsync([], cancellationToken);
-        fences.Replace(agent);
-        (Options, fences.BootWait, network.Fence) = (options, options.FenceBootWait, agent.Name);
-        _ = _replaced.TrySetResult();
-        log.OptionChanged("fence", agent.Name);
+        var options = Merge(settings);
+        if (options.Fence != Options.Fence
+            || (options.FencesHosts && options.FenceTimeoutSec != Options.FenceTimeoutSec))
+        {
+            var agent = CreateAgent(options);
+            await agent.JoinAsync([], cancellationToken);
+            fences.Replace(agent);
+            network.Fence = agent.Name;
+            _ = _replaced.TrySetResult();
+            log.OptionChanged("fence", agent.Name);
+        }
+
+        (Options, fences.BootWait) = (options, options.FenceBootWait);
     }
 
     /// <summary>Runs <see cref="IFenceAgent.WatchAsync"/> of each agent in turn.</summary>
@@ -95,13 +101,13 @@ internal sealed class FenceMethod(
         }
     }
 
-    private NodeOptions? FindChange(ClusterSettings settings)
+    private NodeOptions Merge(ClusterSettings settings)
     {
-        if (settings.Fence is null)
-            return null;
+        if (settings.IsEmpty)
+            return Options;
         var options = StoredOptions.Merge(settings, plan.OptionLists, plan.ConfigurationFile);
-        if (options.Fence == Options.Fence)
-            return null;
+        if (settings.Fence is null || options.Fence == Options.Fence)
+            return options with { Fence = Options.Fence, FenceProgram = Options.FenceProgram };
         return options.Fence != FenceKind.Scsi && Options.Fence != FenceKind.Scsi ? options : throw new NodeException(
             "A change to or from fence=scsi needs a stop of all nodes. See docs/how-to/configure-fencing.md.");
     }

@@ -24,7 +24,8 @@ namespace ScoutFs.Service.Changes;
 /// <remarks>A command first stores a setting and then tells the nodes. They also poll, in case it crashes.</remarks>
 internal sealed class NodeUpkeep
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+    /// <summary>The interval of the polls.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     private readonly ClusterNode _node;
     private readonly ClusterCredentials? _credentials;
@@ -140,12 +141,14 @@ internal sealed class NodeUpkeep
         try
         {
             settings = await SecuritySettings.ReadAsync(_meta, stop);
+            _node.Observe(settings);
             _credentials?.Revoked = new RevokedHosts(settings.Revoked);
             string[] losses = [.. DescribeLosses(settings)];
             foreach (string loss in losses.Except(_losses))
                 _log.UpkeepFailed(loss);
             _losses = losses;
             await Fence.ApplyAsync(ClusterSettings.From(settings), stop);
+            _node.SetHeartbeatTimeout(TimeSpan.FromMilliseconds(Fence.Options.HeartbeatTimeoutMs));
         }
         finally
         {
@@ -153,8 +156,11 @@ internal sealed class NodeUpkeep
         }
 
         // Kernel-module nodes and earlier releases change settings without their backups.
-        if (settings.BackupUpdates.Count > 0 && !_node.Mount.IsFrozen)
-            await SettingChanges.ApplyAsync(_node.Fs, static now => new SecuritySettings(now).BackupUpdates, stop);
+        if (settings.BackupUpdates.Count == 0 || _node.Mount.IsFrozen)
+            return;
+        var former = settings.FormerLinuxHosts;
+        var unmounted = former.Except(await _node.FindLinuxMountsAsync(former, stop));
+        await SettingChanges.ApplyAsync(_node.Fs, now => new SecuritySettings(now).BackupUpdatesAfter(unmounted), stop);
     }
 
     private IEnumerable<string> DescribeLosses(SecuritySettings settings)
@@ -166,7 +172,8 @@ internal sealed class NodeUpkeep
                 SettingNames.Cluster => "This node keeps the fence method and options from the backup.",
                 SettingNames.ClusterJoin => "This release uses the CA key from the backup.",
                 SettingNames.Revoked => "This node still refuses all revoked hosts, but earlier releases do not.",
-                _ => "This node refuses kernel-module nodes that are missing from it or from the backup. If that is "
+                _ => "Kernel-module nodes that are missing from it or from the backup cannot mount. Mounted ones "
+                    + "continue, but a new leader that runs an earlier release would fence them. If the removal is "
                     + $"intended, run \"scoutfs linux-nodes {_mountPoint} refuse\".",
             };
             yield return $"The setting {name} was removed or replaced, as by a copy into the root directory on a "

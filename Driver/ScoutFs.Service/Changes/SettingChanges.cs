@@ -1,8 +1,12 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Clusters;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -25,5 +29,17 @@ internal static class SettingChanges
                 $"Cannot read or store the volume's settings: {FsErrorTable.TextOf(error)}. Check \"scoutfs status\", "
                 + "and try again.");
         }
+    }
+
+    /// <summary>Has every mounted user-mode node apply the committed settings, and waits for that.</summary>
+    /// <remarks>Settings that nodes read under the root directory's cluster lock do not need this.</remarks>
+    /// <exception cref="NodeException">A node has not confirmed it.</exception>
+    public static async Task PublishAsync(ClusterNode node, CancellationToken cancellationToken)
+    {
+        var mounts = (await ClusterView.ListSessionsAsync(node, cancellationToken)).Sessions;
+        var responses = await Task.WhenAll(mounts.Select(mount => node.Changes.RequestWithRetriesAsync(
+            new(AdminKind.ReloadSettings, mount.Rid), cancellationToken))).WaitAsync(cancellationToken);
+        if (Array.Find(responses, static response => !response.IsDone) is { } refusal)
+            throw new NodeException($"The change is stored, but not every node has confirmed it. {refusal.Text}");
     }
 }

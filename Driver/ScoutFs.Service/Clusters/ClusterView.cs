@@ -92,6 +92,13 @@ internal static class ClusterView
     public static async Task<LeaderReply> MoveLeaderAsync(
         ClusterNode node, int? slot, CancellationToken cancellationToken)
     {
+        if (node is { IsLedByLinux: true, FollowedSlot: { } linux })
+        {
+            throw new NodeException(
+                $"The leader at {linux.AddressText} runs the Linux module, which cannot transfer leadership. Unmount "
+                + "the volume there to let the others elect a leader.");
+        }
+
         if (!node.IsLeading)
         {
             throw new NodeException(node.FollowedSlot is { } other

@@ -85,6 +85,9 @@ internal sealed record NodeOptions
     /// <summary>Timeout for one attempt to fence a host.</summary>
     public int FenceTimeoutSec { get; init; } = 30;
 
+    /// <inheritdoc cref="FenceTimeoutSec"/>
+    public TimeSpan FenceTimeout => TimeSpan.FromSeconds(FenceTimeoutSec);
+
     /// <summary>How long fencing spares hosts that may still be booting after a cluster restart.</summary>
     public int FenceBootWaitSec { get; init; } = 60;
 

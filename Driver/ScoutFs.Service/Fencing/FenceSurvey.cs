@@ -22,14 +22,14 @@ internal sealed class FenceSurvey
     private readonly FenceCoordinator _fences;
     private readonly GrpcNodeNetwork _network;
     private readonly IBlockDevice _meta;
-    private readonly TimeSpan _timeout;
+    private readonly Func<TimeSpan> _timeout;
 
     /// <summary>Starts to answer other nodes.</summary>
     /// <param name="fences">Has this node's agent.</param>
     /// <param name="network">The node's network; owned by the caller.</param>
     /// <param name="meta">Metadata device; only read.</param>
-    /// <param name="timeout">The timeout of one check.</param>
-    public FenceSurvey(FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, TimeSpan timeout)
+    /// <param name="timeout">Returns the timeout of one check.</param>
+    public FenceSurvey(FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, Func<TimeSpan> timeout)
     {
         _fences = fences;
         _network = network;
@@ -115,7 +115,7 @@ internal sealed class FenceSurvey
         else if (!QuorumSnapshot.HasNode(block))
             reason = "no node is running there";
         else if (count > 0)
-            reply = await _network.CheckFencesAsync(slot, request, _timeout * (2 + (count / MaxConcurrentChecks)));
+            reply = await _network.CheckFencesAsync(slot, request, _timeout() * (2 + (count / MaxConcurrentChecks)));
         return reply?.Results.Count == count
             ? (true, reply.Results.Select(static result =>
                 new FenceCheck(result.Verdict, result.Text) { IsReportedOff = result.IsReportedOff }))

@@ -72,8 +72,6 @@ internal sealed class MountClaim(
     /// <summary>The corrupt blocks that the node has met.</summary>
     public CorruptionReport Corruption { get; } = new(log);
 
-    private TimeSpan FenceTimeout => TimeSpan.FromSeconds(_options.FenceTimeoutSec);
-
     /// <summary>Claims the volume and mounts the engine.</summary>
     /// <exception cref="NodeException">The mount failed and was rolled back.</exception>
     /// <exception cref="OperationCanceledException">The mount was canceled and rolled back.</exception>
@@ -254,7 +252,7 @@ internal sealed class MountClaim(
             await _exchange.JoinAsync(cancellationToken);
             var others = isTakenOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
             await fences.Agent.JoinAsync(others, cancellationToken);
-            Survey = new FenceSurvey(fences, network, meta, FenceTimeout);
+            Survey = new FenceSurvey(fences, network, meta, () => (Upkeep?.Fence.Options ?? _options).FenceTimeout);
             return (network, slot);
         }
         catch (Exception exception)
@@ -274,10 +272,10 @@ internal sealed class MountClaim(
     {
         FenceKind.Scsi => ReservationFence.Open(meta, data, Rid, time, log),
         FenceKind.Program => new ProgramFence(
-            options.FenceProgram!, FenceTimeout, time, log, Path.GetDirectoryName(plan.ConfigurationFile)),
+            options.FenceProgram!, options.FenceTimeout, time, log, Path.GetDirectoryName(plan.ConfigurationFile)),
         FenceKind.Redfish => new RedfishFence(
             options.RedfishFile ?? StateDirectory.DefaultRedfishFile(plan.ConfigurationFile),
-            new RedfishPower(FenceTimeout, time),
+            new RedfishPower(options.FenceTimeout, time),
             time,
             log),
         FenceKind.None => NoFence.Create(),

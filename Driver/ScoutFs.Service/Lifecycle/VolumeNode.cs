@@ -130,6 +130,9 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>The background verification of the metadata; null until the volume is mounted.</summary>
     public ScrubJob? Scrub { get; private set; }
 
+    /// <summary>The cluster node; null in standalone mode or before the mount.</summary>
+    public ClusterNode? Member => _claim.Node as ClusterNode;
+
     /// <summary>Whether a kernel-module node could lead the volume; null before the start.</summary>
     public LinuxSpaceMonitor? LinuxSpace { get; private set; }
 
@@ -434,8 +437,18 @@ internal sealed class VolumeNode : IAsyncDisposable
         (status.State, status.Message) = Condition;
         lock (_lock)
         {
-            if (_claim.Upkeep?.Fence.Options is { } fencing)
-                _options = _options with { Fence = fencing.Fence, FenceProgram = fencing.FenceProgram };
+            if (_claim.Upkeep?.Fence.Options is { } applied)
+            {
+                _options = _options with
+                {
+                    Fence = applied.Fence,
+                    FenceProgram = applied.FenceProgram,
+                    FenceTimeoutSec = applied.FenceTimeoutSec,
+                    FenceBootWaitSec = applied.FenceBootWaitSec,
+                    HeartbeatTimeoutMs = applied.HeartbeatTimeoutMs,
+                };
+            }
+
             foreach (var (name, value) in NodeOptionTable.List(_options))
                 status.Options[name] = value;
         }

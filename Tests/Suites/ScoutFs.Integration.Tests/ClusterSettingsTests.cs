@@ -15,6 +15,15 @@ namespace ScoutFs.Integration.Tests;
 internal sealed class ClusterSettingsTests
 {
     [Test]
+    public async Task Setxattr_OfABackup_PointsToTheSetting()
+    {
+        using var images = await CliImages.FormattedAsync();
+        var run = await CliRun.RunAsync(
+            "volume", "setxattr", images.Meta, images.Data, "/", "scoutfs.hide.setting.1.cluster", "x");
+        Assert.That(run.Error, Does.Contain("backup of a volume setting"));
+    }
+
+    [Test]
     public async Task Read_WhileALeaderReusesBlocks_IsRetried()
     {
         using var images = await CliImages.FormattedAsync();

@@ -93,6 +93,8 @@ internal sealed class ClusterSetupTests
         _ = (await CliRun.RunAsync([.. setOptions, "noatime"])).Expect(1);
         var changed = (await CliRun.RunAsync([.. setOptions, "fence_timeout_s=9"])).Expect(0);
         Assert.That(changed.Output, Does.Contain("fence=program,fence_timeout_s=9"));
+        string applied = (await CliRun.RunAsync("status", "--json", _first.MountPoint)).Expect(0).Output;
+        Assert.That(applied, Does.Contain("\"fence_timeout_s\": \"9\""));
         var restored = (await CliRun.RunAsync("cluster", "restore-settings", _first.MountPoint)).Expect(0);
         Assert.That(restored.Output, Does.StartWith("No setting"));
     }

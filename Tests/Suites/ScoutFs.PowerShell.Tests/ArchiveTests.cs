@@ -125,7 +125,7 @@ internal sealed class ArchiveTests
     }
 
     [Test]
-    public async Task Release_OnAVolumeThatAllowsLinuxNodes_Warns()
+    public async Task Release_OnAVolumeThatMayHaveLinuxNodes_Warns()
     {
         _shell.Set("path", Write("linux-readers", 10));
         using var node = await NodeAdminClient.FindAsync(_volume.MountPoint, default);

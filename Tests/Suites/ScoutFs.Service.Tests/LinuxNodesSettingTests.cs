@@ -1,4 +1,5 @@
 using System.Threading.Tasks;
+using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Quorum;
@@ -12,6 +13,22 @@ namespace ScoutFs.Service.Tests;
 
 internal sealed class LinuxNodesSettingTests : MountedFixture
 {
+    private LinuxNodesSetting Setting => new(Fs, member: null, new FakeTimeProvider());
+
+    [Test]
+    public async Task Allow_WithAReleasedFile_NamesIt()
+    {
+        var allow = new LinuxNodesChange { Allow = { "10.0.0.2" } };
+        for (int i = 0; i < 1100; i++)
+            _ = await CreateAsync($"online {i}");
+        ulong ino = await MakeFileAsync("cold", [1]);
+        Assert.That((await Setting.ChangeAsync(allow, None)).Warnings, Is.Empty);
+
+        Assert.That(await Fs.ReleaseAsync(ino, 0, Block, await VersionAsync(ino), None), Is.EqualTo(FsError.None));
+
+        Assert.That((await Setting.ChangeAsync(allow, None)).Warnings, Has.One.Contain("such as \"cold\""));
+    }
+
     [Test]
     public async Task Allow_WhileTheListIsLost_KeepsTheBackupUntilAllAreRefused()
     {
@@ -21,10 +38,10 @@ internal sealed class LinuxNodesSettingTests : MountedFixture
         var allow = new LinuxNodesChange { Allow = { "10.0.0.2" } };
 
         await Assert.ThatAsync(
-            () => LinuxNodesSetting.ChangeAsync(Fs, allow, None),
+            () => Setting.ChangeAsync(allow, None),
             Throws.TypeOf<NodeException>().With.Message.Contains("restore-settings"));
 
-        _ = await LinuxNodesSetting.ChangeAsync(Fs, new LinuxNodesChange { IsRefusingAll = true }, None);
-        Assert.That((await LinuxNodesSetting.ChangeAsync(Fs, allow, None)).ToString(), Is.EqualTo("allow 10.0.0.2"));
+        _ = await Setting.ChangeAsync(new LinuxNodesChange { IsRefusingAll = true }, None);
+        Assert.That((await Setting.ChangeAsync(allow, None)).Nodes.ToString(), Is.EqualTo("allow 10.0.0.2"));
     }
 }

@@ -14,8 +14,8 @@ internal interface IArchiveFile : IDisposable
     /// <summary>Returns the volume's totals; free space may be unset.</summary>
     Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Whether the volume allows kernel-module nodes; false if that cannot be read.</summary>
-    Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken);
+    /// <summary>Whether a kernel-module node may be mounted; false if that cannot be read.</summary>
+    Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken);
 
     /// <summary>Lists the allocators that hold free blocks.</summary>
     Task<IReadOnlyList<Allocator>> ListAllocatorsAsync(CancellationToken cancellationToken);

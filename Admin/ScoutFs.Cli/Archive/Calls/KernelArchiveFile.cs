@@ -11,7 +11,6 @@ using Microsoft.Win32.SafeHandles;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Archive;
-using ScoutFs.Cluster.Quorum;
 using ScoutFs.Driver;
 using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Text;
@@ -41,20 +40,22 @@ internal sealed class KernelArchiveFile : IArchiveFile
         new(path, KernelCalls.Open(path, isWriting));
 
     /// <inheritdoc/>
-    public Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => RunAsync(
-        () =>
+    public async Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken)
+    {
+        string backup = SettingNames.BackupOf(SettingNames.LinuxNodes, (await GetVolumeAsync(cancellationToken)).Fsid);
+        return await RunAsync(
+            () => LinuxNodesText.MayBeMounted(Read(SettingNames.LinuxNodes), Read(backup)), cancellationToken);
+
+        byte[] Read(string name)
         {
             byte[] value = new byte[PieceBytes];
             nint bytes = FindMountPoint() is { } root
                 ? ImportNative.GetLinkXattr(
-                    Encoding.UTF8.GetBytes(root + '\0'),
-                    Encoding.UTF8.GetBytes(LinuxNodes.XattrName + '\0'),
-                    value,
-                    value.Length)
+                    Encoding.UTF8.GetBytes(root + '\0'), Encoding.UTF8.GetBytes(name + '\0'), value, value.Length)
                 : 0;
-            return bytes > 0 && LinuxNodes.AllowsAny(value.AsSpan(0, (int)bytes));
-        },
-        cancellationToken);
+            return value[..Math.Max((int)bytes, 0)];
+        }
+    }
 
     /// <inheritdoc/>
     public Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken) => RunAsync(

@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Archive;
-using ScoutFs.Cluster.Quorum;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Archive.Calls;
@@ -52,22 +52,32 @@ internal sealed class NodeArchiveFile : IArchiveFile
     }
 
     /// <inheritdoc/>
-    public Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) =>
-        AllowsLinuxNodesAsync(_node.Archive, cancellationToken);
+    public Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) =>
+        MayHaveLinuxNodesAsync(_node.Archive, cancellationToken);
 
-    /// <summary>Whether a node's volume allows kernel-module nodes; false if that cannot be read.</summary>
-    public static async Task<bool> AllowsLinuxNodesAsync(ArchiveStub archive, CancellationToken cancellationToken)
+    /// <summary>Whether a kernel-module node may have a node's volume mounted; false if that cannot be read.</summary>
+    public static async Task<bool> MayHaveLinuxNodesAsync(ArchiveStub archive, CancellationToken cancellationToken)
     {
-        try
+        return LinuxNodesText.MayBeMounted(await ReadAsync(isBackup: false), await ReadAsync(isBackup: true));
+
+        async Task<byte[]> ReadAsync(bool isBackup)
         {
-            var name = archive.ToName(LinuxNodes.XattrName);
-            var request = new XattrRequest { Ino = FormatConstants.RootIno, Name = name };
-            var value = (await archive.CallAsync(archive.GetXattrAsync, request, cancellationToken)).Value;
-            return LinuxNodes.AllowsAny(value.Span);
-        }
-        catch (NodeAdminException)
-        {
-            return false;
+            try
+            {
+                string name = SettingNames.LinuxNodes;
+                if (isBackup)
+                {
+                    var state = await archive.CallAsync(archive.GetVolumeAsync, new VolumeRequest(), cancellationToken);
+                    name = SettingNames.BackupOf(name, state.Fsid);
+                }
+
+                var request = new XattrRequest { Ino = FormatConstants.RootIno, Name = archive.ToName(name) };
+                return (await archive.CallAsync(archive.GetXattrAsync, request, cancellationToken)).Value.ToByteArray();
+            }
+            catch (NodeAdminException)
+            {
+                return [];
+            }
         }
     }
 

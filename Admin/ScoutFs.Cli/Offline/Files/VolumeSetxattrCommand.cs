@@ -110,6 +110,8 @@ internal static class VolumeSetxattrCommand
             string? reason = outcome switch
             {
                 FsError.NoXattr => "it has no such attribute",
+                FsError.NotPermitted when StoredSettings.Includes(found.Ino, bytes) =>
+                    "it is the backup of a volume setting. Set or remove that setting, which changes both",
                 FsError.Unsupported => "names must begin with user., trusted., security. or scoutfs.; the tag indx "
                     + "needs format version 2",
                 FsError.Invalid => "the name's tags are invalid, or the value is invalid for these tags",

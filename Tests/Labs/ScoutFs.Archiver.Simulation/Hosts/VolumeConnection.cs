@@ -85,7 +85,7 @@ internal sealed class VolumeConnection(Invocation command, string archive) : IAr
             TotalBlocks - (ulong)_volume.Files.Sum(file => (long)file.State.OnlineBlocks)),
         end);
 
-    public Task<bool> AllowsLinuxNodesAsync(CancellationToken end) => CallAsync(() => false, end);
+    public Task<bool> MayHaveLinuxNodesAsync(CancellationToken end) => CallAsync(() => false, end);
 
     public ValueTask<VolumeNames> GetNamesAsync(CancellationToken end) => new(VolumeNames.Exact);
 

@@ -320,7 +320,7 @@ public sealed partial class SimPeer : INodeNetwork
             if (!isLinux && peer.IsLinux && peer.IsLeading)
                 _network.Violation ??= $"slot {Slot?.Nr} speaks HTTP/2 to a leader with the Linux module";
             bool mayTalk = isLinux == peer.IsLinux || (isLinux && peer.Receiver is { } receiver
-                && await receiver.FindLinuxObstacleAsync(Address.Addr, CancellationToken.None) == "");
+                && await receiver.FindLinuxObstacleAsync(Receiver?.Rid ?? 0, Address.Addr, default) == "");
             mayTalk &= !peer.ComparesDisks || peer.Receiver is not { } other
                 || Receiver?.TrustsLeader(leader.Nr, other.Rid) != false;
             answered.TrySetResult(mayTalk && TryAccept(mount, peer) ? FsError.None : FsError.Io);

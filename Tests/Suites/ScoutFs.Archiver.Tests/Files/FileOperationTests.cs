@@ -148,7 +148,7 @@ internal sealed class FileOperationTests
     public async Task Release_OnAVolumeWithLinuxNodes_Fails()
     {
         await _archive.ArchiveAsync();
-        _archive.Volume.AllowsLinuxNodes = true;
+        _archive.Volume.MayHaveLinuxNodes = true;
         Assert.That((await RunAsync(Releasing)).Outcome, Is.EqualTo(FileOutcome.Failed));
         Assert.That(_archive.Volume.Read(Ino), Is.EqualTo(Data));
     }

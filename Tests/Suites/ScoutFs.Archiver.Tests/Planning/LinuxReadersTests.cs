@@ -11,7 +11,7 @@ internal sealed class LinuxReadersTests
     public async Task Release_BesideLinuxNodes_NeedsTheSetting()
     {
         var archive = new SimulatedArchive();
-        archive.Volume.AllowsLinuxNodes = true;
+        archive.Volume.MayHaveLinuxNodes = true;
         archive.Volume.Write(10, "file", [1, 2, 3]);
         await archive.ArchiveAsync();
 
@@ -21,5 +21,16 @@ internal sealed class LinuxReadersTests
 
         archive.Release = archive.Release with { AreLinuxReadersServed = true };
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1), "It was copied before.");
+    }
+
+    [Test]
+    public async Task Release_WhenANodeIsAllowedMeanwhile_Stops()
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "file", [1, 2, 3]);
+        await archive.ArchiveAsync();
+        archive.Volume.AfterDescription = () => archive.Volume.MayHaveLinuxNodes = true;
+
+        Assert.That(await archive.ReleaseAsync(), Is.Zero);
     }
 }

@@ -39,7 +39,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public bool RefusesNotes { get; set; }
 
-    public bool AllowsLinuxNodes { get; set; }
+    public bool MayHaveLinuxNodes { get; set; }
 
     public ulong MountId => _rid;
 
@@ -333,7 +333,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         ulong committedSeq, CancellationToken cancellationToken) =>
         ListChangesAsync(committedSeq + 1, ulong.MaxValue, cancellationToken);
 
-    public Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => Task.FromResult(AllowsLinuxNodes);
+    public Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) => Task.FromResult(MayHaveLinuxNodes);
 
     public Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)
     {

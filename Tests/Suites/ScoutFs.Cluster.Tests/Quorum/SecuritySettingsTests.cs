@@ -81,6 +81,18 @@ internal sealed class SecuritySettingsTests
         AssertRestored(expected);
     }
 
+    [Test]
+    public void LinuxNodes_ThatTheListHasLost_MayBeMounted([Values(null, "refuse", "alow 10.0.0.4")] string? value)
+    {
+        Set(SettingNames.LinuxNodes, value);
+        Apply(Now.BackupUpdatesAfter([0x0a000004]));
+        Assert.That((Now.AllowedLinuxHosts.Count, Now.FormerLinuxHosts.Count), Is.EqualTo((0, 2)));
+        Assert.That(Now.MayHaveLinux);
+
+        Apply(Now.BackupUpdatesAfter([0x0a000004, 0x0a000005]));
+        Assert.That(Now.MayHaveLinux, Is.EqualTo(value != "refuse"));
+    }
+
     private void AssertRestored(string revoked)
     {
         Apply(Now.BackupUpdates);

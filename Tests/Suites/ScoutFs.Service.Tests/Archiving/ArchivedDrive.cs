@@ -20,6 +20,7 @@ using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Client;
+using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Service.Tests.Archiving;
 
@@ -60,6 +61,9 @@ internal sealed class ArchivedDrive : IAsyncDisposable
 
     /// <summary>The current drive.</summary>
     public DriveFiles Files => _drive.Files;
+
+    /// <summary>The settings of the volume.</summary>
+    public SettingStore VolumeSettings => _drive.Service.Node.Mount!.FileSystem.Settings;
 
     /// <summary>The current volume, as the archiver sees it.</summary>
     public IArchiveVolume Volume => _session.Volume;

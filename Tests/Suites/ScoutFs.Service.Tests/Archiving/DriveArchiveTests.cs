@@ -6,6 +6,7 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Format;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Service.Tests.Archiving;
 
@@ -14,6 +15,18 @@ namespace ScoutFs.Service.Tests.Archiving;
 internal sealed class DriveArchiveTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
+
+    [Test]
+    public async Task LinuxNodes_WhoseListIsLost_MayBeMounted()
+    {
+        await using var drive = await ArchivedDrive.CreateAsync();
+        Assert.That(await drive.Volume.MayHaveLinuxNodesAsync(default), Is.False);
+
+        _ = await drive.VolumeSettings.ChangeAsync(
+            _ => [new(SettingNames.LinuxNodes, [.. "allow 10.0.0.1"u8]) { IsBackupOnly = true }], default);
+
+        Assert.That(await drive.Volume.MayHaveLinuxNodesAsync(default), Is.True);
+    }
 
     [Test]
     public async Task Release_WithKeepFirst_LeavesTheStartReadableAndDoesNotRepeat()

@@ -35,6 +35,9 @@ internal sealed class LinuxLeaderTests
         Assert.That(await second.LookUpAsync("linux, alone"), Is.Not.Zero);
         Assert.That(await second.ClaimAsync(1), Is.EqualTo(FsError.None));
         Assert.That(ClusterStatusText.LimitsOf(second.Node), Has.One.Match("^Windows share.*node only.*Linux module"));
+        await Assert.ThatAsync(
+            () => ClusterView.MoveLeaderAsync(second.Node, null, GrpcCluster.Token),
+            Throws.Exception.With.Message.Contains("cannot transfer leadership"));
         for (int i = 0; i < 10; i++)
         {
             _ = await second.CreateAsync($"ours {i}");

@@ -1,7 +1,10 @@
 using System;
+using System.Collections.Concurrent;
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Service.Clusters;
 using ScoutFs.Testing.Linux;
 using ScoutFs.Volume.Format;
 
@@ -85,6 +88,38 @@ internal sealed class LinuxMountTests
         await linux.DisposeAsync();
         _ = await node.CreateAsync("after");
         Assert.That(linux.Mount.Fault, Is.Null);
+        await cluster.UnmountAsync();
+    }
+
+    [Test]
+    public async Task LinuxNodes_Change_ReachesEveryNodeAndSparesAMountedOne()
+    {
+        await using var cluster = await GrpcCluster.CreateAsync(slots: 1);
+        GrpcMember[] nodes = [await cluster.MountAsync(0), await cluster.MountAsync(null)];
+        var requests = new ConcurrentQueue<AdminKind>();
+        foreach (var node in nodes)
+        {
+            node.Node.Changes.Forwarded = request =>
+            {
+                requests.Enqueue(request.Kind);
+                return Task.FromResult(AdminMessage.Done());
+            };
+        }
+
+        var setting = new LinuxNodesSetting(nodes[0].Node.Fs, nodes[0].Node, TimeProvider.System);
+        _ = await setting.ChangeAsync(new() { Allow = { "127.0.0.1" } }, GrpcCluster.Token);
+        Assert.That(requests, Has.Exactly(2).EqualTo(AdminKind.ReloadSettings));
+        await using var linux = new LinuxMachine(cluster.Meta, new LinuxMount(cluster.Fsid, Rid, isMember: false));
+        await linux.Mount.Greeted;
+
+        await Assert.ThatAsync(
+            () => setting.ChangeAsync(new() { IsRefusingAll = true }, GrpcCluster.Token),
+            Throws.Exception.With.Message.Contains("mounted at 127.0.0.1"));
+
+        // The user-mode nodes have that address too.
+        await LeaveAsync(linux);
+        var (left, _) = await setting.ChangeAsync(new() { IsRefusingAll = true }, GrpcCluster.Token);
+        Assert.That(left.Allowed, Is.Empty);
         await cluster.UnmountAsync();
     }
 

@@ -98,7 +98,7 @@ internal sealed class TestPeer : INodeReceiver, ILockMessages, IMountMessages, I
 
     public void OnUnprotectedMessage(in QuorumMessage message) => Unprotected.Enqueue(message);
 
-    public ValueTask<string> FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken) =>
+    public ValueTask<string> FindLinuxObstacleAsync(ulong rid, uint address, CancellationToken cancellationToken) =>
         new(LinuxObstacle);
 
     public IFrameEndpoint? Accept(InetAddress peer)
