@@ -242,17 +242,19 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     {
         foreach (var (pos, child) in before)
         {
-            if (!now.ContainsKey(pos))
+            if (!child.IsSameEntry(now.GetValueOrDefault(pos)))
                 Removed(directory + child.Name, child.IsDirectory);
         }
 
         foreach (var (pos, child) in now)
         {
-            if (!before.TryGetValue(pos, out var old))
+            var old = before.GetValueOrDefault(pos);
+            bool isNew = !child.IsSameEntry(old);
+            if (isNew)
                 Added(directory + child.Name, child.IsDirectory);
             else if (old.Version != child.Version)
                 Changed(directory + child.Name);
-            if (old == default && child.IsDirectory)
+            if (isNew && child.IsDirectory)
                 _ = _newDirectories.Add(child.Ino);
         }
     }
@@ -321,7 +323,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         return below;
     }
 
-    // Keyed by position, which is never reused; null if there are too many entries.
+    // Keyed by position; null if there are too many entries.
     private async ValueTask<Dictionary<ulong, Child>?> ListAsync(ulong directory)
     {
         var entries = new List<ListedEntry>();
@@ -350,7 +352,11 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         }
     }
 
-    private readonly record struct Child(ulong Ino, string Name, bool IsDirectory, ulong Version);
+    private readonly record struct Child(ulong Ino, string Name, bool IsDirectory, ulong Version)
+    {
+        // A rename can put another inode, or another spelling, at the same position.
+        public bool IsSameEntry(Child other) => Ino == other.Ino && Name == other.Name;
+    }
 
     private sealed record Known(ulong Version, Dictionary<ulong, Child>? Names)
     {

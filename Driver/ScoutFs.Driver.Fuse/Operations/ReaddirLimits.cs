@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Threading;
 
@@ -42,7 +43,10 @@ internal sealed class ReaddirLimits
         {
             if (_lastPositions.Count >= MaxDirectories)
                 _lastPositions.Clear();
-            return _lastPositions[directory] = nextPos == 0 ? ulong.MaxValue : nextPos - 1;
+
+            // A listing that read the directory later may have recorded its limit first.
+            ulong lastPos = nextPos == 0 ? ulong.MaxValue : nextPos - 1;
+            return _lastPositions[directory] = Math.Max(lastPos, _lastPositions.GetValueOrDefault(directory));
         }
     }
 }

@@ -215,7 +215,7 @@ internal sealed class ReparsePoints(
         if (reparse.Xattr is { } xattr)
             xattrs.Add(xattr);
 
-        // Positions are never reused, so this name is unique.
+        // The next position only grows, so this name is unique.
         byte[] other = Encoding.ASCII.GetBytes($".scoutfs-link-{parent.NextReaddirPos.Value:x}");
         (error, ulong ino, _, _) = await _fs.CreateInUseAsync(
             entry.Directory, other, mode, 0, reparse.Target, creator, cancellationToken,

@@ -165,14 +165,20 @@ internal sealed class DirectoryLister(FileSystem fs, NameLookup names, FileStats
                 string name = await _names.SpellAsync(file.Ino, index, entry.Pos, entry.Name, cancellationToken);
                 if (!MayMatch(pattern, name))
                     continue;
-                (error, var item) = await _fs.GetAttributesAsync(entry.Ino, cancellationToken);
+
+                // By position, because a rename may have given the name another inode since.
+                byte[] buffer = NameBuffers.Rent();
+                (error, var found) = await _fs.FindAtAsync(file.Ino, entry.Pos, buffer, true, cancellationToken);
+                NameBuffers.Return(buffer);
 
                 // Removed after it was listed.
                 if (error == FsError.NotFound)
                     continue;
                 var (status, isFull) = error == FsError.None
-                    ? await AddAsync(file, name, entry.Pos, entry.Name, entry.Ino, item, reply, cancellationToken)
+                    ? await AddAsync(file, name, entry.Pos, entry.Name, found.Ino, found.Item, reply, cancellationToken)
                     : (StatusMap.Of(error), false);
+                if (error == FsError.None)
+                    _fs.Close(found.Ino, hasNoLinks: false);
 
                 // A corrupt inode stays listed, and fails to open. Otherwise a mirroring program would delete its copy.
                 if (status == StatusMap.Of(FsError.Corrupt))

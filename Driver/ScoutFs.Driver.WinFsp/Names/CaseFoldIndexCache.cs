@@ -12,7 +12,7 @@ namespace ScoutFs.Driver.WinFsp.Names;
 
 /// <summary>An LRU cache of the indexes of directories that had case-insensitive lookups.</summary>
 /// <remarks>
-/// <para>A directory is read in full once. Positions only increase, so later reads cover only entries added since, by
+/// <para>A directory is read in full once. New names get higher positions, so later reads cover only those, added by
 /// any node. The directory's inode holds the next position. A read that is canceled resumes with the next call.</para>
 /// <para>Thread-safe.</para>
 /// </remarks>

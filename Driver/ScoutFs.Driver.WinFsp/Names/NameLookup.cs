@@ -302,7 +302,7 @@ internal sealed class NameLookup
             var (error, found) = await _fs.FindAtAsync(directory, pos, buffer, isOpening, cancellationToken);
             if (error == FsError.NotFound)
             {
-                // A rename may just have replaced the entry by one at a later position.
+                // A kernel-module node may just have replaced the entry by one at a later position.
                 (error, var parent) = await _fs.GetAttributesAsync(directory, cancellationToken);
                 if (error != FsError.None)
                     return new FoundName(error);

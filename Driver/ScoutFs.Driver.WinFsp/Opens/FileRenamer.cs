@@ -157,14 +157,18 @@ internal sealed class FileRenamer(
         var terms = new RenamePreconditions(file.Ino, takesAnyPos ? 0 : target.NextPos);
 
         // The replaced entry may differ in case. The file gets the name that the caller asked for.
-        bool isRespelled = isReplacing && !there.IsSame(to);
+        bool replacesOther = isReplacing && !there.IsSame(to);
+
+        // An alias also finds an entry, but is no spelling of its name, so the case index needs a new position.
+        bool isRespelling = !there.IsSame(to)
+            && _names.Upcase.AreEqual(_names.Map.Decode(there.Name), _names.Map.Decode(to.Name));
         FsError error;
         try
         {
             error = await _fs.RenameAsync(
                 from.Directory, from.Name, to.Directory, to.Name, !isReplacing, cancellationToken,
-                isRespelled ? terms with { Replaced = there.Name } : terms);
-            if (error == FsError.Exists && isRespelled)
+                terms with { Replaced = replacesOther ? there.Name : default, IsRespelling = isRespelling });
+            if (error == FsError.Exists && replacesOther)
             {
                 // The exact name also exists, created on Linux. Use the name of the replaced entry instead.
                 to = there;

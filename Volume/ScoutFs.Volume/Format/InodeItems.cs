@@ -174,7 +174,7 @@ public struct DirentHeader
     [At(8)]
     public Le64 Hash;
 
-    /// <summary>Position in the directory, from 2, never reused.</summary>
+    /// <summary>Position in the directory, from 2, never reused for another name.</summary>
     [At(16)]
     public Le64 Pos;
 

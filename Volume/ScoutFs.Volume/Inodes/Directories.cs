@@ -115,11 +115,22 @@ public static class Directories
     }
 
     /// <summary>Adds an entry; cannot fail. The directory is stored by the caller.</summary>
+    /// <remarks>A name keeps its position for as long as it exists, so a listing in progress returns it exactly once.
+    /// The next position advances in any case, because callers detect changes by it.</remarks>
+    /// <param name="context">The running operation.</param>
+    /// <param name="directory">The directory.</param>
+    /// <param name="target">The inode that the entry refers to.</param>
+    /// <param name="name">Name, 1..255 bytes.</param>
+    /// <param name="keptPos">Position from which this operation has removed the name; 0 for a new name.</param>
     public static void AddEntry(
-        OperationContext context, ref InodeHandle directory, in InodeHandle target, ReadOnlySpan<byte> name)
+        OperationContext context,
+        ref InodeHandle directory,
+        in InodeHandle target,
+        ReadOnlySpan<byte> name,
+        ulong keptPos = 0)
     {
-        ulong pos = directory.Item.NextReaddirPos;
-        directory.Item.NextReaddirPos = pos + 1;
+        ulong pos = keptPos != 0 ? keptPos : directory.Item.NextReaddirPos.Value;
+        directory.Item.NextReaddirPos = directory.Item.NextReaddirPos + 1;
         directory.Item.Size = directory.Item.Size + (ulong)name.Length;
         ulong hash = NameHash.Compute(name);
         Span<byte> value = stackalloc byte[Disk.SizeOf<DirentHeader>() + name.Length];

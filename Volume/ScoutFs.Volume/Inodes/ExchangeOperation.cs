@@ -93,8 +93,8 @@ public struct ExchangeOperation(NamedEntry first, NamedEntry second, Timespec no
             into = ref otherParent;
         Directories.RemoveEntry(context, ref oneParent, oneInode, one, first.Name.Length);
         Directories.RemoveEntry(context, ref into, otherInode, other, second.Name.Length);
-        Directories.AddEntry(context, ref into, oneInode, second.Name.Span);
-        Directories.AddEntry(context, ref oneParent, otherInode, first.Name.Span);
+        Directories.AddEntry(context, ref into, oneInode, second.Name.Span, other.Pos);
+        Directories.AddEntry(context, ref oneParent, otherInode, first.Name.Span, one.Pos);
         bool isOneFolder = InodeAccess.IsDirectory(oneInode.Item);
         if (!isOneParent && isOneFolder != InodeAccess.IsDirectory(otherInode.Item))
         {
@@ -104,6 +104,8 @@ public struct ExchangeOperation(NamedEntry first, NamedEntry second, Timespec no
             gaining.Item.Nlink = gaining.Item.Nlink + 1;
         }
 
+        // As in a rename, the version at each position must grow.
+        oneInode.Item.Version = otherInode.Item.Version = Math.Max(oneInode.Item.Version, otherInode.Item.Version);
         oneInode.Item.Ctime = otherInode.Item.Ctime = now;
         oneParent.Item.Mtime = oneParent.Item.Ctime = now;
         InodeAccess.Store(context, ref oneInode, changesData: false);

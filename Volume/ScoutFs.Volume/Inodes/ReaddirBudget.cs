@@ -7,8 +7,8 @@ public struct ReaddirBudget(int overheadBytes, int limitBytes)
 {
     private int _leftBytes = limitBytes;
 
-    /// <summary>Last position to list. An entry renamed during a readdir gets a new, highest position, so a readdir
-    /// without this limit might never end.</summary>
+    /// <summary>Last position to list. A new name gets the highest position, so without this limit a readdir whose
+    /// caller renames each entry would never end.</summary>
     public ulong LastPos { get; init; } = ulong.MaxValue;
 
     /// <summary>A budget without a limit.</summary>

@@ -8,18 +8,21 @@ namespace ScoutFs.Volume.Inodes;
 
 /// <summary>Preconditions and options of a rename.</summary>
 /// <param name="Ino">Inode that the old name must refer to; 0 for any.</param>
-/// <param name="Pos">Readdir position that the new entry must get, which proves that nothing was added to the directory
-/// since the caller read it; 0 for any.</param>
+/// <param name="Pos">The next position that the new directory must have, which proves that no name was added or
+/// replaced since the caller read it; 0 for any.</param>
 /// <param name="ReplacesDirectories">A file may replace an empty directory, and a directory may replace a file.</param>
 /// <param name="Replaced">If not empty, the entry to replace in the new directory; the new name must then not exist. If
 /// empty, the new name itself is replaced.</param>
 /// <param name="ReplacedIno">Inode that the replaced entry must refer to; 0 for any, or none.</param>
+/// <param name="IsRespelling">The new name differs only in case from <paramref name="Replaced"/>, or, if nothing is
+/// replaced, from the old name in the same directory. It keeps the position of that name.</param>
 public readonly record struct RenamePreconditions(
     ulong Ino = 0,
     ulong Pos = 0,
     bool ReplacesDirectories = false,
     ReadOnlyMemory<byte> Replaced = default,
-    ulong ReplacedIno = 0)
+    ulong ReplacedIno = 0,
+    bool IsRespelling = false)
 {
     /// <summary>The name of the entry that the rename replaces, if it exists.</summary>
     internal ReadOnlyMemory<byte> RemovedName(ReadOnlyMemory<byte> newName) => Replaced.IsEmpty ? newName : Replaced;
@@ -48,7 +51,7 @@ public struct RenameOperation(
 {
     /// <summary>
     /// None; NotFound, also if the old name refers to an unexpected inode; Exists, NotDirectory, IsDirectory, NotEmpty,
-    /// NameTooLong, TooManyLinks, NotPermitted, Corrupt; Stale if the new entry would get a different position.
+    /// NameTooLong, TooManyLinks, NotPermitted, Corrupt; Stale if the directory has a different next position.
     /// </summary>
     public FsError Error { get; private set; }
 
@@ -163,6 +166,9 @@ public struct RenameOperation(
             }
 
             Directories.RemoveEntry(context, ref into, victim, replaced, goes.Length);
+
+            // Some nodes' directory watchers compare only the inode's version at each position.
+            inode.Item.Version = Math.Max(inode.Item.Version, victim.Item.Version);
             victim.Item.Nlink = left;
             victim.Item.Ctime = now;
             if (isVictimDirectory)
@@ -171,7 +177,10 @@ public struct RenameOperation(
         }
 
         Directories.RemoveEntry(context, ref source, inode, entry, oldName.Length);
-        Directories.AddEntry(context, ref into, inode, newName.Span);
+        ulong keptPos = isReplacing && (terms.Replaced.IsEmpty || terms.IsRespelling) ? replaced.Pos
+            : isOneDirectory && terms.Replaced.IsEmpty && terms.IsRespelling ? entry.Pos
+            : 0;
+        Directories.AddEntry(context, ref into, inode, newName.Span, keptPos);
         if (!isOneDirectory && InodeAccess.IsDirectory(inode.Item))
         {
             source.Item.Nlink = source.Item.Nlink - 1;

@@ -631,6 +631,11 @@ internal static class PlantedFaults
                 "Buffers.OutdateLoads(ino, ino);",
                 "if (!PLANTED) Buffers.OutdateLoads(ino, ino);")),
         new(
+            "N-1",
+            "A replaced name moves to the end of its directory.",
+            "StableListingTests",
+            new SourceChange("Volume/ScoutFs.Volume/Inodes/Directories.cs", "keptPos != 0", "!PLANTED && keptPos > 0")),
+        new(
             "V-1",
             "A new leader ignores former leaders after a change of the voters.",
             "MembershipTests",

@@ -242,7 +242,7 @@ public sealed partial class ModelFs
 
         if (replaced is not null)
             DropEntry(op.NewParent, op.NewName, now);
-        MoveEntry(op, now);
+        MoveEntry(op, now, replaced is null ? null : to.Entries[op.NewName].Position);
         return default;
     }
 
@@ -266,10 +266,12 @@ public sealed partial class ModelFs
         if (!faults.IsEmpty)
             return faults;
 
+        ulong position = Get(op.Parent).Entries[op.Name].Position;
+        ulong otherPosition = Get(op.OtherParent).Entries[op.OtherName].Position;
         DropEntry(op.Parent, op.Name, now);
         DropEntry(op.OtherParent, op.OtherName, now);
-        AddEntry(op.OtherParent, op.OtherName, Without(one!, op.Parent, op.Name, now), now);
-        AddEntry(op.Parent, op.Name, Without(other!, op.OtherParent, op.OtherName, now), now);
+        AddEntry(op.OtherParent, op.OtherName, Without(one!, op.Parent, op.Name, now), now, otherPosition);
+        AddEntry(op.Parent, op.Name, Without(other!, op.OtherParent, op.OtherName, now), now, position);
         return default;
     }
 
@@ -327,13 +329,13 @@ public sealed partial class ModelFs
         };
     }
 
-    private void AddEntry(ulong directory, string name, ModelInode inode, ModelTime now)
+    private void AddEntry(ulong directory, string name, ModelInode inode, ModelTime now, ulong? keptPosition = null)
     {
         Put(inode with { Links = inode.Links.Add(new ModelLink(directory, name)), IsTmpfile = false });
         var parent = Get(directory);
         Put(parent with
         {
-            Entries = parent.Entries.Add(name, new ModelEntry(inode.Id, parent.NextPosition)),
+            Entries = parent.Entries.Add(name, new ModelEntry(inode.Id, keptPosition ?? parent.NextPosition)),
             NextPosition = parent.NextPosition + 1,
             Size = parent.Size + (ulong)name.Length,
             Nlink = parent.Nlink + (inode.IsDirectory ? 1u : 0u),
@@ -363,13 +365,13 @@ public sealed partial class ModelFs
         });
     }
 
-    private void MoveEntry(RenameOp op, ModelTime now)
+    private void MoveEntry(RenameOp op, ModelTime now, ulong? keptPosition)
     {
         var moved = State.Find(op.Parent, op.Name)!;
         DropEntry(op.Parent, op.Name, now);
 
         // Dropping the last name may have dropped the inode.
-        AddEntry(op.NewParent, op.NewName, Without(moved, op.Parent, op.Name, now), now);
+        AddEntry(op.NewParent, op.NewName, Without(moved, op.Parent, op.Name, now), now, keptPosition);
     }
 
     private static ModelInode Without(ModelInode inode, ulong directory, string name, ModelTime now) =>

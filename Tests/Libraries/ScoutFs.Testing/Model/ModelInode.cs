@@ -20,7 +20,7 @@ public readonly record struct ModelLink(ulong Directory, string Name);
 
 /// <summary>One entry of a directory, without its name.</summary>
 /// <param name="Id">Where it leads.</param>
-/// <param name="Position">Place in listings: grows with each new entry of the directory.</param>
+/// <param name="Position">Place in listings: grows with each new name of the directory.</param>
 public readonly record struct ModelEntry(ulong Id, ulong Position);
 
 /// <summary>An inode of the model, as it is after some operation. Never changes.</summary>

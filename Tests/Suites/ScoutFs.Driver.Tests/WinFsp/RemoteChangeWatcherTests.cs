@@ -1,5 +1,6 @@
 using System;
 using System.Threading;
+using System.Threading.Channels;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp;
@@ -37,5 +38,33 @@ internal sealed class RemoteChangeWatcherTests : MountedFixture
             watcher.Watch(ino);
             return ino;
         }
+    }
+
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Name_ReplacedAtItsPosition_IsRemovedAndAdded(CancellationToken cancellationToken)
+    {
+        var open = new OpenFiles(UpcaseTable.Exact);
+        var events = Channel.CreateUnbounded<string>();
+        await using var watcher = new RemoteChangeWatcher(Fs, open, NameMap.Sfu, TimeProvider.System);
+        watcher.Changed = path => events.Writer.TryWrite($"changed {path}");
+        watcher.Removed = (path, _) => events.Writer.TryWrite($"removed {path}");
+        watcher.Added = (path, _) => events.Writer.TryWrite($"added {path}");
+        ulong directory = await MakeDirectoryAsync("d");
+        _ = await CreateAsync("name", directory);
+        _ = await CreateAsync("new");
+
+        // The report of this file shows that the directory has been polled.
+        ulong last = await MakeFileAsync("last", Random(10));
+        Assert.That(open.TryAdd(new OpenFile { Ino = directory, Path = @"\d" }, open.Stamp, out _), Is.True);
+        Assert.That(open.TryAdd(new OpenFile { Ino = last, Path = @"\last" }, open.Stamp, out _), Is.True);
+        await watcher.InvalidateAsync([directory, last]);
+        watcher.Begin();
+        Assert.That(await events.Reader.ReadAsync(cancellationToken), Is.EqualTo(@"changed \last"));
+
+        Assert.That(await Fs.RenameAsync(Root, Name("new"), directory, Name("name"), false, None), Is.Default);
+        await watcher.InvalidateAsync([directory]);
+        Assert.That(await events.Reader.ReadAsync(cancellationToken), Is.EqualTo(@"removed \d\name"));
+        Assert.That(await events.Reader.ReadAsync(cancellationToken), Is.EqualTo(@"added \d\name"));
     }
 }

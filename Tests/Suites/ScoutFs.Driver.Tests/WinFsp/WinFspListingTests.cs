@@ -88,6 +88,28 @@ internal sealed class WinFspListingTests : WinFspFixture
     }
 
     [Test]
+    public async Task Listing_WhileNamesAreReplacedOrRespelled_HasEachOnce([Values(null, "f*")] string? pattern)
+    {
+        for (int i = 0; i < 6; i++)
+            _ = await CreateAsync($"f{i}");
+        var root = await OpenAsync(@"\");
+        byte[] reply = new byte[4096];
+        var (_, bytes) = await Windows.Lister.ListAsync(root, pattern, null, reply.AsMemory(0, 2 * 112), None);
+        Assert.That(NamesOf(reply.AsSpan(0, bytes), out _), Is.EqualTo(["f0", "f1"]));
+        foreach (string name in new[] { "f0", "F1", "f2", "F3" })
+        {
+            ulong ino = await CreateAsync("new");
+            Assert.That(await RenameAsync(@"\new", $@"\{name}", replaces: true), Is.EqualTo(NtStatus.Success));
+            Assert.That((await Windows.Lister.FindEntryAsync(root, name, None)).Value.Stat.Ino, Is.EqualTo(ino));
+        }
+
+        Assert.That(await RenameAsync(@"\f4", @"\F4"), Is.EqualTo(NtStatus.Success));
+        (_, bytes) = await Windows.Lister.ListAsync(root, pattern, "f1", reply, None);
+        Assert.That(NamesOf(reply.AsSpan(0, bytes), out _), Is.EqualTo(["f2", "F3", "F4", "f5"]));
+        await CloseAsync(root);
+    }
+
+    [Test]
     public async Task Entry_ThatIsAskedForByName_HasItsOwnSpelling()
     {
         ulong ino = await MakeFileAsync("Report.doc", Random(10));

@@ -54,6 +54,19 @@ internal sealed class OneStepTests : MountedFixture
     }
 
     [Test]
+    public async Task Rename_OntoAName_KeepsItsPositionAndRaisesItsVersion([Values] bool isExchange)
+    {
+        var before = await InodeAsync(await MakeFileAsync("name", Random(10)));
+        ulong ino = await CreateAsync("f");
+        var error = isExchange
+            ? await Fs.ExchangeAsync(Root, Name("f"), Root, Name("name"), None)
+            : await Fs.RenameAsync(Root, Name("f"), Root, Name("name"), false, None);
+        Assert.That((error, (await Fs.GetParentAsync(ino, None)).Link.Pos), Is.EqualTo((FsError.None, 2UL)));
+        Assert.That((await InodeAsync(ino)).Version.Value, Is.GreaterThan(before.Version.Value));
+        Assert.That((await InodeAsync(Root)).NextReaddirPos.Value, Is.GreaterThan(4));
+    }
+
+    [Test]
     public async Task Rename_InPlaceOfAnotherName_TakesThatAway()
     {
         ulong ino = await CreateAsync("f");

@@ -8,6 +8,7 @@ using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Offline.Read;
 using ScoutFs.Volume.Offline.Repair;
@@ -48,6 +49,27 @@ public sealed class RepairHistoryTests : MountedFixture
         Assert.That(run.DamageOf(old).HasFlag(FileDamage.Unverified), Is.True, string.Join('\n', run.Lines));
         byte[] contents = await ContentsAsync(run, volume, old);
         Assert.That(contents.AsSpan().ContainsAnyExcept((byte)0), Is.EqualTo(keepsUnproven));
+    }
+
+    [TestCase("name")]
+    [TestCase("NAME")]
+    public async Task Run_ReplacedNameOnlyInAnOlderLeaf_LeadsToTheNewFile(string name)
+    {
+        _ = await CreateAsync("name");
+        await MergeAsync();
+        ulong ino = await CreateAsync("new");
+        var terms = name == "name" ? default : new RenamePreconditions(Replaced: Name("name"), IsRespelling: true);
+        Assert.That(await Fs.RenameAsync(Root, Name("new"), Root, Name(name), false, None, terms), Is.Default);
+        await SyncAsync();
+        var early = await SnapshotAsync();
+        _ = await CreateAsync("later");
+        await SyncAsync();
+        var volume = await SnapshotAsync();
+        KeepOnly(volume, early, early.Logs.Single(static log => !log.ItemRoot.IsEmpty).ItemRoot.Ref.Blkno);
+
+        var run = await new RepairRun().RunAsync(volume.Meta, volume.Data);
+
+        Assert.That(run.Files.Where(file => file.Ino == ino).Select(RepairRun.PathOf), Is.EqualTo(["/" + name]));
     }
 
     [Test]

@@ -4,7 +4,7 @@ using ScoutFs.Volume.Format;
 namespace ScoutFs.Volume.Offline.Read;
 
 /// <summary>One entry of a directory as stored (format §10.2).</summary>
-/// <param name="Pos">Position in the directory, unique and never reused.</param>
+/// <param name="Pos">Position in the directory, unique and never reused for another name.</param>
 /// <param name="Ino">The inode that the entry refers to.</param>
 /// <param name="Type">The inode's type, as recorded in the entry.</param>
 /// <param name="Name">1..255 bytes of no particular encoding.</param>

@@ -16,6 +16,9 @@ internal sealed class EntrySalvage(RepairContext context, RebuildRecords records
     private readonly List<Entry> _group = [];
     private int _groupCount;
 
+    // The deletion items at the current position.
+    private readonly List<LinkRecord> _deletions = [];
+
     /// <summary>Consumes <see cref="RebuildRecords.EntryItems"/>.</summary>
     /// <param name="byTarget">Receives a <see cref="LinkRecord"/> with the key of each entry's back reference.</param>
     public async ValueTask RunAsync(RecordSorter byTarget)
@@ -81,7 +84,8 @@ internal sealed class EntrySalvage(RepairContext context, RebuildRecords records
     private async ValueTask<bool> VoteAsync(RecordReader items, Entry best)
     {
         var key = items.Key;
-        (best.Votes, best.ItemTypes, best.DeletedSeq) = (0, 0, 0);
+        (best.Votes, best.ItemTypes) = (0, 0);
+        _deletions.Clear();
         for (; items.HasRecord && items.Key == key; await items.AdvanceAsync())
         {
             if (items.Position % 8192 == 0)
@@ -92,13 +96,13 @@ internal sealed class EntrySalvage(RepairContext context, RebuildRecords records
         return best.Votes > 0;
     }
 
-    private static void Vote(RecordReader items, Entry best)
+    private void Vote(RecordReader items, Entry best)
     {
         var link = items.Head<LinkRecord>();
         var name = items.Tail<LinkRecord>();
         if (link.IsDeleted)
         {
-            best.DeletedSeq = Math.Max(best.DeletedSeq, link.Seq);
+            _deletions.Add(link);
             return;
         }
 
@@ -119,13 +123,27 @@ internal sealed class EntrySalvage(RepairContext context, RebuildRecords records
     // An entry that may be stale is deleted if any of its items is missing from a place where nothing is lost.
     private bool IsCredible(ulong directory, Entry entry)
     {
-        return entry.Link.IsCertain || (entry.DeletedSeq < entry.Link.Seq
+        return entry.Link.IsCertain || (!IsDeleted(entry)
             && IsExplained(Keys.Dirent(directory, NameHash.Compute(entry.Name), entry.Pos))
             && IsExplained(Keys.Readdir(directory, entry.Pos))
             && IsExplained(Keys.LinkBackref(entry.Link.Ino, directory, entry.Pos)));
 
         bool IsExplained(in ItemKey key) =>
             (entry.ItemTypes & BitOf(key.Type)) != 0 || gaps.Admits(key, entry.Link.Seq);
+    }
+
+    // A rename that keeps the position deletes the back reference of the replaced inode, and the dirent of another
+    // spelling. Those deletions do not concern the new entry.
+    private bool IsDeleted(Entry entry)
+    {
+        foreach (var deletion in _deletions)
+        {
+            ulong own = deletion.ItemType == KeyType.Dirent ? NameHash.Compute(entry.Name) : entry.Link.Ino;
+            if (deletion.Seq >= entry.Link.Seq && (deletion.ItemType == KeyType.Readdir || deletion.Ino == own))
+                return true;
+        }
+
+        return false;
     }
 
     private bool Accepts(ulong ino, ref InodeRecord directory, Entry entry)
@@ -188,8 +206,6 @@ internal sealed class EntrySalvage(RepairContext context, RebuildRecords records
         public int Votes { get; set; }
 
         public int ItemTypes { get; set; }
-
-        public ulong DeletedSeq { get; set; }
 
         public void Set(ulong pos, in LinkRecord link, ReadOnlySpan<byte> name)
         {

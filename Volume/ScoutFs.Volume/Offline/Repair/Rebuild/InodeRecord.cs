@@ -123,7 +123,8 @@ internal struct InodeFact
 /// <summary>A directory entry, or one of its three items. In a record the name follows.</summary>
 internal struct LinkRecord
 {
-    /// <summary>The inode at the other end from the one in the key.</summary>
+    /// <summary>The inode at the other end from the one in the key. A deletion has what its own key says about the
+    /// entry: the inode of a back reference, or the name hash of a dirent.</summary>
     public ulong Ino;
 
     /// <summary>The item's seq.</summary>

@@ -249,6 +249,7 @@ internal sealed class InodeSalvage
         ulong pos = key.Type == KeyType.Readdir ? key.Second : key.Third;
         var link = new LinkRecord
         {
+            Ino = isBackref ? key.First : key.Second,
             Seq = version.Seq,
             ItemType = key.Type,
             IsCertain = version.IsCertain,
