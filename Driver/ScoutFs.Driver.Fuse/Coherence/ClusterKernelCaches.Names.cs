@@ -90,7 +90,8 @@ internal sealed partial class ClusterKernelCaches
             : Task.CompletedTask;
 
     /// <inheritdoc/>
-    public Task EndListingAsync(ulong directory) => _cachesUnderLocks && _listings.IsSuspect(directory)
-        ? _notifier.DropListingAsync(directory)
-        : Task.CompletedTask;
+    public Task EndListingAsync(ulong directory, bool isCutShort) =>
+        _cachesUnderLocks && (isCutShort || _listings.IsSuspect(directory))
+            ? _notifier.DropListingAsync(directory)
+            : Task.CompletedTask;
 }

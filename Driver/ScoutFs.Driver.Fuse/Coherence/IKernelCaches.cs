@@ -84,7 +84,10 @@ internal interface IKernelCaches
     Task BeginListingAsync(ulong directory, bool isStart);
 
     /// <summary>Prepares for the reply that completes the kernel's cached listing.</summary>
-    Task EndListingAsync(ulong directory);
+    /// <param name="directory">Directory.</param>
+    /// <param name="isCutShort">The listing ends before the newest names. One that is starting concurrently must not
+    /// continue from the cache, or it would omit them.</param>
+    Task EndListingAsync(ulong directory, bool isCutShort = false);
 
     /// <summary>Handles OPEN.</summary>
     ValueTask OpenAsync(FuseRequest request);

@@ -55,12 +55,15 @@ internal sealed partial class FuseOperations
         if (listed == FsError.Corrupt && used == 0)
             (listed, used) = await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
         if (used == 0)
-            await _kernelCaches.EndListingAsync(request.Header.Node);
+            await _kernelCaches.EndListingAsync(request.Header.Node, MayHaveNamesAfter(request.Header.Node, lastPos));
         if (listed != FsError.None && used == 0)
             request.Reply(listed);
         else
             request.ReplyBuffered(used);
     }
+
+    private bool MayHaveNamesAfter(ulong directory, ulong lastPos) =>
+        !_fs.TryGetAttributes(directory, out var item) || unchecked(item.NextReaddirPos.Value - 1) > lastPos;
 
     private async ValueTask<ulong> FindLastPosAsync(FuseRequest request, bool isStart)
     {
