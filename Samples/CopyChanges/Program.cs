@@ -61,7 +61,11 @@ async Task CopyAsync(ulong ino)
 // Returns once the data is durable. Blocks must not be released before that.
 static async Task WriteAsync(string path, Stream contents)
 {
-    await using var file = new FileStream(path, FileMode.Create);
+    // Other users must not read the copy. On Windows it inherits the ACL of the archive directory.
+    var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+    if (!OperatingSystem.IsWindows())
+        options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    await using var file = new FileStream(path, options);
     await contents.CopyToAsync(file);
     file.Flush(flushToDisk: true);
 }

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
@@ -34,7 +35,8 @@ internal static class ImageFile
         bool isCreated = false;
         try
         {
-            using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0);
+            // Read access to an image is read access to every file of the volume.
+            using var file = PrivateFile.Open(path, share: FileShare.None, bufferSize: 0);
             isCreated = true;
             if (OperatingSystem.IsWindows())
                 WindowsNative.SetSparse(file.SafeFileHandle);

@@ -229,12 +229,7 @@ internal sealed record UpImages(string Meta, string Data)
             File.Delete(path);
         }
 
-        var made = BlockDevices.OpenNewImage(path, bytes);
-
-        // Read access to an image is read access to every file of the volume.
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        return made;
+        return BlockDevices.OpenNewImage(path, bytes);
     }
 
     private long FreeBytes()

@@ -88,7 +88,7 @@ internal static class MetadumpCommand
         // A dump shows the names and xattrs of all users.
         var report = isPiped
             ? await WriteAsync(console.OutputBytes)
-            : await VolumePackCommands.WriteNewAsync(paths.File, WriteAsync, isPrivate: true);
+            : await VolumePackCommands.WriteNewAsync(paths.File, WriteAsync);
         NoteOmissions(console, report, isObfuscated);
         string names = isObfuscated ? "Names are obfuscated." : "It contains all names and xattrs.";
         if (isJson)

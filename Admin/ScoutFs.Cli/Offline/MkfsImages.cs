@@ -25,10 +25,6 @@ internal sealed class MkfsImages : IDisposable
             throw new VolumeException(FsError.Invalid, $"No file can have {sizeBytes} bytes. Give a smaller size.");
         BlockDevices.CreateImage(path, (long)sizeBytes);
         _created.Add(path);
-
-        // Read access to an image is read access to every file of the volume.
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
     /// <summary>Keeps the files, which now contain a volume.</summary>

@@ -6,6 +6,7 @@ using System.Linq;
 using System.Text;
 using System.Text.Json;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Repair;
@@ -45,6 +46,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     private readonly CliConsole _console;
     private readonly bool _isJson;
     private readonly FileStream? _file;
+    private readonly string _path = "";
     private readonly MemoryStream _json = new();
     private readonly List<string> _held = [];
     private string? _replacedPath;
@@ -61,15 +63,6 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         if (path is null)
             return;
         RequireReplaceable(path);
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.Create,
-            Access = FileAccess.Write,
-            Share = FileShare.Read | FileShare.Delete,
-            BufferSize = 0,
-        };
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         try
         {
             // An earlier report stays until this one is complete.
@@ -79,7 +72,8 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
                 path += "." + Path.GetRandomFileName();
             }
 
-            _file = new FileStream(path, options);
+            _file = PrivateFile.Open(path, FileMode.Create, share: FileShare.Read | FileShare.Delete, bufferSize: 0);
+            _path = path;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -143,7 +137,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
         {
             _file?.Flush(flushToDisk: true);
             if (_replacedPath is not null)
-                File.Move(_file!.Name, _replacedPath, overwrite: true);
+                File.Move(_path, _replacedPath, overwrite: true);
             _replacedPath = null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -195,7 +189,7 @@ internal sealed class RepairOutput : IRepairObserver, IDisposable
     {
         _file?.Dispose();
         if (_replacedPath is not null)
-            File.Delete(_file!.Name);
+            File.Delete(_path);
         _json.Dispose();
     }
 

@@ -4,6 +4,7 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Primitives;
 
@@ -74,14 +75,11 @@ internal sealed class ScratchFile : IDisposable
     {
         if (_file is not null || Length + bytes <= MaxMemoryBytes)
             return _writer;
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite };
-        if (OperatingSystem.IsWindows())
-            options.Options = FileOptions.DeleteOnClose;
-        else
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        _file = new FileStream(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), options);
+        string path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+        var options = OperatingSystem.IsWindows() ? FileOptions.DeleteOnClose : FileOptions.None;
+        _file = PrivateFile.Open(path, access: FileAccess.ReadWrite, options: options);
         if (!OperatingSystem.IsWindows())
-            File.Delete(_file.Name);
+            File.Delete(path);
         _memory.WriteTo(_file);
         _file.Flush();
         _handle = _file.SafeFileHandle;

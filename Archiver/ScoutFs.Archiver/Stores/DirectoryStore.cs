@@ -270,8 +270,7 @@ internal sealed class DirectoryStore : IObjectStore
     private string PathOf(string key) => Path.Combine(_root, key.Replace('/', Path.DirectorySeparatorChar));
 
     // A file server knows SYSTEM as a computer account, which a private ACL would lock out.
-    private bool IsOnLocalDrive() =>
-        !_root.StartsWith(@"\\", StringComparison.Ordinal) && !DirectoryAccess.IsOnMappedDrive(_root);
+    private bool IsOnLocalDrive() => !DirectoryAccess.IsOnShare(_root);
 
     private byte[]? ReadMark()
     {
@@ -310,10 +309,8 @@ internal sealed class DirectoryStore : IObjectStore
             return;
         string above = Path.GetDirectoryName(directory)!;
         MakeDirectory(above);
-        if (!OperatingSystem.IsWindows())
-            _ = Directory.CreateDirectory(directory, OwnerOnly | UnixFileMode.UserExecute);
-        else if (above == _root && IsOnLocalDrive())
-            new DirectoryInfo(directory).Create(PrivateAcl.Create<DirectorySecurity>());
+        if (!OperatingSystem.IsWindows() || (above == _root && IsOnLocalDrive()))
+            PrivateFile.CreateDirectory(directory);
         else
             _ = Directory.CreateDirectory(directory);
         _written[above] = true;

@@ -25,6 +25,11 @@ public static class DirectoryAccess
     /// <summary>Whether a path is on a drive letter that is mapped to a share.</summary>
     public static bool IsOnMappedDrive(string path) => DriveTypeOf(path) == DriveType.Network;
 
+    /// <summary>Whether a full Windows path leads to a file server.</summary>
+    public static bool IsOnShare(string path) => path is ['\\', '\\', '?' or '.', '\\', .. var rest]
+        ? rest.StartsWith(@"UNC\", StringComparison.OrdinalIgnoreCase) || IsOnMappedDrive(rest)
+        : path.StartsWith(@"\\", StringComparison.Ordinal) || IsOnMappedDrive(path);
+
     /// <summary>Why a directory cannot be reached, as a message; null if it can.</summary>
     public static string? FindFault(string path) =>
         Directory.Exists(path) ? null : FindFault(path, () => _ = Directory.EnumerateFileSystemEntries(path).Any());

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
+using ScoutFs.Platform.Files;
 
 namespace ScoutFs.Platform.Permissions;
 
@@ -34,6 +35,22 @@ public static class PrivateAcl
         security.SetSecurityDescriptorSddlForm(
             ToSddl(Environment.IsPrivilegedProcess ? null : identity.User!.Value, security is DirectorySecurity),
             AccessControlSections.Owner | AccessControlSections.Access);
+        return security;
+    }
+
+    /// <summary>Returns the descriptor for a new file or directory, which may be on a file server.</summary>
+    /// <typeparam name="T">The descriptor class for files or directories.</typeparam>
+    [SupportedOSPlatform("windows")]
+    public static T CreateFor<T>(string path)
+        where T : FileSystemSecurity, new()
+    {
+        if (!DirectoryAccess.IsOnShare(Path.GetFullPath(path)))
+            return Create<T>();
+
+        // The server may know this process as another account. That becomes the owner, and gets OWNER RIGHTS.
+        var security = new T();
+        security.SetSecurityDescriptorSddlForm(
+            ToSddl("S-1-3-4", security is DirectorySecurity), AccessControlSections.Access);
         return security;
     }
 

@@ -1,24 +1,61 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Security.AccessControl;
 
 namespace ScoutFs.Platform.Permissions;
 
-/// <summary>Files with secrets, which only their owner and administrators can read.</summary>
+/// <summary>Files with secrets or with a volume's data, which only their owner and administrators can read.</summary>
+/// <remarks>The creating call sets the permissions: a later change would not revoke an open handle.</remarks>
 public static class PrivateFile
 {
-    /// <summary>Creates a file.</summary>
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    /// <summary>Opens a file for writing. It is private if this call creates it.</summary>
+    /// <remarks>The parameters are those of <see cref="FileStream"/>. On Windows the stream has no name.</remarks>
+    /// <exception cref="IOException">It cannot be created.</exception>
+    public static FileStream Open(
+        string path,
+        FileMode mode = FileMode.CreateNew,
+        FileAccess access = FileAccess.Write,
+        FileShare share = FileShare.Read,
+        int bufferSize = 4096,
+        FileOptions options = FileOptions.None)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            var rights = FileSystemRights.Write | FileSystemRights.Synchronize
+                | (access == FileAccess.Write ? FileSystemRights.ReadAttributes : FileSystemRights.Read);
+            return new FileInfo(path).Create(
+                mode, rights, share, Math.Max(1, bufferSize), options, PrivateAcl.CreateFor<FileSecurity>(path));
+        }
+
+        return new FileStream(path, new FileStreamOptions
+        {
+            Mode = mode,
+            Access = access,
+            Share = share,
+            BufferSize = bufferSize,
+            Options = options,
+            UnixCreateMode = OwnerOnly,
+        });
+    }
+
+    /// <summary>Creates a directory whose contents are private. An existing one is not changed.</summary>
+    /// <exception cref="IOException">It cannot be created.</exception>
+    public static void CreateDirectory(string path)
+    {
+        if (OperatingSystem.IsWindows())
+            new DirectoryInfo(path).Create(PrivateAcl.CreateFor<DirectorySecurity>(path));
+        else
+            _ = Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+    }
+
+    /// <summary>Creates a durable file with a secret.</summary>
     /// <exception cref="IOException">It exists, or cannot be written.</exception>
     public static void Create(string path, ReadOnlySpan<byte> contents)
     {
-        var file = OperatingSystem.IsWindows()
-            ? PrivateAcl.CreateFile(path)
-            : new FileStream(path, new FileStreamOptions
-            {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            });
+        var file = OperatingSystem.IsWindows() ? PrivateAcl.CreateFile(path) : Open(path);
         try
         {
             using (file)

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 using NUnit.Framework;
 using ScoutFs.Cli;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests;
@@ -309,6 +310,8 @@ internal sealed class CliProgramTests
 
         _ = (await CliRun.RunAsync("volume", "pack", images.Meta, images.Data, packed)).Expect(0);
         _ = (await CliRun.RunAsync("volume", "unpack", packed, meta, data)).Expect(0);
+        foreach (string file in new[] { packed, meta, data })
+            PrivateFile.Require(file, "copy");
         Assert.That(new FileInfo(packed).Length, Is.LessThan(8192));
         Assert.That(
             (await CliRun.RunAsync("print", meta)).Expect(0).Output,

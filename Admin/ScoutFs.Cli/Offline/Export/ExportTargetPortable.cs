@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
 using ScoutFs.Platform.Windows;
 using ScoutFs.Volume.Format;
@@ -16,7 +17,7 @@ namespace ScoutFs.Cli.Offline.Export;
 /// <remarks>
 /// It copies file data, holes, timestamps, and symbolic and hard links where Windows permits. It cannot copy mode,
 /// owner, extended attributes, FIFOs, sockets or device nodes. Paths use the extended-length prefix, which disables
-/// Win32 name normalization and MAX_PATH.
+/// Win32 name normalization and MAX_PATH. The copy is private, because it lacks the permissions of the files.
 /// </remarks>
 internal sealed class ExportTargetPortable : ExportTarget
 {
@@ -27,6 +28,9 @@ internal sealed class ExportTargetPortable : ExportTarget
     private SafeFileHandle? _file;
     private string? _node;
     private bool _isDirectory;
+
+    // The depth of the outermost entries that the export creates. They are private, and protect those below them.
+    private int _privateDepth;
 
     /// <summary>Finds the parent of the destination.</summary>
     public ExportTargetPortable(string destination)
@@ -61,9 +65,13 @@ internal sealed class ExportTargetPortable : ExportTarget
             bool isEmpty = isTop && Directory.Exists(path) && !Directory.EnumerateFileSystemEntries(path).Any();
             if (!isEmpty)
                 throw isTop ? ExistsFailure() : TwiceFailure(path);
+            _privateDepth = 1;
         }
 
-        Try(path, () => _ = Directory.CreateDirectory(path));
+        if (_directories.Count == _privateDepth)
+            Try(path, () => PrivateFile.CreateDirectory(path));
+        else
+            Try(path, () => _ = Directory.CreateDirectory(path));
         _directories.Push(path);
         TakeDirectory();
     }
@@ -86,7 +94,11 @@ internal sealed class ExportTargetPortable : ExportTarget
     public override void CreateFile(ReadOnlySpan<byte> name, ulong sizeBytes)
     {
         string path = NewPath(name);
-        Try(path, () => _file = File.OpenHandle(path, System.IO.FileMode.CreateNew, FileAccess.Write));
+        bool isOutermost = _directories.Count == _privateDepth;
+        if (isOutermost)
+            Try(path, () => PrivateFile.Open(path).Dispose());
+        var mode = isOutermost ? System.IO.FileMode.Open : System.IO.FileMode.CreateNew;
+        Try(path, () => _file = File.OpenHandle(path, mode, FileAccess.Write));
         _node = path;
         if (OperatingSystem.IsWindows())
             _ = Kernel32.DeviceIoControl(_file!, SetSparse, [], out _);

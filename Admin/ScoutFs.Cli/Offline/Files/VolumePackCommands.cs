@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
@@ -89,13 +90,12 @@ internal static class VolumePackCommands
         }
     }
 
-    /// <summary>Creates a file, which must not exist, and lets a function fill it. It is removed on failure.</summary>
+    /// <summary>Creates a new private file, and lets a function fill it. It is removed on failure.</summary>
     /// <param name="file">Its path.</param>
     /// <param name="write">Fills it.</param>
-    /// <param name="isPrivate">On Linux, only its owner may open it.</param>
-    public static async Task<T> WriteNewAsync<T>(string file, Func<Stream, Task<T>> write, bool isPrivate = false)
+    public static async Task<T> WriteNewAsync<T>(string file, Func<Stream, Task<T>> write)
     {
-        var to = CreatePacked(file, isPrivate);
+        var to = CreatePacked(file);
         try
         {
             await using (to)
@@ -144,18 +144,15 @@ internal static class VolumePackCommands
         }));
     }
 
-    private static FileStream CreatePacked(string file, bool isPrivate)
+    private static FileStream CreatePacked(string file)
     {
         // Check the parent first, because .NET reports ENOTDIR as a missing directory.
         string full = Path.GetFullPath(file);
         if (Path.GetDirectoryName(full) is { } parent && File.Exists(parent))
             throw new VolumeException(FsError.NotDirectory, $"Cannot create {file}: {parent} is a file.");
-        var options = new FileStreamOptions { Mode = System.IO.FileMode.CreateNew, Access = FileAccess.Write };
-        if (isPrivate && !OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         try
         {
-            return new FileStream(full, options);
+            return PrivateFile.Open(full);
         }
         catch (IOException exception) when (CliErrors.ErrorOf(exception) == FsError.Exists)
         {
