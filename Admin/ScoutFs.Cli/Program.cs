@@ -96,6 +96,7 @@ internal static class Program
             RecallsCommand.Create(),
             LinkCommand.Create(),
             AcceptCommand.Create(),
+            TrimCommand.Create(),
             FenceCommand.Create(),
             LinuxNodesCommand.Create(),
             SingleWriterCommand.Create(),

@@ -86,6 +86,7 @@
         'New-ScoutFsAuthority'
         'New-ScoutFsCertificate'
         'New-ScoutFsLink'
+        'Optimize-ScoutFsFile'
         'Optimize-ScoutFsTape'
         'Remove-ScoutFsArchiveKey'
         'Remove-ScoutFsIdMap'

@@ -59,7 +59,8 @@ internal static class ArchiveFailure
         _ => StatusCode.InvalidArgument,
     };
 
-    private static string MessageOf(FsError error) => error switch
+    /// <summary>Returns the default message of an error.</summary>
+    public static string MessageOf(FsError error) => error switch
     {
         FsError.NotFound => "There is no such file or directory.",
         FsError.NoXattr => "The file has no such xattr.",

@@ -131,6 +131,10 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             }));
 
     /// <inheritdoc/>
+    public override Task<TrimFilesReply> TrimFiles(TrimFilesRequest request, ServerCallContext context) =>
+        RunAsync(context, volume => FileTrimming.RunAsync(volume, request));
+
+    /// <inheritdoc/>
     public override Task<SyncReply> Sync(SyncRequest request, ServerCallContext context) =>
         RunAsync(context, async volume =>
         {

@@ -50,6 +50,7 @@ internal sealed class CliEmptyOperandTests
             ["support-bundle", "FILE"],
             ["link", "FILE", "NAME"],
             ["accept", "PATH"],
+            ["trim", "PATH"],
             ["status", "DIR"],
             ["top", "DIR"],
             ["scrub", "start", "DIR"],

@@ -150,6 +150,19 @@ public sealed partial class FileSystem
     public ValueTask<FsError> FreePreallocatedAsync(ulong ino, ulong offset, CancellationToken cancellationToken) =>
         FreeUnwrittenAsync(ino, FileIoContext.BlocksOf(offset), EndOfBlocks, cancellationToken);
 
+    /// <summary>Frees, or only counts, what writes have preallocated past EOF. data_version and times stay.</summary>
+    /// <returns>None and the blocks of 4 KiB; NotFound, IsDirectory, Invalid, Corrupt, Io.</returns>
+    public async ValueTask<(FsError Error, ulong Blocks)> TrimAsync(
+        ulong ino, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var (error, step) = await _runner.RunAsync(new TrimOperation(ino, false, _mount.Data), cancellationToken);
+        ulong found = step.LeftBlocks;
+        ulong freed = 0;
+        for (; !isDryRun && error == FsError.None && step.LeftBlocks > 0 && freed < found; freed += step.FreedBlocks)
+            (error, step) = await _runner.RunAsync(new TrimOperation(ino, true, _mount.Data), cancellationToken);
+        return (error, isDryRun ? found : freed);
+    }
+
     /// <summary>Counts the blocks that an application has preallocated past EOF, which the inode does not
     /// count.</summary>
     /// <param name="ino">Inode number.</param>

@@ -6239,6 +6239,71 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Optimize-ScoutFsFile</command:name>
+      <maml:description>
+        <maml:para>Frees the space that writes have preallocated past the ends of files.</maml:para>
+      </maml:description>
+      <command:verb>Optimize</command:verb>
+      <command:noun>ScoutFsFile</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Frees the space that writes have preallocated past the ends of files. It returns the number of bytes. File data, data versions and timestamps do not change.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Optimize-ScoutFsFile</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>A file of a mounted volume. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>System.UInt64</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Trim all files of a volume</maml:title>
+        <dev:code>Optimize-ScoutFsFile S:\</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Optimize-ScoutFsTape</command:name>
       <maml:description>
         <maml:para>Repacks the live data of cartridges onto others.</maml:para>

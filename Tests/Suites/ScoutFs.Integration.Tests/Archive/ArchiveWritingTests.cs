@@ -293,6 +293,23 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
     }
 
     [Test]
+    public async Task Trim_OfATree_FreesOnlyItsFiles()
+    {
+        string tree = Directory.CreateDirectory(At("trimmed/below")).Parent!.FullName;
+        foreach (string path in new[] { At("trimmed/below/file"), At("untrimmed") })
+        {
+            using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, preallocationSize: 3 << 20);
+            await RandomAccess.WriteAsync(file, new byte[2 << 20], 0);
+        }
+
+        _ = await PrintAsync("link", At("trimmed/below/file"), At("trimmed/link"));
+        Assert.That(await PrintAsync("trim", "--dry-run", tree), Does.Match("^Would free 1.00 MB in 1 of 2 files"));
+        Assert.That(await PrintAsync("trim", tree), Does.Match("^Freed 1.00 MB in 1 of 2 files"));
+        Assert.That(await PrintAsync("trim", tree), Does.Contain("in 0 of 2 files"));
+        Assert.That(await PrintAsync("trim", "--json", At("untrimmed")), Does.Match("freed_bytes.: ?1048576"));
+    }
+
+    [Test]
     public async Task Recalls_Asked_WaitUntilAllIsThere()
     {
         string file = At("asked");

@@ -14,6 +14,8 @@ manual how-to/set-quotas "Verify it"
 grep -q "Disk quota exceeded" "$LAB/output"
 manual how-to/set-quotas "List, remove and restore rules"
 
+manual how-to/trim-files "Trim files"
+
 manual how-to/scrub-a-volume "Run a scrub"
 grep -q "no findings" "$LAB/output"
 
