@@ -53,7 +53,8 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         _commit = commit;
         Recovery = new RecoveryTracker(commit.Stable.Clients.Keys);
         _mergeStart = new LogMergeStart(peers, options, time);
-        _logTrees = new LogTreesService(commit, _mergeStart, new SpaceRebalancer(peers, time), Recovery, options);
+        _logTrees = new LogTreesService(
+            commit, _mergeStart, new SpaceRebalancer(peers, time), new GapExchange(time), Recovery, options);
         _clients = new MountedClients(commit, peers, Recovery, options, time);
         _logFreeing = new LogTreeFreer(commit, options, time);
         _logMerge = new LogMergeCoordinator(commit, _logFreeing, options);

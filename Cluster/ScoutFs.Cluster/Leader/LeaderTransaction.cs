@@ -333,6 +333,9 @@ internal sealed class LeaderTransaction
         return error;
     }
 
+    /// <summary>Makes an extent that has left a mount a candidate for a discard.</summary>
+    public void NoteFreedData(in FreeExtent extent) => _commit.FreedData?.Add(extent);
+
     /// <summary>Moves a tree's extents to the volume's free data extents, within a block budget.</summary>
     /// <param name="root">The tree.</param>
     /// <param name="budgetBlocks">Metadata blocks that the move may use.</param>
@@ -351,7 +354,7 @@ internal sealed class LeaderTransaction
                 error = FsError.Corrupt;
             if (error == FsError.None)
             {
-                _commit.FreedData?.Add(taken);
+                NoteFreedData(taken);
                 (error, var into) = await Extents.InsertAsync(Super.DataAlloc, taken, CancellationToken.None);
                 Super.DataAlloc = into;
             }

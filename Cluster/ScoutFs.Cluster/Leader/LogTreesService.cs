@@ -28,6 +28,7 @@ internal sealed class LogTreesService
     private readonly LeaderCommit _commit;
     private readonly LogMergeStart _mergeStart;
     private readonly SpaceRebalancer _sharing;
+    private readonly GapExchange _gaps;
     private readonly RecoveryTracker _recovery;
     private readonly bool _opensAhead;
 
@@ -36,6 +37,7 @@ internal sealed class LogTreesService
         LeaderCommit commit,
         LogMergeStart mergeStart,
         SpaceRebalancer sharing,
+        GapExchange gaps,
         RecoveryTracker recovery,
         LeaderOptions options)
     {
@@ -43,6 +45,7 @@ internal sealed class LogTreesService
         _commit = commit;
         _mergeStart = mergeStart;
         _sharing = sharing;
+        _gaps = gaps;
         _recovery = recovery;
     }
 
@@ -227,6 +230,15 @@ internal sealed class LogTreesService
             (error, log.MetaAvail) = await transaction.FillListAsync(log.MetaAvail, listBlocks);
         log.MetaAvail.Flags = transaction.IsMetaLow ? AllocRoot.FlagLow : 0;
         ulong limit = _sharing.DataLimitOf(transaction, log);
+
+        // A mount that gets all free extents anyway needs no exchange, and zones have their own placement.
+        bool exchanges = limit == ulong.MaxValue && DataPlacement.ZoneBlocksOf(transaction.Super.VolumeOptions) == 0
+            && log.DataAvail.TotalLen + transaction.Super.DataAlloc.TotalLen > limits.Target
+            && !transaction.IsMetaLow && _gaps.TryBegin(log.Rid);
+        if (error == FsError.None && exchanges)
+            (error, log.DataAvail) = await GapExchange.MoveAsync(transaction, log.DataAvail, isToMount: false);
+        if (error == FsError.None && exchanges && log.DataAvail.TotalLen <= limits.Target)
+            (error, log.DataAvail) = await GapExchange.MoveAsync(transaction, log.DataAvail, isToMount: true);
         bool hasSurplus = log.DataAvail.TotalLen > limit;
         bool isDue = hasSurplus || log.DataAvail.TotalLen < limits.RefillBelow;
         if (error == FsError.None && hasSurplus)

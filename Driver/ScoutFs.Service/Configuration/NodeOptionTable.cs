@@ -54,12 +54,12 @@ internal static class NodeOptionTable
             "data_prealloc_blocks", 1, (1UL << 52) - 1,
             (options, value) => options.WithEngine(engine => engine with { DataPreallocBlocks = value }),
             options => options.Engine.DataPreallocBlocks,
-            "maximum preallocation for a file, in 4 KiB blocks") with { IsChangeable = true },
+            "maximum 4 KiB blocks of a region, or set aside for a small file") with { IsChangeable = true },
         NodeOption.Number(
             "data_prealloc_contig_only", 0, 1,
             (options, value) => options.WithEngine(engine => engine with { DataPreallocContigOnly = value == 1 }),
             options => options.Engine.DataPreallocContigOnly ? 1UL : 0,
-            "1: preallocates only for writes that extend a file contiguously") with { IsChangeable = true },
+            "0: a write into a hole preallocates its aligned region, up to EOF") with { IsChangeable = true },
         new(
             "fence", "confirm, scsi, redfish, program or none",
             (options, text) => Enum.TryParse<FenceKind>(text, ignoreCase: true, out var fence)

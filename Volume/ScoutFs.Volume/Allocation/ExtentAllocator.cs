@@ -18,11 +18,17 @@ namespace ScoutFs.Volume.Allocation;
 /// </remarks>
 public sealed class ExtentAllocator : IDisposable
 {
+    /// <summary>16 MiB of file data. Shorter free extents are gaps, which would slow large files down.</summary>
+    public const ulong LargeBlocks = 4096;
+
     // Two items each for the extent itself and for its two neighbors.
     private const int ChangesPerExtent = 6;
 
-    // The size class of 4096 blocks (16 MiB of file data). Smaller extents make reads and writes slower.
+    // The size class of LargeBlocks.
     private const ulong MinEarlyOrder = 4;
+
+    // The extents of a size class that one search compares.
+    private const int MaxCompared = 256;
 
     private readonly Counters _counters;
     private readonly BtreeWriter _trees;
@@ -45,6 +51,13 @@ public sealed class ExtentAllocator : IDisposable
 
     /// <summary>The maximum number of metadata blocks that one operation on the tree can allocate or free.</summary>
     public static int WorstBlocks(in AllocRoot root) => ((2 * root.Root.Height) + 4) * ChangesPerExtent;
+
+    /// <summary>Whether an extent suits a need better than another: the shortest gap that is long enough is best, then
+    /// the first large extent, then the longest of the rest.</summary>
+    public static bool FitsBetter(in FreeExtent extent, in FreeExtent other, ulong need) =>
+        extent.Count < need || other.Count < need ? extent.Count > other.Count
+        : Math.Min(extent.Count, other.Count) >= LargeBlocks ? extent.Start < other.Start
+        : extent.Count < other.Count;
 
     /// <summary>Adds a free extent and merges it with its neighbors.</summary>
     /// <returns>
@@ -178,6 +191,65 @@ public sealed class ExtentAllocator : IDisposable
         return (error, root, taken);
     }
 
+    /// <summary>Finds the extent that <see cref="FitsBetter"/> prefers, among the first of each size class; Count 0
+    /// when the tree is empty.</summary>
+    public async ValueTask<(FsError Error, FreeExtent Extent)> FindFitAsync(
+        AllocRoot root, ulong need, CancellationToken cancellationToken)
+    {
+        var best = default(FreeExtent);
+        for (ulong order = ulong.MaxValue; order > Keys.FreeOrder(need);)
+        {
+            var (error, first) = await FindOfSizeAsync(root, order - 1, cancellationToken);
+            if (error != FsError.None || first.Count == 0)
+                return (error, best);
+            order = Keys.FreeOrder(first.Count);
+            var status = await _cursor.SeekAsync(Keys.FreeBySize(first.End - 1, first.Count), cancellationToken);
+
+            // Any extent of a higher class is long enough, and leaves a useful rest.
+            for (int left = order > Keys.FreeOrder(need) ? 1 : MaxCompared; status == BtreeStatus.Found;)
+            {
+                var extent = FreeExtent.FromSizeKey(_cursor.Key);
+                best = extent.IsSound && FitsBetter(extent, best, need) ? extent : best;
+                if (--left == 0 || best.Count == need || Keys.FreeOrder(extent.Count) != order)
+                    break;
+                status = await _cursor.MoveNextAsync(cancellationToken);
+            }
+
+            _cursor.Release();
+            if (status == BtreeStatus.Corrupt)
+                return (FailFrom(_cursor), default);
+        }
+
+        return (FsError.None, best);
+    }
+
+    /// <summary>Takes up to <paramref name="want"/> blocks from an extent that a search has just returned.</summary>
+    /// <returns>As <see cref="TakeAsync"/>.</returns>
+    public ValueTask<(FsError Error, AllocRoot Root, FreeExtent Taken)> TakeFoundAsync(
+        AllocRoot root, FreeExtent extent, ulong want, CancellationToken cancellationToken) => HasSpace(root)
+        ? TakeFrontAsync(root, extent, want, cancellationToken)
+        : new((FsError.NoSpace, root, default));
+
+    /// <summary>Finds the first extent of the largest size class up to one; Count 0 when there is none.</summary>
+    public async ValueTask<(FsError Error, FreeExtent Extent)> FindOfSizeAsync(
+        AllocRoot root, ulong maxOrder, CancellationToken cancellationToken)
+    {
+        _cursor.SetRoot(root.Root);
+        var status = await _cursor.SeekAsync(
+            new ItemKey(KeyZone.FreeBySize, ulong.MaxValue - maxOrder, 0), cancellationToken);
+        var key = status == BtreeStatus.Found ? _cursor.Key : default;
+        _cursor.Release();
+        if (status != BtreeStatus.Found)
+            return (status == BtreeStatus.Corrupt ? FailFrom(_cursor) : FsError.None, default);
+
+        // The key stores the size class separately from the length. If they disagreed, a search for smaller extents
+        // would return this one forever.
+        var extent = FreeExtent.FromSizeKey(key);
+        return extent.IsSound && key == Keys.FreeBySize(extent.End - 1, extent.Count)
+            ? (FsError.None, extent)
+            : (FailAt(extent), default);
+    }
+
     /// <summary>Finds the first free extent that ends at or after a block; Count 0 when there is none.</summary>
     public ValueTask<(FsError Error, FreeExtent Extent)> NextAsync(
         AllocRoot root, ulong blkno, CancellationToken cancellationToken) => FindAsync(root, blkno, cancellationToken);
@@ -219,26 +291,6 @@ public sealed class ExtentAllocator : IDisposable
         if (error == FsError.None)
             (error, root) = await RemoveItemsAsync(root, extent, cancellationToken);
         return (error, root, extent with { Count = Math.Min(want, extent.Count) });
-    }
-
-    // Finds the first extent of the largest size class up to maxOrder. Count is 0 if there is none.
-    private async ValueTask<(FsError Error, FreeExtent Extent)> FindOfSizeAsync(
-        AllocRoot root, ulong maxOrder, CancellationToken cancellationToken)
-    {
-        _cursor.SetRoot(root.Root);
-        var status = await _cursor.SeekAsync(
-            new ItemKey(KeyZone.FreeBySize, ulong.MaxValue - maxOrder, 0), cancellationToken);
-        var key = status == BtreeStatus.Found ? _cursor.Key : default;
-        _cursor.Release();
-        if (status != BtreeStatus.Found)
-            return (status == BtreeStatus.Corrupt ? FailFrom(_cursor) : FsError.None, default);
-
-        // The key stores the size class separately from the length. If they disagreed, a search for smaller extents
-        // would return this one forever.
-        var extent = FreeExtent.FromSizeKey(key);
-        return extent.IsSound && key == Keys.FreeBySize(extent.End - 1, extent.Count)
-            ? (FsError.None, extent)
-            : (FailAt(extent), default);
     }
 
     // The first free extent that ends at or after a block; Count 0 when there is none.

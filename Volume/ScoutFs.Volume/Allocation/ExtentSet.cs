@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Allocation;
 
@@ -33,6 +34,19 @@ public sealed class ExtentSet
         {
             _extents.Insert(next, extent);
         }
+    }
+
+    /// <summary>Removes an extent that the set contains.</summary>
+    public void Remove(in FreeExtent extent)
+    {
+        Invariant.Require(Contains(extent));
+        int index = FindNext(extent.Start + 1) - 1;
+        var whole = _extents[index];
+        _extents.RemoveAt(index);
+        if (whole.End > extent.End)
+            _extents.Insert(index, new FreeExtent(extent.End, whole.End - extent.End));
+        if (whole.Start < extent.Start)
+            _extents.Insert(index, whole with { Count = extent.Start - whole.Start });
     }
 
     /// <summary>Whether the set contains every block of an extent.</summary>

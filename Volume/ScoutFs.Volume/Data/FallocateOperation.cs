@@ -29,6 +29,8 @@ public struct FallocateOperation(
     private const int BatchExtents = 8;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
+    private int _searchCount;
+
     /// <summary>
     /// None; NotFound, IsDirectory, Invalid, NotPermitted under retention, FileTooLarge, Corrupt.
     /// </summary>
@@ -114,7 +116,7 @@ public struct FallocateOperation(
     }
 
     // Allocates space for holes, and for offline blocks so that they can be staged later.
-    private readonly bool Plan(
+    private bool Plan(
         OperationContext context, in InodeHandle inode, ulong end, out List<DataExtent> plan, out ulong next)
     {
         plan = data.EmptyPlan();
@@ -139,7 +141,7 @@ public struct FallocateOperation(
                 : DataExtentItem.FlagUnwritten;
             ulong stop = !isFound ? end : Math.Min(end, isInside ? extent.End : extent.Start);
             ulong want = Math.Min(stop - next, DataSpace.RefillBlocks);
-            if (!context.Transaction.DataSpace.TryTake(inode.Ino, inode.Item, next, want, out var taken))
+            if (!WritePlanner.TryTake(context, inode.Item, new(ino, next, want), ref _searchCount, out var taken))
             {
                 if (plan.Count > 0)
                     return true;

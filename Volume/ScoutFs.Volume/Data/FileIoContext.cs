@@ -55,7 +55,8 @@ public sealed class FileIoContext : IDisposable
     /// <summary>Converts a size in bytes to blocks, rounding up.</summary>
     public static ulong BlocksOf(ulong bytes) => (bytes / BlockBytes) + (bytes % BlockBytes == 0 ? 0UL : 1);
 
-    /// <summary>Maximum number of blocks that writes can have preallocated past a file's EOF.</summary>
+    /// <summary>Maximum number of blocks that writes of the kernel module, or of a release before 1.3.0, can have
+    /// preallocated past a file's EOF.</summary>
     /// <param name="item">The inode.</param>
     /// <param name="preallocBlocks">The mount option data_prealloc_blocks.</param>
     public static ulong MaxBlocksAhead(in InodeItem item, ulong preallocBlocks) =>
@@ -247,75 +248,6 @@ public sealed class FileIoContext : IDisposable
         return _plan;
     }
 
-    /// <summary>Reserves free blocks for all holes and offline blocks of a range, plus preallocation. Returns false and
-    /// reserves nothing if too few free extents are in memory, or if the extents of the region before the range are not
-    /// cached.</summary>
-    /// <param name="context">The running operation.</param>
-    /// <param name="inode">A loaded inode.</param>
-    /// <param name="first">First block.</param>
-    /// <param name="end">Block after the range.</param>
-    /// <param name="plan">Extents to add.</param>
-    public bool Plan(
-        OperationContext context, in InodeHandle inode, ulong first, ulong end, out List<DataExtent> plan) =>
-        Plan(context, inode, first, end, isAhead: true, out plan)
-        || Plan(context, inode, first, end, isAhead: false, out plan);
-
-    // If preallocation asks for more than is available, only the required blocks are reserved.
-    private bool Plan(
-        OperationContext context,
-        in InodeHandle inode,
-        ulong first,
-        ulong end,
-        bool isAhead,
-        out List<DataExtent> plan)
-    {
-        plan = EmptyPlan();
-        if (RegionOf(first) < first && !FileExtents.Touch(context, inode, RegionOf(first), first))
-            return false;
-        ulong block = first;
-        while (block < end)
-        {
-            bool isKnown = FileExtents.Next(context, inode, block, out bool isFound, out var extent);
-            Invariant.Require(isKnown);
-            bool isInside = isFound && extent.Start <= block;
-            if (isInside && extent.Blkno != 0)
-            {
-                block = extent.End;
-                continue;
-            }
-
-            ulong nextStart = !isFound ? ulong.MaxValue : isInside ? extent.End : extent.Start;
-            byte flags = isInside
-                ? (byte)(DataExtentItem.FlagOffline | DataExtentItem.FlagUnwritten)
-                : DataExtentItem.FlagUnwritten;
-            ulong at = block;
-            ulong stop = !isAhead ? 0 : isInside
-                ? block + Math.Min(nextStart - block, Policy.PreallocBlocks)
-                : Ahead(context, inode, first, block, nextStart, out at);
-            stop = Math.Max(Math.Min(nextStart, end), stop);
-            while (at < stop)
-            {
-                if (!context.Transaction.DataSpace.TryTake(inode.Ino, inode.Item, at, stop - at, out var taken))
-                {
-                    if (at >= end)
-                        break;
-                    Return(context, inode, plan);
-                    return false;
-                }
-
-                // An allocation that starts before the requested block must still include that block.
-                if (at + taken.Count <= block)
-                    at = block + 1 - taken.Count;
-                plan.Add(new DataExtent(at, taken.Count, taken.Start, flags));
-                at += taken.Count;
-            }
-
-            block = at;
-        }
-
-        return true;
-    }
-
     /// <summary>Returns a plan's blocks to the allocator.</summary>
     public static void Return(OperationContext context, in InodeHandle inode, List<DataExtent> plan)
     {
@@ -407,44 +339,6 @@ public sealed class FileIoContext : IDisposable
 
     private PendingEvent DrainOf(ulong ino) =>
         CollectionsMarshal.GetValueRefOrNullRef(_reads, ino).Drain ??= new PendingEvent();
-
-    // Returns the first block that may be preallocated together with the given block.
-    private ulong RegionOf(ulong block) =>
-        Policy.IsContiguousOnly ? block : block - (block % Policy.PreallocBlocks);
-
-    // Chooses the range to allocate for a block in a hole. Returns its exclusive end.
-    private ulong Ahead(
-        OperationContext context,
-        in InodeHandle inode,
-        ulong first,
-        ulong block,
-        ulong nextStart,
-        out ulong start)
-    {
-        start = block;
-        ulong online = inode.Item.OnlineBlocks.Value + (block - first);
-        if (Policy.IsContiguousOnly)
-        {
-            if (block <= 1 || block != online)
-                return block + 1;
-            return block + Math.Min(Math.Min(block, nextStart - block), Policy.PreallocBlocks);
-        }
-
-        // Preallocate aligned regions, but never more blocks than the file already has online.
-        ulong region = RegionOf(block);
-        if (block == first && region < block)
-        {
-            bool isKnown = FileExtents.Next(context, inode, region, out bool isFound, out var before);
-            Invariant.Require(isKnown);
-            start = isFound && before.Start < block ? block : region;
-        }
-
-        ulong count = Math.Min(region + Policy.PreallocBlocks, nextStart) - start;
-        count = Math.Max(1, Math.Min(count, online));
-        if (start + count <= block)
-            start = block + 1 - count;
-        return start + count;
-    }
 
     private async ValueTask<FsError> LoadAsync(PendingLoad load, CancellationToken cancellationToken)
     {

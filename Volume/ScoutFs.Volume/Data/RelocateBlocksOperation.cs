@@ -85,7 +85,7 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
                 continue;
             }
 
-            if (!context.Transaction.DataSpace.TryTake(inode.Ino, default, block, 1, out var taken))
+            if (!context.Transaction.DataSpace.TryTake(new(inode.Ino, block, 1), default, out var taken))
             {
                 FileIoContext.Return(context, inode, plan);
                 return false;

@@ -9,9 +9,8 @@ using ScoutFs.Volume.Transactions;
 namespace ScoutFs.Volume.Data;
 
 /// <summary>The preallocation policy for file data.</summary>
-/// <param name="PreallocBlocks">Maximum number of blocks to preallocate, 1..2^52-1.</param>
-/// <param name="IsContiguousOnly">True to preallocate only for streaming writes; false to preallocate aligned
-/// regions.</param>
+/// <param name="PreallocBlocks">Maximum blocks of a small file's window, or of a region, 1..2^52-1.</param>
+/// <param name="IsContiguousOnly">False to preallocate aligned regions within a file's size.</param>
 public readonly record struct AllocationPolicy(ulong PreallocBlocks, bool IsContiguousOnly);
 
 /// <summary>Options of a write.</summary>
@@ -62,6 +61,7 @@ public struct WriteOperation : IOperation
     private readonly FileIoContext _data;
     private readonly WriteFlags _flags;
     private long _ticket;
+    private int _searchCount;
 
     /// <summary>Describes a write.</summary>
     /// <param name="ino">Inode number.</param>
@@ -203,12 +203,9 @@ public struct WriteOperation : IOperation
         if (_stagedVersion is null && !_data.MayOverwrite(context, inode, Math.Min(Offset, size), endOffset))
             return false;
 
-        if (!_data.Plan(context, inode, first, end, out var plan))
-        {
-            context.Need(context.Transaction.DataSpace, releasesLocks: false);
+        var plan = _data.EmptyPlan();
+        if (!WritePlanner.TryPlan(context, inode, (first, end), _data.Policy, ref _searchCount, plan))
             return false;
-        }
-
         if (CountChunks(context, inode, first, end, plan) > _data.Buffers.FreeChunks)
         {
             FileIoContext.Return(context, inode, plan);

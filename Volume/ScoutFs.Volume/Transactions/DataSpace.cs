@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Allocation;
@@ -11,8 +12,8 @@ namespace ScoutFs.Volume.Transactions;
 /// <summary>The open transaction's in-memory pool of free data extents.</summary>
 /// <remarks>
 /// Extents are taken from the mount's data_avail tree in chunks, and each commit records the unused rest as free. Part
-/// of the pool may be set aside for large files (<see cref="FileWindows"/>). Guarded by the mount lock. Resolving it as
-/// a prerequisite refills the pool.
+/// of the pool may be set aside for growing files (<see cref="FileWindows"/>). Guarded by the mount lock. Resolving it
+/// as a prerequisite refills the pool.
 /// </remarks>
 public sealed class DataSpace : IPrerequisite
 {
@@ -23,12 +24,22 @@ public sealed class DataSpace : IPrerequisite
     /// chunk.</summary>
     public const ulong RefillThreshold = 1024;
 
+    // Each extent in the pool makes allocations and commits slower.
+    private const int MaxExtents = 32;
+    private const int MaxGapsOfSearch = 16;
+
     // After this many commits without an allocation, checkpoints no longer refill the pool in advance.
     private const int MaxIdleCommits = 4;
 
     private readonly Transaction _transaction;
     private readonly Counters _counters;
-    private readonly List<FreeExtent> _free = [];
+    private readonly ExtentPool _free = new();
+
+    // The requests for which the next refill searches the tree.
+    private readonly Queue<BlockRequest> _searches = new();
+
+    // For each power of two of a need: the rank that the last search has reached, and how many there have been.
+    private readonly (int Rank, int Count)[] _searched = new (int, int)[16];
 
     // Every extent that was free when the open generation began, whether or not it has been allocated since.
     private readonly ExtentSet _new = new();
@@ -46,19 +57,19 @@ public sealed class DataSpace : IPrerequisite
     {
         _transaction = transaction;
         _counters = counters;
-        Windows = new FileWindows(time, Push);
+        Windows = new FileWindows(time, _free.Add);
     }
 
     /// <summary>Free extents in memory.</summary>
-    public int ExtentCount => _free.Count + Windows.ExtentCount;
+    public int ExtentCount => _free.Extents.Count + Windows.ExtentCount;
 
     /// <summary>Free blocks in memory that any file can use.</summary>
-    public ulong FreeBlocks { get; private set; }
+    public ulong FreeBlocks => _free.Blocks;
 
     /// <summary>The number of blocks allocated to files since the mount began.</summary>
     internal long AllocatedBlocks { get; private set; }
 
-    /// <summary>The free blocks that are set aside for large files.</summary>
+    /// <summary>The free blocks that are set aside for growing files.</summary>
     internal FileWindows Windows { get; }
 
     /// <summary>Whether the transaction has allocated 256 MiB, after which the leader refills the mount.</summary>
@@ -67,25 +78,47 @@ public sealed class DataSpace : IPrerequisite
     /// <summary>Whether writers could exhaust the pool during a checkpoint.</summary>
     internal bool IsLow => _idleCommits < MaxIdleCommits && FreeBlocks < RefillBlocks / 2;
 
+    /// <summary>Whether the next refill has to search the tree for a request.</summary>
+    internal bool HasSearches => _searches.Count > 0;
+
+    /// <summary>Checks whether the tree may have a better extent for a request than the pool. If so, the operation
+    /// should make this instance its prerequisite, but only a few times. The caller must hold the transaction.
+    /// </summary>
+    public bool TryBeginSearch(in BlockRequest request)
+    {
+        if (!_transaction.MaySearchData || _searches.Count >= MaxExtents || Windows.Has(request.Ino, request.Block))
+            return false;
+        if (FreeBlocks > 0)
+        {
+            ulong need = request.Need;
+            var best = _free.Extents[_free.Choose(need, request.Goal)];
+            int possible = Math.Max(ExtentPool.RankOf(need, need), _searched[BitOperations.Log2(need)].Rank);
+            if (best.Start == request.Goal || ExtentPool.RankOf(best.Count, need) <= possible)
+                return false;
+        }
+
+        _searches.Enqueue(request);
+        return true;
+    }
+
     /// <summary>Allocates up to the requested number of blocks. The caller must hold the transaction.</summary>
-    /// <param name="ino">The file.</param>
-    /// <param name="item">Its inode, before the change.</param>
-    /// <param name="block">The first logical block to allocate.</param>
-    /// <param name="want">Blocks of 4 KiB, at least 1.</param>
+    /// <param name="request">The blocks.</param>
+    /// <param name="item">The inode, before the change.</param>
     /// <param name="extent">The allocated extent.</param>
     /// <returns>False if the pool is empty. The operation then makes this instance its prerequisite.</returns>
-    public bool TryTake(ulong ino, in InodeItem item, ulong block, ulong want, out FreeExtent extent)
+    public bool TryTake(in BlockRequest request, in InodeItem item, out FreeExtent extent)
     {
         // The next transaction may not own these extents.
         Invariant.Require(!_transaction.IsClosing);
         _idleCommits = 0;
-        if (!Windows.TryTake(ino, block, want, out extent)
-            && !(TryOpenWindow(ino, item, block, want) && Windows.TryTake(ino, block, want, out extent)))
+        var (ino, block, want) = request;
+        if (!Windows.TryTake(ino, block, want, out extent))
         {
-            if (_free.Count == 0)
+            if (FreeBlocks == 0)
                 return false;
+            if (!(TryOpenWindow(request, item) && Windows.TryTake(ino, block, want, out extent)))
+                extent = _free.TakeFront(_free.Choose(Math.Max(want, request.Need), request.Goal), want);
             _lastIno = ino;
-            extent = TakeFront(_free.Count - 1, want);
         }
 
         _counters.AddGated(Counter.AllocAllocData);
@@ -112,7 +145,7 @@ public sealed class DataSpace : IPrerequisite
     internal void Freeze(List<FreeExtent> unused)
     {
         unused.Clear();
-        unused.AddRange(_free);
+        unused.AddRange(_free.Extents);
         Windows.ListExtents(unused);
         _new.Clear();
         foreach (var extent in unused)
@@ -121,25 +154,50 @@ public sealed class DataSpace : IPrerequisite
     }
 
     /// <summary>Empties the pool for a new transaction. The leader may have reassigned its extents.</summary>
-    internal void Begin(ulong grantedBlocks)
+    internal void Begin(ulong grantedBlocks, int metaBlocks)
     {
         _grantedBlocks = grantedBlocks;
         _allocatedBefore = AllocatedBlocks;
         _free.Clear();
         _new.Clear();
-        FreeBlocks = 0;
-        Windows.Suspend();
+        _searches.Clear();
+        Array.Clear(_searched);
+        Windows.Suspend(metaBlocks);
     }
 
     /// <summary>Adds an extent that was taken from the tree.</summary>
     internal void Add(in FreeExtent extent)
     {
         _new.Add(extent);
-        if (_free.Count > 0 && _free[^1].End == extent.Start)
-            _free[^1] = _free[^1] with { Count = _free[^1].Count + extent.Count };
-        else
-            _free.Add(extent);
-        FreeBlocks += extent.Count;
+        _free.Add(extent);
+    }
+
+    /// <summary>Gets the next request to search for, and the number of gaps to take, which grows with demand.</summary>
+    internal bool TryGetSearch(out BlockRequest request, out int gapCount)
+    {
+        bool isFound = _searches.TryDequeue(out request);
+        gapCount = isFound ? Math.Min(++_searched[BitOperations.Log2(request.Need)].Count, MaxGapsOfSearch) : 0;
+        return isFound;
+    }
+
+    /// <summary>Notes the length of the tree's best extent for a need. Returns whether the pool should get it.
+    /// </summary>
+    internal bool Accepts(ulong need, ulong count)
+    {
+        int rank = ExtentPool.RankOf(count, need);
+        _searched[BitOperations.Log2(need)].Rank = rank;
+        int own = FreeBlocks == 0 ? int.MaxValue : ExtentPool.RankOf(_free.Extents[_free.Choose(need)].Count, need);
+        return rank < own || (rank == own && count < ExtentAllocator.LargeBlocks);
+    }
+
+    /// <summary>Removes the shortest extent for its return to the tree, if the pool has too many.</summary>
+    internal bool TryTakeSurplus(out FreeExtent extent)
+    {
+        bool hasSurplus = _free.Extents.Count > MaxExtents;
+        extent = hasSurplus ? _free.TakeFront(_free.Choose(1), ulong.MaxValue) : default;
+        if (hasSurplus)
+            _new.Remove(extent);
+        return hasSurplus;
     }
 
     /// <summary>Adds what was taken from the tree for a window of an earlier transaction.</summary>
@@ -149,41 +207,20 @@ public sealed class DataSpace : IPrerequisite
         Windows.Restore(piece.Ino, piece.Block + (taken.Start - piece.Extent.Start), taken);
     }
 
-    private void Push(FreeExtent extent)
+    // Leaves the mount enough for any one operation, and most of its blocks for other windows.
+    private bool TryOpenWindow(in BlockRequest request, in InodeItem item)
     {
-        FreeBlocks += extent.Count;
-        if (_free.Count > 0 && extent.End == _free[^1].Start)
-            _free[^1] = new FreeExtent(extent.Start, extent.Count + _free[^1].Count);
-        else
-            _free.Add(extent);
-    }
-
-    private FreeExtent TakeFront(int index, ulong want)
-    {
-        var source = _free[index];
-        ulong count = Math.Min(want, source.Count);
-        FreeBlocks -= count;
-        if (count == source.Count)
-            _free.RemoveAt(index);
-        else
-            _free[index] = new FreeExtent(source.Start + count, source.Count - count);
-        return source with { Count = count };
-    }
-
-    // Leaves enough in the pool for any one operation, and most of the mount's blocks for other windows.
-    private bool TryOpenWindow(ulong ino, in InodeItem item, ulong block, ulong want)
-    {
-        var (start, count) = Windows.Plan(ino, item, block, want, isInterrupted: ino != _lastIno);
-        if (count == 0 || FreeBlocks <= 2 * RefillThreshold)
+        var (start, count) = Windows.Plan(request, item, isInterrupted: request.Ino != _lastIno);
+        ulong left = _transaction.GrantedDataBlocks - Windows.Blocks;
+        if (count <= request.Count || left <= 2 * RefillThreshold)
             return false;
-        count = Math.Min(count, Math.Min(_grantedBlocks / 16, FreeBlocks - (2 * RefillThreshold)));
-        int best = _free.Count - 1;
-        for (int i = best - 1; i >= 0 && _free[best].Count < count; i--)
-            best = _free[i].Count > _free[best].Count ? i : best;
-        if (start + Math.Min(count, _free[best].Count) < block + want)
+        count = Math.Min(count, Math.Min(_grantedBlocks / 16, left - (2 * RefillThreshold)));
+        int best = _free.Choose(Math.Max(count, request.Need), start == request.Block ? request.Goal : 0);
+        count = Math.Min(count, _free.Extents[best].Count);
+        if (count <= request.Count)
             return false;
-        _lastIno = ino;
-        Windows.Open(ino, start, TakeFront(best, count));
+        bool isReached = start + count >= request.Block + request.Count;
+        Windows.Open(request.Ino, isReached ? start : request.Block, _free.TakeFront(best, count));
         return true;
     }
 }

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>Sets free extents aside for the next blocks of large files, so that they stay contiguous beside other
+/// <summary>Sets free extents aside for the next blocks of files, so that they stay contiguous beside other
 /// writers and when they are written out of order.</summary>
 /// <remarks>A window maps a range of a file to free blocks. It exists only in memory: every commit records its blocks
 /// as free. Guarded by the mount lock.</remarks>
@@ -13,7 +13,7 @@ namespace ScoutFs.Volume.Transactions;
 /// <param name="release">Receives blocks that are no longer set aside.</param>
 internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
 {
-    // 8 MiB. Windows for smaller files would leave many small free extents.
+    // 8 MiB. Smaller files get only the window that their request names.
     private const ulong MinFileBlocks = 2048;
 
     // 256 MiB.
@@ -21,14 +21,23 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
 
     // 64 MiB. A writer that skips more is taken to write a sparse file.
     private const ulong MaxSkippedBlocks = 16384;
-    private const int MaxFiles = 32;
+    // Most windows are those of closed files, and each costs every commit some time. So the table grows beyond this
+    // only when a file that has lost its window needs another.
+    private const int MinFiles = 16;
 
-    // A commit reserves metadata blocks for each piece, and a mount may have as few as 512.
-    private const int MaxPieces = 64;
+    // A commit reserves two metadata blocks for each piece, and a mount may have as few as 512.
+    private const int MetaBlocksOfFile = 16;
+    private const int SparePieces = 48;
+
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<ulong, Window> _windows = [];
     private readonly List<Piece> _suspended = [];
+
+    // Direct-mapped: files that have lost their windows to others.
+    private readonly ulong[] _evicted = new ulong[1021];
+    private int _capacity = MinFiles;
+    private int _maxCapacity = MinFiles;
 
     /// <summary>The number of extents that are set aside.</summary>
     public int ExtentCount { get; private set; }
@@ -37,22 +46,21 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
     public ulong Blocks { get; private set; }
 
     /// <summary>Chooses the logical range of a new window for a block that has none.</summary>
-    /// <param name="ino">The file.</param>
-    /// <param name="item">Its inode.</param>
-    /// <param name="block">The first block to allocate.</param>
-    /// <param name="want">The number of blocks to allocate.</param>
+    /// <param name="request">The blocks to allocate.</param>
+    /// <param name="item">The inode.</param>
     /// <param name="isInterrupted">Whether another file has allocated since this one did.</param>
     /// <returns>A count of 0 if the file should get no window.</returns>
-    public (ulong Start, ulong Count) Plan(ulong ino, in InodeItem item, ulong block, ulong want, bool isInterrupted)
+    public (ulong Start, ulong Count) Plan(in BlockRequest request, in InodeItem item, bool isInterrupted)
     {
+        var (ino, block, want) = request;
         ulong online = item.OnlineBlocks;
         ulong size = (item.Size.Value + FormatConstants.SmallBlockBytes - 1) / FormatConstants.SmallBlockBytes;
         bool isSizeSet = size > block;
-        if ((isSizeSet ? size : online) < MinFileBlocks || !(isSizeSet || isInterrupted))
+        if (!isSizeSet && !isInterrupted)
             return default;
         ulong end = _windows.TryGetValue(ino, out var window) ? window.End : 0;
-        if (end > block || block > online + MaxSkippedBlocks)
-            return default;
+        if ((isSizeSet ? size : online) < MinFileBlocks || end > block || block > online + MaxSkippedBlocks)
+            return (block, Math.Min(request.Ahead, MaxWindowBlocks));
         ulong start = Math.Max(end, Math.Min(block, online));
         return (start, Math.Min(isSizeSet ? Math.Max(size, block + want) - start : 4 * online, MaxWindowBlocks));
     }
@@ -62,37 +70,40 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
     {
         if (!_windows.TryGetValue(ino, out var window))
         {
-            if (_windows.Count == MaxFiles)
-                Close(LeastRecent());
-            _windows.Add(ino, window = new Window());
+            if (_windows.Count >= _capacity && _capacity < _maxCapacity && EvictedSlot(ino) == ino)
+                _capacity++;
+            while (_windows.Count >= _capacity)
+            {
+                ulong oldest = LeastRecent();
+                EvictedSlot(oldest) = oldest;
+                window = Close(oldest);
+            }
+
+            _windows.Add(ino, window ??= new Window());
         }
 
-        window.End = start + extent.Count;
+        window.End = Math.Max(window.End, start + extent.Count);
         window.UsedAt = time.GetTimestamp();
         Add(window, new Piece(ino, start, extent));
     }
+
+    /// <summary>Whether blocks are set aside for a place in a file.</summary>
+    public bool Has(ulong ino, ulong block) => _windows.TryGetValue(ino, out var window) && window.Find(block) >= 0;
 
     /// <summary>Takes up to a number of blocks that are set aside for a place in a file.</summary>
     public bool TryTake(ulong ino, ulong block, ulong want, out FreeExtent extent)
     {
         extent = default;
-        if (ExtentCount == 0 || !_windows.TryGetValue(ino, out var window))
+        if (!_windows.TryGetValue(ino, out var window) || window.Find(block) is not (>= 0 and var i))
             return false;
-        for (int i = 0; i < window.Pieces.Count; i++)
-        {
-            var (_, first, free) = window.Pieces[i];
-            if (block < first || block - first >= free.Count)
-                continue;
-            ulong skipped = block - first;
-            extent = new FreeExtent(free.Start + skipped, Math.Min(want, free.Count - skipped));
-            RemoveAt(window, i);
-            Add(window, new Piece(ino, first, free with { Count = skipped }));
-            Add(window, new Piece(ino, block + extent.Count, new FreeExtent(extent.End, free.End - extent.End)));
-            window.UsedAt = time.GetTimestamp();
-            return true;
-        }
-
-        return false;
+        var (_, first, free) = window.Pieces[i];
+        ulong skipped = block - first;
+        extent = new FreeExtent(free.Start + skipped, Math.Min(want, free.Count - skipped));
+        RemoveAt(window, i);
+        Add(window, new Piece(ino, first, free with { Count = skipped }));
+        Add(window, new Piece(ino, block + extent.Count, new FreeExtent(extent.End, free.End - extent.End)));
+        window.UsedAt = time.GetTimestamp();
+        return true;
     }
 
     /// <summary>Sets blocks aside again, or releases them if the file has no window that reaches them.</summary>
@@ -115,7 +126,8 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
     }
 
     /// <summary>Gives up the blocks when a transaction ends, but remembers those of files that are in use.</summary>
-    public void Suspend()
+    /// <param name="metaBlocks">The mount's free metadata blocks in the next transaction.</param>
+    public void Suspend(int metaBlocks)
     {
         foreach (var (ino, window) in _windows)
         {
@@ -126,6 +138,8 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
         }
 
         _ = _suspended.RemoveAll(piece => !_windows.ContainsKey(piece.Ino));
+        _maxCapacity = Math.Max(MinFiles, metaBlocks / MetaBlocksOfFile);
+        _capacity = Math.Clamp(_windows.Count, MinFiles, _maxCapacity);
         ExtentCount = 0;
         Blocks = 0;
     }
@@ -148,9 +162,11 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
     {
         bool hasBlocks = Blocks > 0;
         foreach (ulong ino in _windows.Keys)
-            Close(ino);
+            _ = Close(ino);
         return hasBlocks;
     }
+
+    private ref ulong EvictedSlot(ulong ino) => ref _evicted[ino % (ulong)_evicted.Length];
 
     private ulong LeastRecent()
     {
@@ -172,18 +188,20 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
         return most!;
     }
 
-    private void Close(ulong ino)
+    private Window Close(ulong ino)
     {
         _ = _windows.Remove(ino, out var window);
         while (window!.Pieces.Count > 0)
             release(RemoveAt(window, window.Pieces.Count - 1));
+        window.End = 0;
+        return window;
     }
 
     private void Add(Window window, in Piece piece)
     {
         if (piece.Extent.Count == 0)
             return;
-        if (ExtentCount == MaxPieces)
+        if (ExtentCount >= _capacity + SparePieces)
             release(RemoveAt(MostSplit(), 0));
         window.Pieces.Add(piece);
         ExtentCount++;
@@ -212,5 +230,14 @@ internal sealed class FileWindows(TimeProvider time, Action<FreeExtent> release)
         // The logical block after the range.
         public ulong End;
         public long UsedAt;
+
+        // The index of the piece for a logical block, or -1.
+        public int Find(ulong block)
+        {
+            int i = Pieces.Count - 1;
+            while (i >= 0 && (block < Pieces[i].Block || block - Pieces[i].Block >= Pieces[i].Extent.Count))
+                i--;
+            return i;
+        }
     }
 }

@@ -124,6 +124,28 @@ internal sealed class LogTreeWriter : IDisposable
         return (Describe(error), taken);
     }
 
+    /// <summary>Finds the free extent that starts at a goal, or else the one that best fits a need.</summary>
+    public async ValueTask<(FsError Error, FreeExtent Found)> FindDataAsync(ulong need, ulong goal = 0)
+    {
+        var (error, found) = (await OpenAsync(), default(FreeExtent));
+        if (error != FsError.None)
+            return (error, found);
+        if (goal != 0)
+            (error, found) = await _extents!.NextAsync(_log.DataAvail, goal, CancellationToken.None);
+        if (error == FsError.None && (goal == 0 || found.Start != goal))
+            (error, found) = await _extents!.FindFitAsync(_log.DataAvail, need, CancellationToken.None);
+        return (Describe(error), found);
+    }
+
+    /// <summary>Puts unused blocks of <see cref="TakeDataAsync"/> back. NoSpace changes nothing.</summary>
+    public async ValueTask<FsError> PutDataAsync(FreeExtent extent)
+    {
+        var error = await OpenAsync();
+        if (error == FsError.None)
+            (error, _log.DataAvail) = await _extents!.InsertAsync(_log.DataAvail, extent, CancellationToken.None);
+        return Describe(error);
+    }
+
     /// <summary>Stores the changes of a generation in dirty blocks and in the record. An error leaves both partly
     /// changed.</summary>
     /// <param name="changes">The changes.</param>

@@ -22,6 +22,16 @@ public sealed partial class Transaction
     /// <summary>Whether the mount has too few data blocks for the largest operation.</summary>
     internal bool IsDataExhausted => _writer.UntakenDataBlocks < DataSpace.RefillThreshold;
 
+    /// <summary>Whether a refill could search the tree without a wait for a commit.</summary>
+    internal bool MaySearchData => _running is null && _writer.UntakenDataBlocks > 0 && HasSpareBlocks;
+
+    /// <summary>Whether the commit can afford changes of the data_avail tree that only improve placement.</summary>
+    internal bool HasSpareBlocks =>
+        NeededBlocks() + (2 * CommitBudget.BaseBlocks) < Math.Min(_writer.AvailableBlocks, _writer.FreedListSlots);
+
+    /// <summary>Whether the open generation has freed data blocks.</summary>
+    internal bool HasFreedData => _freedData.Count > 0;
+
     /// <summary>Data blocks of 4 KiB that were freed in the open transaction.</summary>
     internal long FreedDataBlocks { get; private set; }
 
@@ -72,7 +82,8 @@ public sealed partial class Transaction
         {
             if (IsIsolated)
                 return FsError.Isolated;
-            if (!IsClosing && DataSpace.FreeBlocks >= DataSpace.RefillThreshold)
+            bool isSearch = DataSpace.HasSearches && _running is null;
+            if (!IsClosing && !isSearch && DataSpace.FreeBlocks >= DataSpace.RefillThreshold)
                 return FsError.None;
 
             // Only one refill runs at a time, and never concurrently with a commit, which waits for it.
@@ -121,7 +132,7 @@ public sealed partial class Transaction
         await Task.Yield();
         try
         {
-            var error = await DataRefill.RunAsync(_gate, _writer, DataSpace, () => _freedData.Count > 0);
+            var error = await new DataRefill(_gate, _writer, this).RunAsync();
             if (error is FsError.None or FsError.NoSpace or FsError.WouldBlock)
                 return error;
             Isolate($"Cannot read this mount's free data extents: {FsErrorTable.TextOf(error)}; {_writer.Fault}."

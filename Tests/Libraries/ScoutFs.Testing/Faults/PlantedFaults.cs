@@ -645,6 +645,14 @@ internal static class PlantedFaults
                 "var (error, former) = PLANTED && Electors.Version > 1 ? (FsError.None, []) "
                 + ": await FindFormerLeadersAsync();")),
         new(
+            "A-1",
+            "A write keeps blocks for the growth of its file.",
+            "AllocationTests",
+            new SourceChange(
+                "Volume/ScoutFs.Volume/Data/WritePlanner.cs",
+                "Math.Min(stop, end) - block)",
+                "Math.Min(stop, PLANTED ? end + ahead : end) - block)")),
+        new(
             "AR-1",
             "A release checks only that a copy exists.",
             ArchiverSimulation,

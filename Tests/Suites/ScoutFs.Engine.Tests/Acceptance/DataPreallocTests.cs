@@ -17,7 +17,7 @@ internal sealed class DataPreallocTests : AcceptanceFixture
     [TestCase(32, true, 32, true, 32)]
     [TestCase(16, false, 64, false, 8)]
     [TestCase(16, false, 64, true, 8)]
-    [TestCase(13, false, 53, false, 10)]
+    [TestCase(13, false, 53, false, 8)]
     public async Task Extents_OfFilesWrittenByTurns_AreTheReferences(
         int prealloc, bool isContigOnly, int blocks, bool isBackwards, int extents)
     {
@@ -50,7 +50,7 @@ internal sealed class DataPreallocTests : AcceptanceFixture
     }
 
     [Test]
-    public async Task Extents_OfFilesStagedByTurns_AreOfThePreallocatedSize([Values] bool isContigOnly)
+    public async Task Extents_OfFilesStagedByTurns_AreOneEach([Values] bool isContigOnly)
     {
         await RemountAsync(Options(16, isContigOnly));
         ulong[] files = [await CreateAsync("a"), await CreateAsync("b")];
@@ -71,7 +71,7 @@ internal sealed class DataPreallocTests : AcceptanceFixture
 
         foreach (ulong ino in files)
         {
-            Assert.That(await ExtentsOnDiskAsync(ino), Has.Count.EqualTo(4));
+            Assert.That(await ExtentsOnDiskAsync(ino), Has.Count.EqualTo(1));
             Assert.That(await CountsAsync(ino), Is.EqualTo((64UL, 0UL)));
             Assert.That(await ReadAsync(ino, 0, 64 * (int)Block), Sequence.EqualTo(Random(64 * (int)Block)));
         }

@@ -54,6 +54,23 @@ internal sealed class ContiguityTests : MountedFixture
     }
 
     [Test]
+    public async Task Appends_ToHundredsOfFilesByTurns_StayContiguous()
+    {
+        byte[] piece = new byte[64 << 10];
+        var files = new List<ulong>();
+        for (int i = 0; i < 200; i++)
+            files.Add(await CreateAsync($"f{i}"));
+        for (ulong at = 0; at < 2 * MiB; at += (ulong)piece.Length)
+        {
+            foreach (ulong ino in files)
+                await WriteAsync(ino, at, piece);
+        }
+
+        foreach (ulong ino in files)
+            Assert.That(await CountExtentsAsync(ino), Is.LessThanOrEqualTo(6));
+    }
+
+    [Test]
     public async Task Writes_OutOfOrderAfterTheSizeIsSet_MakeOneExtent([Values] bool allocatesFirst)
     {
         ulong[] files = [await CreateAsync("a"), await CreateAsync("b")];

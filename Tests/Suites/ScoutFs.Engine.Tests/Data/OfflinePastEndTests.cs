@@ -108,7 +108,7 @@ internal sealed class OfflinePastEndTests : MountedFixture
         ulong version = await VersionAsync(ino);
         Assert.That(
             await Fs.StageAsync(ino, 0, Random(4096), version, None), Is.EqualTo((FsError.None, 4096)));
-        Assert.That(await ExtentsAsync(ino), Is.EqualTo("0-1 1-3ou"));
+        Assert.That(await ExtentsAsync(ino), Is.EqualTo("0-1 1-3o"));
         Assert.That(
             await Fs.StageAsync(ino, Block, Random(Bytes - 4096), version, None),
             Is.EqualTo((FsError.None, Bytes - 4096)));

@@ -164,7 +164,7 @@ internal sealed class ReleaseExtentsTests : MountedFixture
         Assert.That(await Fs.PunchOfflineAsync(ino, Block, Block, version, None), Is.EqualTo(FsError.None));
         Assert.That(await StageAsync(ino, 4 * Block, 4096, version), Is.EqualTo((FsError.None, 4096)));
 
-        // Staging preallocates the rest of the extent.
+        Assert.That(await Fs.FallocateAsync(ino, 5 * Block, Block, true, None), Is.EqualTo(FsError.None));
         Assert.That(await ExtentsAsync(ino), Is.EqualTo("0-1o 2-4o 4-5 5-6ou"));
         var before = await InodeAsync(ino);
         Assert.That(await Fs.PunchOfflineAsync(ino, 0, 6 * Block, version, None), Is.EqualTo(FsError.Invalid));
