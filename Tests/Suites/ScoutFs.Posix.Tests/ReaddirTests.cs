@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
 using static ScoutFs.Testing.Syscalls.Errno;
@@ -160,6 +161,42 @@ public sealed class ReaddirTests : PosixTests
         }
 
         Assert.That(seen, Is.AtLeast(count));
+    }
+
+    [Test]
+    public void Listing_WhileNamesAreReplaced_HasEachOnce()
+    {
+        string[] names = [.. Enumerable.Range(0, 300).Select(i => $"name{i}")];
+        foreach (string name in names)
+            Dir.Write(name);
+        using var listing = new Listing(Dir, 1024);
+        var seen = listing.Next().ToList();
+        for (int i = 0; i < names.Length; i += 10)
+        {
+            Dir.Write("new");
+            Dir.Rename("new", names[i]).Ok();
+        }
+
+        seen.AddRange(listing.Rest());
+        Assert.That(seen.Select(entry => entry.Name).Where(name => name[0] != '.'), Is.EquivalentTo(names));
+    }
+
+    [Test]
+    public void Listings_OfSeveralThreads_HaveTheNamesCreatedBefore()
+    {
+        for (int i = 0; i < 10; i++)
+            Dir.Write($"{i}");
+        _ = Parallel.For(0, 4, thread =>
+        {
+            string name = $"thread{thread}";
+            for (int i = 0; i < 200; i++)
+            {
+                Dir.Write(name);
+                using var listing = new Listing(Dir, 256);
+                Assert.That(listing.Rest().Count(entry => entry.Name == name), Is.EqualTo(1));
+                Dir.Unlink(name).Ok();
+            }
+        });
     }
 
     [Test]
