@@ -71,6 +71,8 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
 
         // Also after an error, because earlier chunks stay moved.
         caches.DropAttributes(move.ToIno);
+        if (!move.IsStaging && await fs.GetAttributesAsync(move.ToIno, cancellationToken) is (FsError.None, var target))
+            await fs.ReportAsync(NoticeKind.Extended, move.ToIno, target.Size);
         return error;
 
         async ValueTask MoveAsync() => error = await fs.MoveBlocksAsync(move, cancellationToken);
@@ -153,6 +155,8 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
             await SetAsync();
         if (error == FsError.None)
             caches.DropAttributes(ino);
+        if (error == FsError.None && changes.Size is > 0 and { } sizeBytes)
+            await fs.ReportAsync(NoticeKind.Extended, ino, sizeBytes);
         return error;
 
         // Deferred writes could not be applied once retention is set.

@@ -43,10 +43,9 @@ internal sealed partial class ClusterKernelCaches
 
     /// <inheritdoc/>
     /// <remarks>A handoff waits until the kernel knows the inode, but not for as long as a commit may take.</remarks>
-    public uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed, ulong grantCount)
+    public uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed)
     {
         _pages.Files.Open(ino, access).IsLinkable = isUnnamed;
-        _notices.OnCreated(ino, grantCount);
         return _kernel.InitializesInodesAtomically && _cachesUnderLocks && !_syncsNames ? CreatedValidNs : 0;
     }
 

@@ -99,9 +99,8 @@ internal interface IKernelCaches
     /// <param name="ino">Inode number.</param>
     /// <param name="access">What it is opened for.</param>
     /// <param name="isUnnamed">The request is TMPFILE.</param>
-    /// <param name="grantCount">The filesystem's count of lock grants from before the creation.</param>
     /// <returns>The nanoseconds to add to the timeout of its attributes.</returns>
-    uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed, ulong grantCount);
+    uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed);
 
     /// <summary>Records the open of a file that CREATE has found.</summary>
     /// <returns>None, or Cancelled, in which case the file is not open.</returns>

@@ -19,34 +19,15 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
     private const int BlockedMs = 100;
     private const int LookupRetryMs = 2;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
-
-    // Files that no other node has open for reading. Opening one takes the lock, which ends the grant.
-    private readonly (ulong Ino, ulong Grant)[] _unwatched = new (ulong, ulong)[1024];
-    private readonly Lock _mutex = new();
-
-    // A notice that timed out. None is sent until it completes, so an unresponsive node delays each node only once.
-    private volatile Task _overdue = Task.CompletedTask;
-
     // Interlocked: renames that wait for their notice while the kernel holds their directory locks.
     private int _moveCount;
 
     /// <summary>The owners of this node's file locks; null if they do not apply between nodes.</summary>
     public LockOwners? LockOwners { get; init; }
 
-    /// <summary>This node has created a file.</summary>
-    /// <param name="ino">Inode number.</param>
-    /// <param name="grantCount"><see cref="FileSystem.GrantCount"/> from before the creation.</param>
-    public void OnCreated(ulong ino, ulong grantCount)
-    {
-        ulong grant = fs.WriteGrantOf(ino);
-        if (fs.GrantCount == grantCount)
-            MarkUnwatched(ino, grant);
-    }
-
     /// <summary>This node has extended a file; returns when the other kernels know.</summary>
     public ValueTask OnExtendedAsync(ulong ino, ulong sizeBytes) =>
-        SendAsync(new ChangeNotice(NoticeKind.Extended, ino, sizeBytes));
+        fs.ReportAsync(NoticeKind.Extended, ino, sizeBytes);
 
     /// <summary>This node has truncated a file; returns when the other kernels know.</summary>
     public async ValueTask OnTruncatedAsync(ulong ino, ulong sizeBytes)
@@ -55,7 +36,7 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
         await pages.Sizes.AwaitRaiseAsync(ino);
 
         // Recipients need the lock, which may need a writeback that the kernel holds back until SETATTR is answered.
-        var sent = SendAsync(new ChangeNotice(NoticeKind.Truncated, ino, sizeBytes)).AsTask();
+        var sent = fs.ReportAsync(NoticeKind.Truncated, ino, sizeBytes).AsTask();
         while (!sent.IsCompleted && await Task.WhenAny(sent, Task.Delay(PollMs)) != sent)
         {
             if (pages.Files.FindOpen(ino) is { DropStartedMs: not 0 and var startedMs }
@@ -70,13 +51,13 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
     public async ValueTask OnMovedAsync(ulong ino)
     {
         _ = Interlocked.Increment(ref _moveCount);
-        await SendAsync(new ChangeNotice(NoticeKind.Moved, ino));
+        await fs.ReportAsync(NoticeKind.Moved, ino);
         _ = Interlocked.Decrement(ref _moveCount);
     }
 
     /// <summary>Another node's lock has refused a call; returns when the other nodes have released the locks of open
     /// files that were closed before.</summary>
-    public ValueTask OnLockRefusedAsync(ulong ino) => SendAsync(new ChangeNotice(NoticeKind.LockRefused, ino));
+    public ValueTask OnLockRefusedAsync(ulong ino) => fs.ReportAsync(NoticeKind.LockRefused, ino);
 
     /// <summary>Handles another node's notice; returns whether the file is open for reading here.</summary>
     public async Task<bool> ReceiveAsync(ChangeNotice notice)
@@ -109,34 +90,5 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
         const int attempts = 8;
         for (int attempt = 0; attempt < attempts && !await files.LookUpAsync(ino); attempt++)
             await Task.Delay(LookupRetryMs << attempt);
-    }
-
-    private async ValueTask SendAsync(ChangeNotice notice)
-    {
-        ulong grant = notice.Kind is NoticeKind.Extended or NoticeKind.Truncated ? fs.WriteGrantOf(notice.Ino) : 0;
-        if (fs.Notices is not { } notices || !_overdue.IsCompleted || IsUnwatched(notice.Ino, grant))
-            return;
-        var sent = notices.SendAsync(notice);
-        try
-        {
-            if (!await sent.WaitAsync(Timeout))
-                MarkUnwatched(notice.Ino, grant);
-        }
-        catch (TimeoutException)
-        {
-            _overdue = sent;
-        }
-    }
-
-    private bool IsUnwatched(ulong ino, ulong grant)
-    {
-        lock (_mutex)
-            return grant != 0 && _unwatched[ino % (ulong)_unwatched.Length] == (ino, grant);
-    }
-
-    private void MarkUnwatched(ulong ino, ulong grant)
-    {
-        lock (_mutex)
-            _unwatched[ino % (ulong)_unwatched.Length] = (ino, grant);
     }
 }

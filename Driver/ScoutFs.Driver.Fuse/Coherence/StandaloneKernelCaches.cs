@@ -120,7 +120,7 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public SharedAccess AccessOf(FuseRequest request) => SharedAccess.None;
 
     /// <inheritdoc/>
-    public uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed, ulong grantCount) => 0;
+    public uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed) => 0;
 
     /// <inheritdoc/>
     public ValueTask<FsError> OpenExistingAsync(ulong ino, SharedAccess access, CancellationToken interrupted) =>

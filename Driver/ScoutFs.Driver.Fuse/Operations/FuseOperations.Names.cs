@@ -149,12 +149,11 @@ internal sealed partial class FuseOperations
         var access = _kernelCaches.AccessOf(request);
         do
         {
-            ulong grantCount = _fs.GrantCount;
             await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
             if (request.Errno != 0)
                 continue;
             MemoryMarshal.AsRef<FuseEntryOut>(request.GetBuffer(EntryBytes).Span).AttrValidNsec =
-                _kernelCaches.OnCreated(request.EntryNode, access, isUnnamed, grantCount);
+                _kernelCaches.OnCreated(request.EntryNode, access, isUnnamed);
             AddOpenOut(request, access);
         }
         while (request.Errno == ErrnoMap.Exists && (wanted.Flags & FuseCreateIn.Exclusive) == 0

@@ -168,6 +168,7 @@ internal sealed class FileContents(
         if (error == FsError.None && _options.IsCached && mode == WriteMode.None)
             error = await FillGapAsync(file.Ino, offset, cancellationToken);
         int written = 0;
+        ulong newEnd = 0;
         var after = default(InodeItem);
         if (keepsSize && _mapped.Guards(file))
             (error, written) = await WriteMappedAsync(file, offset, source, flags, cancellationToken);
@@ -188,8 +189,13 @@ internal sealed class FileContents(
 
             if (error == FsError.None)
                 _mapped.Written(file, isAppend ? after.Size - Math.Min(after.Size, (ulong)more) : at, more, after);
+            if (error == FsError.None && !keepsSize && (isAppend || after.Size == at + (ulong)more))
+                newEnd = after.Size;
             written += more;
         }
+
+        if (newEnd != 0)
+            await _fs.ReportAsync(NoticeKind.Extended, file.Ino, newEnd);
 
         // Only Windows sees this error. The application's write completed long ago.
         if (error is not (FsError.None or FsError.Stale) && keepsSize)
@@ -257,6 +263,8 @@ internal sealed class FileContents(
         if (error == FsError.None && shrinks)
             _open.SetAllocation(file, 0);
         file.HasWrittenSince |= error == FsError.None;
+        if (error == FsError.None && size != before.Size)
+            await _fs.ReportAsync(shrinks ? NoticeKind.Truncated : NoticeKind.Extended, file.Ino, size);
 
         return error != FsError.None ? StatusMap.Of(error) : await _stats.DescribeAsync(file, item, cancellationToken);
     }

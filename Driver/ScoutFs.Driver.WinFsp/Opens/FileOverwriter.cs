@@ -131,6 +131,8 @@ internal sealed class FileOverwriter(
                 _mapped.Resized(file, item, emptied);
             if (error == FsError.None && xattrs.Count == 0)
                 _metadata.KeepAfterTruncation(file.Ino, item, emptied);
+            if (error == FsError.None && item.Size != 0UL)
+                await _fs.ReportAsync(NoticeKind.Truncated, file.Ino);
         }
         while (error == FsError.Stale);
 

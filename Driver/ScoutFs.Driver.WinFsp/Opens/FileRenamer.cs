@@ -62,6 +62,8 @@ internal sealed class FileRenamer(
         for (int attempt = 0; attempt < NameLookup.MaxAttempts && status == NtStatus.FileInvalid; attempt++)
             status = await TryRenameAsync(file, newPath, replaces, isPosix, name, cancellationToken);
         NameBuffers.Return(name);
+        if (status == NtStatus.Success && file.IsDirectory)
+            await _fs.ReportAsync(NoticeKind.Moved, file.Ino);
 
         // MoveFileEx opens the file write-through for MOVEFILE_WRITE_THROUGH.
         return await _fs.WriteThroughAsync(file, status, cancellationToken);

@@ -134,6 +134,16 @@ public sealed partial class CrossMountTests
     });
 
     [Test]
+    public void CachedSize_AfterAnArchiveCallElsewhere_IsCurrent([Values] bool moves) => OnTwo((here, there) =>
+    {
+        here.Write("source", new byte[Page]);
+        using OpenFile source = here.Open("source", O_RDWR), target = here.Open("file", O_RDWR | O_CREAT);
+        using OpenFile reader = there.Open("file");
+        (moves ? target.MoveBlocks(source.Number, 0, Page, 0) : target.Restore(1, Page)).Ok();
+        Assert.That(reader.CountReadable(), Is.EqualTo(Page));
+    });
+
+    [Test]
     public void Reader_ThatOpensBetweenTwoAppends_LearnsOfTheSecond() => OnTwo((here, there) =>
     {
         using OpenFile writer = here.Open("file", O_WRONLY | O_CREAT | O_APPEND);

@@ -38,20 +38,10 @@ public sealed partial class FileSystem
     public IShareModes? Shares { get; }
 
     /// <summary>Notices between mounts; null in standalone mode.</summary>
-    public IChangeNotices? Notices { get; internal init; }
+    public ChangeNotices? Notices { get; internal init; }
 
     /// <summary>File locks between mounts; null in standalone mode.</summary>
     public IFileLocks? FileLocks { get; internal init; }
-
-    /// <summary>Number of cluster locks that were granted to this mount so far.</summary>
-    public ulong GrantCount
-    {
-        get
-        {
-            lock (_runner.Gate)
-                return _mount.Locks.GrantStamp;
-        }
-    }
 
     /// <summary>Unchanged as long as every path of directories resolves as before, no xattr was set on a
     /// directory, and none was removed from the root.</summary>
@@ -63,6 +53,10 @@ public sealed partial class FileSystem
     /// <summary>Isolates the mount immediately, after an internal error.</summary>
     /// <param name="reason">The error message for the user, as a full sentence.</param>
     public void Isolate(string reason) => _mount.Isolate(reason);
+
+    /// <summary>Calls <see cref="ChangeNotices.ReportAsync"/>; does nothing in standalone mode.</summary>
+    public ValueTask ReportAsync(NoticeKind kind, ulong ino, ulong sizeBytes = 0) =>
+        Notices?.ReportAsync(new ChangeNotice(kind, ino, sizeBytes)) ?? default;
 
     /// <summary>Looks up a name, and also returns the directory's next readdir position.</summary>
     /// <param name="directory">Directory.</param>
@@ -143,10 +137,13 @@ public sealed partial class FileSystem
         CancellationToken cancellationToken,
         CreationOptions? terms = null)
     {
+        ulong grantCount = Notices?.GrantCount ?? 0;
         var (error, done) = await _runner.RunAsync(
             new CreateOperation(
                 directory, name, mode, rdev, target, creator, NumbersFor(mode), _mount.OpenInodes, terms),
             cancellationToken);
+        if (error == FsError.None && InodeAccess.IsRegular(done.Item))
+            Notices?.OnCreated(done.Ino, grantCount);
         return new CreatedInode(error, done.Ino, done.Item, done.ParentVersion);
     }
 

@@ -129,7 +129,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         Runner.Returns = new PendingFrees(this);
         FileSystem = new FileSystem(this, dependencies.DataDevice, dependencies.Shares, dependencies.Time)
         {
-            Notices = dependencies.Notices,
+            Notices = dependencies.Notices is { } channel ? new ChangeNotices(this, channel, dependencies.Time) : null,
             FileLocks = dependencies.FileLocks,
         };
     }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Text;
@@ -8,6 +9,7 @@ using Fsp.Interop;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using ScoutFs.Testing.Windows.Drives;
+using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Kernel;
@@ -57,6 +59,27 @@ internal sealed class TwoDriveTests
         uint[] errors = [P.MoveFileEx(At("a"), At("x")), P.MoveFileEx(At(@"a\b"), At("x"))];
         Assert.That(errors, Is.All.EqualTo(AccessDenied));
         Expect(Q.CloseHandle(file), P.MoveFileEx(At("a"), At("x")));
+    }
+
+    [Test]
+    public void SizeChangesAndDirectoryRenames_BeforeTheyReturn_AreReportedToOtherNodes()
+    {
+        var received = new ConcurrentQueue<string>();
+        var notices = _cluster.Drives[1].Node.Fs.Notices!;
+        notices.SetRecipient(notice =>
+        {
+            received.Enqueue($"{notice.Kind} {notice.SizeBytes}");
+            return Task.FromResult(true);
+        });
+        var (file, reader) = (Open(P, "f", ReadWrite), Open(Q, "f", Rights.AllRead));
+        Write(P, "f", 0, "text");
+        Write(P, "f", 0, "n");
+        Expect(P.SetEndOfFile(file, 9), P.SetEndOfFile(file, 2), P.CloseHandle(file));
+        Expect(P.CreateFile(At("f"), ReadWrite, ShareAll, FileMode.Create, out var emptied));
+        Expect(P.CloseHandle(emptied!), Q.CloseHandle(reader));
+        Expect(P.CreateDirectory(At("a")), P.MoveFileEx(At("a"), At("b")));
+        notices.SetRecipient(static _ => Task.FromResult(false));
+        Assert.That(received, Is.EqualTo(["Extended 4", "Extended 9", "Truncated 2", "Truncated 0", "Moved 0"]));
     }
 
     [Test]
