@@ -162,13 +162,17 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     public void MarkSizeStale(ulong ino) => _pages.Sizes.MarkStale(ino);
 
     /// <inheritdoc/>
-    /// <remarks>Such data counts only after its normal writeback.</remarks>
-    public bool MayHideMappedData(in InodeItem item) => false;
+    public Task? TryWriteBackAsync(ulong ino, CancellationToken interrupted) =>
+        _pages.Files.FindOpen(ino) is { HasWritablePages: true }
+            ? _pages.DropRangeAsync(ino, 0, OpenFileState.End, interrupted).AsTask()
+            : Task.CompletedTask;
 
     /// <inheritdoc/>
     public ulong AttributesValidSec(FuseRequest request, ulong ino, in InodeItem item)
     {
         _pages.Sizes.OnReplying(ino, item.Size);
+        if (IKernelCaches.MayHideMappedData(item))
+            return 0;
 
         // Valid attributes would let path walks use the stale dentries of an unverified directory.
         if (InodeAccess.IsDirectory(item) && _leases.FindUnverifiedLoss(ino) != 0)

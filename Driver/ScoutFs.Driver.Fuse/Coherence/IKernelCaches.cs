@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
@@ -24,6 +25,10 @@ internal interface IKernelCaches
 
     /// <summary>The flags of the reply to OPENDIR.</summary>
     uint DirectoryOpenFlags { get; }
+
+    /// <summary>Whether applications would take a file for one hole, although a mapping may have filled it.</summary>
+    static bool MayHideMappedData(in InodeItem item) => item.Size != 0UL && item.OnlineBlocks == 0UL
+        && item.OfflineBlocks == 0UL && InodeAccess.IsRegular(item);
 
     /// <summary>Handles INIT: adapts the features that any mount wants.</summary>
     FuseFlags Negotiate(FuseKernel kernel, FuseFlags wanted);
@@ -49,8 +54,8 @@ internal interface IKernelCaches
     /// <summary>Records that the kernel takes a size from a reply even if an invalidation crosses it.</summary>
     void MarkSizeStale(ulong ino);
 
-    /// <summary>Whether mapped pages must be written back before st_blocks of this inode is reported.</summary>
-    bool MayHideMappedData(in InodeItem item);
+    /// <summary>Writes back the mapped pages of a file; returns null if that needs the inode lock.</summary>
+    Task? TryWriteBackAsync(ulong ino, CancellationToken interrupted);
 
     /// <summary>The timeout of the attributes in a reply, in seconds. With 0 the kernel asks again each time.</summary>
     ulong AttributesValidSec(FuseRequest request, ulong ino, in InodeItem item);

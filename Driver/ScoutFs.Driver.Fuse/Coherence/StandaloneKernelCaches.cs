@@ -3,7 +3,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -61,12 +60,11 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     }
 
     /// <inheritdoc/>
-    public bool MayHideMappedData(in InodeItem item) => item.Size != 0UL && item.OnlineBlocks == 0UL
-        && item.OfflineBlocks == 0UL && InodeAccess.IsRegular(item);
+    public Task? TryWriteBackAsync(ulong ino, CancellationToken interrupted) => null;
 
     /// <inheritdoc/>
     public ulong AttributesValidSec(FuseRequest request, ulong ino, in InodeItem item) =>
-        MayHideMappedData(item) ? 0 : ValidSec;
+        IKernelCaches.MayHideMappedData(item) ? 0 : ValidSec;
 
     /// <inheritdoc/>
     public ulong GrantDentry(FuseRequest request, ReadOnlySpan<byte> name, ulong ino, in InodeItem item) => ValidSec;

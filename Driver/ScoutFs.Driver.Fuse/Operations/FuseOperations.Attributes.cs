@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Coherence;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -47,11 +48,12 @@ internal sealed partial class FuseOperations
         ulong ino = request.Header.Node;
         var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
         await _kernelCaches.SettleSizeAsync(ino, request.Interrupted);
-        if (error != FsError.None || !_kernelCaches.MayHideMappedData(item) || _caches.IsOwn(request.Header.Pid))
+        if (error != FsError.None || !IKernelCaches.MayHideMappedData(item) || _caches.IsOwn(request.Header.Pid))
             return (error, item);
 
         // Bounded wait: some callers hold the inode lock, which blocks the writeback.
-        _ = await Task.WhenAny(_caches.HoldAsync(ino, static () => default).AsTask(), Task.Delay(HoleTimeoutMs));
+        await (_kernelCaches.TryWriteBackAsync(ino, request.Interrupted)
+            ?? Task.WhenAny(_caches.HoldAsync(ino, static () => default).AsTask(), Task.Delay(HoleTimeoutMs)));
         return await _fs.GetAttributesAsync(ino, request.Interrupted);
     }
 
