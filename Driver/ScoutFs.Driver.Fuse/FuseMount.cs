@@ -32,14 +32,17 @@ public sealed partial class FuseMount : IAsyncDisposable
     {
         MountPoint = options.MountPoint;
         _point = point;
-        _watchdog = options.IsShared ? ConnectionWatchdog.TryStart(point.FindAbortPath()) : null;
+
+        // The thread that unmounts a fuseblk mount waits for the reply to DESTROY.
+        if (options.IsShared || options.IsBlockMount)
+            _watchdog = ConnectionWatchdog.TryStart(point.FindAbortPath());
         if (options.IsShared && _watchdog is null)
             LogUnwatched(log);
         _notifier = new FuseNotifier(device);
         _operations = new FuseOperations(fs, options, _notifier, point.Device);
         _connection = new FuseConnection(device, _operations, log) { Cut = () => point.Unmount(isForced: true) };
         _device = new FuseDeviceTransport(_connection);
-        _utabEntry = point.IsRoot ? new UtabEntry(options) : null;
+        _utabEntry = point.IsRoot ? new UtabEntry(options with { Source = point.Source }) : null;
         if (options.UsesIoUring == true)
             _ring = FuseRingTransport.TryCreate(_connection);
         _operations.OffersIoUring = _ring is not null;

@@ -39,6 +39,7 @@ internal sealed class FuseMountPoint
     public FuseMountPoint(FuseOptions options)
     {
         _options = options;
+        Source = options.Source;
         _users = new MountUsers(options.MountPoint);
     }
 
@@ -51,6 +52,9 @@ internal sealed class FuseMountPoint
     /// directory.</summary>
     public string Device { get; private set; } = "";
 
+    /// <summary>The source that the mount table shows.</summary>
+    public string Source { get; private set; }
+
     /// <summary>False once the filesystem has been detached from its directory.</summary>
     public bool IsAttached => IsMounted(out _);
 
@@ -62,6 +66,8 @@ internal sealed class FuseMountPoint
         RemoveDead();
         if (!System.IO.Directory.Exists(Directory))
             throw new FuseException($"The mount point {Directory} does not exist. Create it first.");
+        if (_options.IsBlockMount && !IsRoot)
+            throw new FuseException("The mount option fuseblk requires root. Mount as root, or without that option.");
         _connection = IsRoot ? MountAsRoot() : MountAsUser();
         _ = IsMounted(out string device);
         Device = device;
@@ -92,7 +98,10 @@ internal sealed class FuseMountPoint
     public string FindAbortPath()
     {
         const string connections = "/sys/fs/fuse/connections";
-        string folder = $"{connections}/{Device[(Device.IndexOf(':', StringComparison.Ordinal) + 1)..]}";
+        const int minorBits = 20;
+        uint number = Device.Split(':', StringSplitOptions.RemoveEmptyEntries)
+            .Aggregate(0U, static (high, part) => (high << minorBits) | uint.Parse(part, CultureInfo.InvariantCulture));
+        string folder = string.Create(CultureInfo.InvariantCulture, $"{connections}/{number}");
 
         // Without systemd, fusectl may not be mounted.
         if (IsRoot && !System.IO.Directory.Exists(folder))
@@ -126,8 +135,9 @@ internal sealed class FuseMountPoint
         try
         {
             const int readAheadKiB = 4 * FuseWire.MaxTransferBytes / 1024;
+            string name = _options.IsBlockMount ? device + "-fuseblk" : device;
             File.WriteAllText(
-                $"/sys/class/bdi/{device}/read_ahead_kb", readAheadKiB.ToString(CultureInfo.InvariantCulture));
+                $"/sys/class/bdi/{name}/read_ahead_kb", readAheadKiB.ToString(CultureInfo.InvariantCulture));
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -164,6 +174,7 @@ internal sealed class FuseMountPoint
 
     private SafeFileHandle MountAsRoot()
     {
+        using var placeholder = _options.IsBlockMount ? PlaceholderDevice.Create() : null;
         var device = FuseNative.Open("/dev/fuse", FuseNative.ReadWrite | FuseNative.CloseOnExec);
         if (device.IsInvalid)
         {
@@ -179,7 +190,11 @@ internal sealed class FuseMountPoint
         string options = string.Create(
             CultureInfo.InvariantCulture,
             $"fd={device.DangerousGetHandle()},rootmode=40000,user_id=0,group_id=0,{CommonOptions()}");
-        if (Libc.Mount(_options.Source, Directory, "fuse.scoutfs", flags, options) == 0)
+        Source = placeholder?.Path ?? Source;
+        int result = placeholder is null
+            ? Libc.Mount(Source, Directory, "fuse.scoutfs", flags, options)
+            : Libc.Mount(Source, Directory, "fuseblk.scoutfs", flags, options + ",blksize=4096");
+        if (result == 0)
             return device;
         string failure = Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError());
         device.Dispose();

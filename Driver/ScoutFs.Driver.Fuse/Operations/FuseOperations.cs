@@ -256,7 +256,7 @@ internal sealed partial class FuseOperations
             | FuseFlags.DoReadDirPlus | FuseFlags.ReadDirPlusAuto | FuseFlags.NoOpenSupport
             | FuseFlags.ParallelDirOps | FuseFlags.MaxPages | FuseFlags.CacheSymlinks | FuseFlags.NoOpenDirSupport
             | FuseFlags.ExplicitInvalidation | FuseFlags.HandleKillPrivV2 | FuseFlags.SetXattrExt
-            | FuseFlags.InitExt | FuseFlags.DirectIoAllowMmap;
+            | FuseFlags.InitExt | FuseFlags.DirectIoAllowMmap | FuseFlags.HasSyncFs;
         if (_options.HasAcl)
             wanted |= FuseFlags.PosixAcl;
         _kernel = FuseKernel.Of(offer, (uint)_options.MaxProtocolMinor);

@@ -79,6 +79,7 @@ internal enum FuseFlags : ulong
     DirectIoAllowMmap = 1UL << 36,
     OverIoUring = 1UL << 41,
     RequestTimeout = 1UL << 42,
+    HasSyncFs = 1UL << 44,
 }
 
 /// <summary>Header of every request. All structures here follow linux/fuse.h, in native byte order.</summary>

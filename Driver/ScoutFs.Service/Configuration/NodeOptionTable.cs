@@ -251,6 +251,11 @@ internal static class NodeOptionTable
             options => options.MaxFuseMinor < FuseOptions.AnyProtocolMinor ? (ulong)options.MaxFuseMinor : null,
             "uses no feature of FUSE versions after 7.N, as on an older Linux kernel") with { Default = "99" },
         NodeOption.Number(
+            "fuseblk", 0, 1,
+            (options, value) => options with { IsBlockMount = value == 1 },
+            options => options.IsBlockMount ? 1UL : null,
+            "1: sync(2) and syncfs(2) commit on Linux 6.18 to 7.3; requires root") with { Default = "0" },
+        NodeOption.Number(
             "cpu_latency_qos", 0, 1,
             (options, value) => options with { KeepsProcessorsAwake = value == 1 },
             options => options.KeepsProcessorsAwake ? 1UL : 0,

@@ -71,6 +71,7 @@ internal sealed class FuseFrontEnd : IFrontEnd
             IsShared = plan.Options.IsCluster,
             HasSharedMappings = plan.Options.HasSharedMappings,
             CachesUnderLocks = plan.Options.CachesUnderLocks,
+            IsBlockMount = plan.Options.IsBlockMount,
             MaxProtocolMinor = plan.Options.MaxFuseMinor,
             CacheDelayMs = plan.Options.CacheDelayMs,
             HasClusterFileLocks = plan.Options.FileLocks != FileLockScope.Local,

@@ -7,7 +7,7 @@ namespace ScoutFs.Platform.Linux;
 /// <summary>A line of /proc/self/mountinfo. Immutable and thread-safe.</summary>
 /// <param name="Device">Device number, "98:0".</param>
 /// <param name="Path">Mount point.</param>
-/// <param name="FsType">Type, "ext4", "fuse.scoutfs".</param>
+/// <param name="FsType">Type, "ext4", "fuse.scoutfs". The latter also stands for "fuseblk.scoutfs".</param>
 /// <param name="Source">Mount source, "/dev/sdb1".</param>
 /// <param name="Options">Superblock options, still escaped: "rw,lowerdir=/usr".</param>
 public sealed record MountLine(string Device, string Path, string FsType, string Source, string Options)
@@ -18,9 +18,10 @@ public sealed record MountLine(string Device, string Path, string FsType, string
         // 36 35 98:0 /root /mount\040point rw,noatime shared:1 - ext4 /dev/sdb1 rw
         string[] fields = line.Split(' ');
         int dash = Array.IndexOf(fields, "-");
-        return dash > 4 && dash + 3 < fields.Length
-            ? new MountLine(fields[2], Unescape(fields[4]), fields[dash + 1], fields[dash + 2], fields[dash + 3])
-            : null;
+        if (dash <= 4 || dash + 3 >= fields.Length)
+            return null;
+        string type = fields[dash + 1] == "fuseblk.scoutfs" ? "fuse.scoutfs" : fields[dash + 1];
+        return new MountLine(fields[2], Unescape(fields[4]), type, fields[dash + 2], fields[dash + 3]);
     }
 
     /// <summary>Whether a mount or its superblock is read-only.</summary>

@@ -1,3 +1,4 @@
+using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
@@ -41,6 +42,22 @@ public sealed class SynchronousWriteTests
         await _cluster.CrashAsync(2);
         using var other = Folder.At(_cluster.PlaceOf(0));
         Assert.That(other.ReadBytes(name), Is.EqualTo(buffer.Bytes.ToArray()));
+    }
+
+    [Test]
+    public async Task Syncfs_OnABlockMount_SurvivesACrash()
+    {
+        await _cluster.StartAsync(2, ",fuseblk=1");
+        using (var root = Folder.At(_cluster.PlaceOf(2)))
+        using (var file = root.Open("synced", O_CREAT | O_WRONLY))
+        {
+            file.Write("text").Ok();
+            (Environment.OSVersion.Version >= new Version(6, 18) ? file.SyncVolume() : file.Sync()).Ok();
+        }
+
+        await _cluster.CrashAsync(2);
+        using var other = Folder.At(_cluster.PlaceOf(0));
+        Assert.That(other.Read("synced"), Is.EqualTo("text"));
     }
 
     [Test]

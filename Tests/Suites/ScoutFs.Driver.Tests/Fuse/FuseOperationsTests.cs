@@ -35,6 +35,10 @@ internal sealed class FuseOperationsTests : MountedFixture
     }
 
     [Test]
+    public void Init_WhenTheKernelOffersSyncfs_AcceptsIt() =>
+        Assert.That(_request.Read<FuseInitOut>().Flags2 & (1U << (44 - 32)), Is.Not.Zero);
+
+    [Test]
     public async Task Init_OfAnOtherMajorVersion_NamesOurs()
     {
         Assert.That(await AskAsync(FuseOpcode.Init, 0, new FuseInitIn { Major = 8 }), Is.Zero);
