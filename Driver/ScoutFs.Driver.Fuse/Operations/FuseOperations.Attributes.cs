@@ -72,6 +72,8 @@ internal sealed partial class FuseOperations
         {
             ValidSec = _kernelCaches.AttributesValidSec(request, request.Header.Node, item),
             Mask = basicAndBirthTime,
+            Attributes = InodeAccess.IsRetained(item) ? Immutable : 0,
+            AttributesMask = Immutable,
             BlockBytes = FormatConstants.SmallBlockBytes,
             Nlink = item.Nlink,
             Uid = item.Uid,
