@@ -35,6 +35,8 @@ internal sealed class PageCacheCoherence(
     // pages are therefore handed out only for a file that is fully online.
     private const WriteFlags UntilAllIsThere = WriteFlags.IsWriteBack | WriteFlags.OnlyWaits;
 
+    private readonly MappedHoles _holes = new(fs);
+
     /// <summary>Files that are open or have pages.</summary>
     public OpenFileTable Files { get; } = open;
 
@@ -86,6 +88,12 @@ internal sealed class PageCacheCoherence(
         var file = Files.FindOpen(ino)!;
         var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
         file.OnReadBegun(pages);
+        if (await _holes.IsRefusedAsync(request))
+        {
+            file.OnReadReady(pages);
+            return (FsError.NoSpace, 0);
+        }
+
         for (long? staleSinceMs = null; ;)
         {
             bool checksSize = file.CachedReaderCount > 0 && !(Environment.TickCount64 - staleSinceMs > MaxSizeCheckMs);

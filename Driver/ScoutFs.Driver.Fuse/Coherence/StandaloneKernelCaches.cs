@@ -1,6 +1,8 @@
 using System;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -16,6 +18,8 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
 {
     private const ulong ValidSec = 3600;
     private const uint CacheDirectory = 1 << 3;
+
+    private readonly MappedHoles _holes = new(fs);
 
     /// <inheritdoc/>
     public bool MayWaitToIntroduce => true;
@@ -155,11 +159,14 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
         new(FsError.None);
 
     /// <inheritdoc/>
-    public ValueTask<(FsError Error, int Read)> ReadPagesAsync(
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<(FsError Error, int Read)> ReadPagesAsync(
         FuseRequest request, Memory<byte> target, bool waitsForStaging, bool isAccess)
     {
         var (ino, offset) = (request.Header.Node, request.Arguments<FuseReadIn>().Offset);
-        return fs.ReadAsync(
+        if (await _holes.IsRefusedAsync(request))
+            return (FsError.NoSpace, 0);
+        return await fs.ReadAsync(
             ino, offset, target, waitsForStaging, request.Interrupted, isAccess, isPaging: true, request.Pinned);
     }
 
