@@ -41,6 +41,7 @@ public sealed class ArchiveMappingTests : AgentTests
     }
 
     [Test]
+    [Category(StandaloneOnly)]
     public void Agent_ThatOpensStagesAndCloses_NeverWaitsForMappedChanges()
     {
         Release(4, 4);
@@ -60,6 +61,7 @@ public sealed class ArchiveMappingTests : AgentTests
     }
 
     [Test]
+    [Category(StandaloneOnly)]
     public void Close_WhileMappedChangesAreWrittenOut_NeverWaitsForThem([Values(O_RDONLY, O_RDWR)] OpenFlags flags)
     {
         Release(4, 4);

@@ -24,6 +24,7 @@ public sealed class ArchiveTests : PosixTests
     public void Fill() => new Random(5).NextBytes(_contents);
 
     [Test]
+    [Category(StandaloneOnly)]
     public async Task Contents_ThatAreReleased_AreReadOnceTheyAreStaged()
     {
         using OpenFile file = Dir.Open("file", O_CREAT | O_RDWR);

@@ -23,7 +23,8 @@ public sealed class OnMountAttribute : NUnitAttribute, IFixtureBuilder2
     public bool NeedsOwnVolume { get; init; }
 
     private bool CanRun => TestMount.IsThere && (!NeedsRoot || TestMount.IsRoot) &&
-        (!NeedsArchive || TestMount.Traits.HasArchive) && (!NeedsOwnVolume || TestMount.IsOwnVolume);
+        (!NeedsArchive || TestMount.Traits.HasArchive) &&
+        (!NeedsOwnVolume || (TestMount.IsOwnVolume && !TestMount.IsCluster));
 
     public IEnumerable<TestSuite> BuildFrom(ITypeInfo typeInfo)
         => CanRun ? new TestFixtureAttribute().BuildFrom(typeInfo) : [];

@@ -8,6 +8,10 @@ namespace ScoutFs.Posix.Tests;
 [OnMount]
 public abstract class PosixTests
 {
+    /// <summary>The category of tests that depend on what differs in a cluster. There, a store to a partly offline file
+    /// waits for its recall, and the change feed waits for the transactions of other nodes.</summary>
+    protected const string StandaloneOnly = nameof(StandaloneOnly);
+
     private static int _count;
 
     private Folder? _dir;

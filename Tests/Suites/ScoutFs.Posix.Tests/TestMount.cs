@@ -19,9 +19,10 @@ public sealed class TestMount
 {
     private static readonly string Wanted = Environment.GetEnvironmentVariable("SCOUTFS_TEST_DIR") ?? "";
 
-#pragma warning disable NUnit1032 // The analyzer takes OpenAsync for a test. CloseAsync disposes of both.
+#pragma warning disable NUnit1032 // The analyzer takes OpenAsync for a test. CloseAsync disposes of them.
     private static Folder? _folder;
     private static TestVolume? _volume;
+    private static TestCluster? _cluster;
 #pragma warning restore NUnit1032
 
     /// <summary>Whether the tests may become other users.</summary>
@@ -32,6 +33,9 @@ public sealed class TestMount
 
     /// <summary>Whether the tests make their volume themselves, and may make others.</summary>
     public static bool IsOwnVolume { get; } = IsThere && Wanted.Length == 0;
+
+    /// <summary>SCOUTFS_TEST_CLUSTER is 1: the single-node tests run on a node of a cluster, and no others.</summary>
+    public static bool IsCluster { get; } = Environment.GetEnvironmentVariable("SCOUTFS_TEST_CLUSTER") == "1";
 
     /// <summary>What the filesystem can do. Known before any test is set up.</summary>
     public static Traits Traits { get; } =
@@ -45,9 +49,11 @@ public sealed class TestMount
     {
         if (_folder is not null)
             return;
-        if (Wanted.Length == 0)
+        if (IsOwnVolume && IsCluster)
+            _cluster = await TestCluster.MountAsync(count: 2);
+        else if (IsOwnVolume)
             _volume = await TestVolume.MountAsync();
-        string path = _volume?.MountPoint ?? Path.GetFullPath(Wanted);
+        string path = _cluster?.PlaceOf(0) ?? _volume?.MountPoint ?? Path.GetFullPath(Wanted);
         _folder = Open(path);
         await TestContext.Progress.WriteLineAsync($"Testing {path}, a filesystem of type {Traits.Type}");
     }
@@ -63,10 +69,9 @@ public sealed class TestMount
     public async Task CloseAsync()
     {
         _folder?.Dispose();
-        if (_volume is null)
-            return;
+        await using (_cluster)
         await using (_volume)
-            await _volume.CheckAsync();
+            await (_cluster?.CheckAsync() ?? _volume?.CheckAsync() ?? Task.CompletedTask);
     }
 
     private static Folder Open(string path) => Folder.At(Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(path)));
