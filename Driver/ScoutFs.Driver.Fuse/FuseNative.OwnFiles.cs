@@ -175,16 +175,18 @@ internal static unsafe partial class FuseNative
         return Libc.WriteParts(handle, parts, unreadableBytes == 0 ? 1 : 2);
     }
 
-    /// <summary>Whether one of our threads is in uninterruptible sleep, as when it waits for a page; true if /proc does
+    /// <summary>Whether a thread is in uninterruptible sleep, as when it waits for a page; true if /proc does
     /// not say.</summary>
-    public static bool IsWaitingForPage(int thread)
+    /// <param name="thread">Its ID.</param>
+    /// <param name="folder">"/proc" for a thread of another process.</param>
+    public static bool IsWaitingForPage(int thread, string folder = "/proc/self/task")
     {
         try
         {
-            string status = File.ReadAllText($"/proc/self/task/{thread.ToString(CultureInfo.InvariantCulture)}/stat");
+            string status = File.ReadAllText($"{folder}/{thread.ToString(CultureInfo.InvariantCulture)}/stat");
             return status[status.LastIndexOf(')')..].StartsWith(") D", StringComparison.Ordinal);
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             return true;
         }

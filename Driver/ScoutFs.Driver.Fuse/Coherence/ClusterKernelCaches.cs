@@ -152,11 +152,15 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     }
 
     /// <inheritdoc/>
-    public ValueTask SettleSizeAsync(ulong ino, CancellationToken interrupted) =>
-        _pages.SettleSizeAsync(ino, interrupted);
+    public ValueTask SettleSizeAsync(FuseRequest request, ulong ino) =>
+        _pages.Sizes.PrepareReplyAsync(ino, request.Header.Pid, request.Interrupted);
 
     /// <inheritdoc/>
-    public Task RaiseSizeAsync(ulong ino, ulong sizeBytes) => _pages.Sizes.RaiseAsync(ino, sizeBytes);
+    public async Task RaiseSizeAsync(ulong ino, ulong sizeBytes)
+    {
+        await _pages.Sizes.Refreshes.AdmitAsync(ino, sizeBytes);
+        await _pages.Sizes.RaiseAsync(ino, sizeBytes);
+    }
 
     /// <inheritdoc/>
     public void MarkSizeStale(ulong ino) => _pages.Sizes.MarkStale(ino);
@@ -170,7 +174,7 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     /// <inheritdoc/>
     public ulong AttributesValidSec(FuseRequest request, ulong ino, in InodeItem item)
     {
-        _pages.Sizes.OnReplying(ino, item.Size);
+        _pages.Sizes.OnReplying(ino, request.Header.Pid, item.Size);
         if (IKernelCaches.MayHideMappedData(item))
             return 0;
 
@@ -192,7 +196,12 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     public ValueTask ReportExtensionAsync(ulong ino, ulong sizeBytes) => _notices.OnExtendedAsync(ino, sizeBytes);
 
     /// <inheritdoc/>
-    public InodeSizeSync.Resize BeginTruncation(ulong ino) => _pages.Sizes.BeginResize(ino);
+    public InodeSizeSync.Resize BeginTruncation(ulong ino)
+    {
+        if (_pages.Files.FindOpen(ino) is { } file)
+            _pages.Sizes.SetAnsweredWrite(file);
+        return _pages.Sizes.BeginResize(ino);
+    }
 
     /// <inheritdoc/>
     public ValueTask ReportTruncationAsync(ulong ino, ulong sizeBytes) => _notices.OnTruncatedAsync(ino, sizeBytes);
@@ -205,7 +214,7 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     // Only lseek(2) holds the inode lock.
     private async ValueTask CorrectSizeAsync(OpenFileState file, SharedAccess access, CancellationToken interrupted)
     {
-        await _pages.SettleSizeAsync(file.Ino, interrupted);
+        await _pages.Sizes.SettleAsync(file, interrupted);
         bool mayBeRead = (access & SharedAccess.UsesPageCache) != 0;
         bool mayBeWrong = mayBeRead ? _pages.Sizes.MayBeTooLarge(file) : _pages.Sizes.IsUnverified(file.Ino);
         if (mayBeWrong && !interrupted.IsCancellationRequested)

@@ -46,7 +46,7 @@ internal interface IKernelCaches
     ValueTask CorrectSizeAsync(FuseRequest request);
 
     /// <summary>Raises the kernel's size before an application learns the size and uses mappings up to it.</summary>
-    ValueTask SettleSizeAsync(ulong ino, CancellationToken interrupted);
+    ValueTask SettleSizeAsync(FuseRequest request, ulong ino);
 
     /// <summary>Raises the kernel's size of a file that an archive agent has extended.</summary>
     Task RaiseSizeAsync(ulong ino, ulong sizeBytes);

@@ -5,7 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
-using ScoutFs.Volume.Format;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -21,7 +21,9 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <param name="notifier">Sends notifications to the kernel.</param>
 /// <param name="files">Opens files of this mount.</param>
 /// <param name="open">Files that are open.</param>
-internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMountFiles files, OpenFileTable open)
+/// <param name="pages">Their pages.</param>
+internal sealed class InodeSizeSync(
+    FileSystem fs, FuseNotifier notifier, SelfMountFiles files, OpenFileTable open, PageCacheCoherence pages)
 {
     private const int FewInodes = 1024;
 
@@ -30,6 +32,9 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
 
     // For the same reason, other nodes wait no longer than this for a lock that is kept for such a call.
     private static readonly TimeSpan LongestLoan = TimeSpan.FromMilliseconds(500);
+
+    // And a file that has grown waits no longer than this for one, which is less than a notice may take.
+    private static readonly TimeSpan LongestRefresh = TimeSpan.FromSeconds(2);
 
     // Inodes that may be longer than the kernel knows. The set is the lock for itself and for the limit.
     private readonly HashSet<ulong> _stale = [];
@@ -41,6 +46,9 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
 
     // Sizes that a reply or a notification is about to give to the kernel. Same lock.
     private readonly List<Resize> _resizes = [];
+
+    /// <summary>Our stat(2) calls in progress.</summary>
+    public SizeRefreshes Refreshes { get; } = new();
 
     /// <summary>Records that the sizes of inodes may change without the kernel's knowledge.</summary>
     public void MarkStale(params ReadOnlySpan<ulong> inos)
@@ -84,14 +92,47 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
         return resize;
     }
 
-    /// <summary>Records that a reply has the size of a file.</summary>
-    public void OnReplying(ulong ino, ulong sizeBytes)
+    /// <summary>Records that a write is about to be answered. With an end of 0, records a request whose caller holds
+    /// the inode lock, so that all earlier writes have returned.</summary>
+    public void SetAnsweredWrite(OpenFileState file, uint thread = 0, ulong end = 0)
     {
-        if (sizeBytes % FormatConstants.SmallBlockBytes != 0 && open.FindOpen(ino) is { ReaderCount: > 0 } file
-            && (PendingSizeOf(ino) is not null || MayBeTooLarge(file)))
+        lock (_stale)
+            file.AnsweredWrite = (thread, end, Environment.TickCount64);
+    }
+
+    /// <summary>Gives the kernel the current attributes of an open file before a reply has them.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="thread">The caller of the request.</param>
+    /// <param name="interrupted">Cancels a wait.</param>
+    public async ValueTask PrepareReplyAsync(ulong ino, uint thread, CancellationToken interrupted)
+    {
+        if (open.FindOpen(ino) is not { } file || Refreshes.Find(ino, thread) is not null)
+            return;
+        long doubt = LastDoubtOf(file);
+        await SettleAsync(file, interrupted);
+        if (!file.ShowsPages || !MayBeTooLarge(file) || files.IsOwn(thread) || interrupted.IsCancellationRequested)
+            return;
+        var refreshed = StatAsync(ino);
+        if (await Task.WhenAny(refreshed, Task.Delay(LongestLoan, interrupted)) != refreshed)
+            return;
+        if (await refreshed is not { } cached
+            || (fs.TryGetAttributes(ino, out var item) && item.Size == cached && AnsweredWriteOf(file).End <= cached))
         {
-            file.OnCut(sizeBytes);
+            file.CheckedDoubt = doubt;
         }
+    }
+
+    /// <summary>Makes the kernel discard a reply that could change its size of a file, unless the caller is one of
+    /// <see cref="Refreshes"/>. Nothing would tell when another caller has zeroed the rest of the page.</summary>
+    public void OnReplying(ulong ino, uint thread, ulong sizeBytes)
+    {
+        if (open.FindOpen(ino) is not { } file)
+            return;
+        bool isDiscarded = Refreshes.Find(ino, thread) is { } own
+            ? !Refreshes.TryReply(own, sizeBytes)
+            : file.ShowsPages && MayDiffer(file);
+        if (isDiscarded)
+            _ = notifier.DropAttributes(ino);
     }
 
     /// <summary>Records the open of a file that was closed, and whose lock has not been lost recently. The kernel has
@@ -118,20 +159,24 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
         if (pending > item.Size.Value)
             return false;
         var timeout = Task.Delay(LongestLoan);
+        var write = AnsweredWriteOf(file);
         while (true)
         {
-            var peeked = files.GetCachedSizeAsync(file.Ino, refreshes: false);
+            var peeked = PeekCachedAsync(file.Ino);
             if (await Task.WhenAny(peeked, timeout) == timeout)
                 return false;
             if (await peeked is not { } cached || cached <= item.Size.Value)
                 break;
             if (PendingSizeOf(file.Ino) is not null)
                 return false;
-            _ = await Task.WhenAny(files.GetCachedSizeAsync(file.Ino, refreshes: true), Task.Delay(blockedMs));
+            _ = await Task.WhenAny(StatAsync(file.Ino, isUrgent: true), Task.Delay(blockedMs));
             if (timeout.IsCompleted)
                 return false;
         }
 
+        // An append that a truncate has overtaken is about to raise the size, unless it waits for these pages.
+        if (write.End > item.Size)
+            return FuseNative.IsWaitingForPage((int)write.Thread, "/proc");
         file.CheckedDoubt = doubt;
         return true;
     }
@@ -152,16 +197,18 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     /// <param name="ino">Inode number.</param>
     /// <param name="isLocked">The kernel holds the inode lock, so no write has taken its offset from the old size.
     /// </param>
-    /// <param name="borrower">The mount's holder of page cache leases.</param>
-    public async ValueTask CorrectAsync(ulong ino, bool isLocked, IPageCacheLeaseHolder borrower)
+    public async ValueTask CorrectAsync(ulong ino, bool isLocked)
     {
         long start = Stopwatch.GetTimestamp();
         bool isDone = await CompareAsync(ino, isLocked, refreshes: false);
         while (!isDone && Stopwatch.GetElapsedTime(start) < Timeout)
         {
+            if (fs.TryGetAttributes(ino, out var item))
+                await Refreshes.AdmitAsync(ino, item.Size);
+
             // While the lease keeps the lock on this node, no invalidation can cross a reply.
-            var (_, lease) = await fs.BorrowAsync(ino, LockMode.Read, borrower, default);
-            var refreshed = RefreshAsync(ino, isLocked);
+            var (_, lease) = await fs.BorrowAsync(ino, LockMode.Read, pages, default);
+            var refreshed = CompareAsync(ino, isLocked, refreshes: true);
             _ = await Task.WhenAny(refreshed, Task.Delay(LongestLoan));
             if (lease is not null)
                 fs.EndFetch(lease);
@@ -172,11 +219,21 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     /// <summary>Raises the kernel's size of a file to one that another node has reported.</summary>
     public async Task OnReportedAsync(OpenFileState file, ulong sizeBytes)
     {
-        using var resize = BeginResize(file.Ino, sizeBytes);
+        // First, because a refresh may wait for a READ, and a READ for this resize.
+        await Refreshes.AdmitAsync(file.Ino, sizeBytes);
+        using (BeginResize(file.Ino, sizeBytes))
+        {
+            // Leased pages are newer than any notice, and so is the size that comes with them.
+            if (file.HasStalePages || !file.HasPages)
+            {
+                await RaiseAsync(file.Ino, sizeBytes);
+                return;
+            }
+        }
 
-        // Leased pages are newer than any notice, and so is the size that came with them.
-        if (file.HasStalePages || !file.HasPages)
-            await RaiseAsync(file.Ino, sizeBytes);
+        // A refresh may have kept that size from the kernel.
+        if (IsStale(file.Ino))
+            await SettleAsync(file, CancellationToken.None);
     }
 
     /// <summary>Raises the kernel's size of a file to one that it has had.</summary>
@@ -192,29 +249,18 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     /// <summary>Raises the kernel's size of a file to at least its current size, unless that cannot be read.</summary>
     public async ValueTask SettleAsync(OpenFileState file, CancellationToken interrupted)
     {
-        if (await file.Sizing.EnterAsync(interrupted) != FsError.None)
-            return;
-        try
-        {
-            lock (_stale)
-            {
-                bool isResized = file.CachedReaderCount > 0
-                    && (file.SettledResize != file.LastResize || PendingSizeOf(file.Ino) is not null);
-                file.SettledResize = file.LastResize;
-                if (!_stale.Remove(file.Ino) && !isResized)
-                    return;
-            }
+        while (await TrySettleAsync(file, suppliesPages: false, interrupted) is { } blocker)
+            await blocker;
+    }
 
-            var (error, item) = await fs.GetAttributesAsync(file.Ino, interrupted);
-            if (error != FsError.None)
-                MarkStale(file.Ino);
-            else if (item.Size != 0UL)
-                await notifier.RaiseSizeAsync(file.Ino, item.Size);
-        }
-        finally
-        {
-            file.Sizing.Leave();
-        }
+    /// <summary>Like <see cref="SettleAsync"/> for a READ, which a refresh may be waiting for. If one prevents the
+    /// raise, it drops the pages when it ends.</summary>
+    /// <param name="file">The file; the caller shares its page lock.</param>
+    /// <param name="dataEnd">The end of the data in the reply; 0 if it has none.</param>
+    public async ValueTask SettleForReadAsync(OpenFileState file, ulong dataEnd)
+    {
+        _ = Refreshes.Admit(file.Ino, dataEnd, suppliesPages: true);
+        _ = await TrySettleAsync(file, suppliesPages: true, CancellationToken.None);
     }
 
     /// <summary>Waits for a raise that has read the size before a truncate, and must not follow the reply.</summary>
@@ -222,6 +268,108 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     {
         if (open.FindOpen(ino) is { } file && await file.Sizing.EnterAsync(default) == FsError.None)
             file.Sizing.Leave();
+    }
+
+    // Returns null, or what to wait for before the next attempt.
+    private async ValueTask<Task?> TrySettleAsync(OpenFileState file, bool suppliesPages, CancellationToken interrupted)
+    {
+        if (await file.Sizing.EnterAsync(interrupted) != FsError.None)
+            return null;
+        try
+        {
+            lock (_stale)
+            {
+                bool isResized = file.ShowsPages
+                    && (file.SettledResize != file.LastResize || PendingSizeOf(file.Ino) is not null);
+                file.SettledResize = file.LastResize;
+                if (!_stale.Remove(file.Ino) && !isResized)
+                    return null;
+            }
+
+            var (error, item) = await fs.GetAttributesAsync(file.Ino, interrupted);
+            var blocker = Refreshes.Admit(file.Ino, item.Size, suppliesPages);
+            if (error != FsError.None || blocker is not null)
+                MarkStale(file.Ino);
+            else if (item.Size != 0UL)
+                await notifier.RaiseSizeAsync(file.Ino, item.Size);
+            return blocker;
+        }
+        finally
+        {
+            file.Sizing.Leave();
+        }
+    }
+
+    // Returns the kernel's size of a file; null if the file cannot be opened.
+    private async Task<ulong?> PeekCachedAsync(ulong ino)
+    {
+        ulong? size = null;
+        _ = await files.UseAsync(ino, handle => size = Peek(ino, handle), FuseNative.PathOnly);
+        return size;
+    }
+
+    // The same, after the kernel has requested the attributes. It may discard the reply.
+    private async Task<ulong?> StatAsync(ulong ino, bool isUrgent = false)
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var refresh = Refreshes.Begin(ino, Task.WhenAny(ended.Task, Task.Delay(LongestRefresh)), isUrgent);
+        ulong? size = null;
+        _ = await files.UseAsync(ino, Stat, FuseNative.PathOnly);
+
+        // The caller may hold the page lock or a lease.
+        _ = EndAsync();
+        return size;
+
+        void Stat(int handle)
+        {
+            _ = Peek(ino, handle);
+            refresh.Thread = (uint)Libc.CurrentThread();
+            size = FuseNative.GetCachedSize(handle, refreshes: true);
+            refresh.Thread = null;
+        }
+
+        async Task EndAsync()
+        {
+            if (!Refreshes.TryEnd(refresh, arePagesDropped: false))
+                await pages.DropAndRunAsync(ino, () => Refreshes.TryEnd(refresh, arePagesDropped: true));
+            ended.SetResult();
+        }
+    }
+
+    private ulong? Peek(ulong ino, int handle)
+    {
+        var file = open.FindOpen(ino);
+        var write = file is null ? default : AnsweredWriteOf(file);
+        ulong? size = FuseNative.GetCachedSize(handle, refreshes: false);
+        lock (_stale)
+        {
+            if (file is not null && size >= write.End && file.AnsweredWrite == write)
+                file.AnsweredWrite = default;
+        }
+
+        return size;
+    }
+
+    // A refresh can undo the write's raise before any peek has seen it, so the record expires.
+    private (uint Thread, ulong End, long AtMs) AnsweredWriteOf(OpenFileState file)
+    {
+        lock (_stale)
+        {
+            var write = file.AnsweredWrite;
+            return Environment.TickCount64 - write.AtMs < LongestLoan.TotalMilliseconds ? write : default;
+        }
+    }
+
+    private bool IsStale(ulong ino)
+    {
+        lock (_stale)
+            return _stale.Contains(ino);
+    }
+
+    private bool MayDiffer(OpenFileState file)
+    {
+        lock (_stale)
+            return IsStale(file.Ino) || PendingSizeOf(file.Ino) is not null || MayBeTooLarge(file);
     }
 
     private void End(Resize resize)
@@ -246,10 +394,6 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
 
         return largest;
     }
-
-    // The first GETATTR after a lock handoff raises the size by a notification, so the kernel discards its reply.
-    private async Task<bool> RefreshAsync(ulong ino, bool isLocked) =>
-        await CompareAsync(ino, isLocked, refreshes: true) || await CompareAsync(ino, isLocked, refreshes: true);
 
     // False: the kernel has a wrong size.
     private async Task<bool> CompareAsync(ulong ino, bool isLocked, bool refreshes)
@@ -292,7 +436,7 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     {
         try
         {
-            return await files.GetCachedSizeAsync(ino, refreshes).WaitAsync(Timeout);
+            return await (refreshes ? StatAsync(ino) : PeekCachedAsync(ino)).WaitAsync(Timeout);
         }
         catch (TimeoutException)
         {

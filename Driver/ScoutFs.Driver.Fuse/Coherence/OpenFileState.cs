@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Threading;
-using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
@@ -21,7 +20,6 @@ internal sealed class OpenFileState(ulong ino)
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
     private readonly List<(ulong From, ulong To)> _unanswered = [];
-    private Dictionary<ulong, long>? _cutAtMs;
     private int _readsBegun;
 
     private volatile LockMode _lent;
@@ -83,6 +81,13 @@ internal sealed class OpenFileState(ulong ino)
     /// <summary>The resize after which the kernel's size was last raised; same guard.</summary>
     public long SettledResize { get; set; }
 
+    /// <summary>The last answered write, until the kernel is known to have raised its size to that end; same guard.
+    /// </summary>
+    public (uint Thread, ulong End, long AtMs) AnsweredWrite { get; set; }
+
+    /// <summary>A process can see its cached pages, through read(2) or a mapping.</summary>
+    public bool ShowsPages => CachedReaderCount > 0 || (ReaderCount > 0 && ReadsBegun != 0);
+
     /// <summary>The append whose next request is expected, or null; accessed with Interlocked.</summary>
     public ref SplitAppend? Append => ref _append;
 
@@ -136,7 +141,6 @@ internal sealed class OpenFileState(ulong ino)
     {
         lock (_mutex)
         {
-            ExpireCuts();
             _unanswered.Add(pages);
             _readsBegun++;
         }
@@ -147,35 +151,6 @@ internal sealed class OpenFileState(ulong ino)
     {
         lock (_mutex)
             _ = _unanswered.Remove(pages);
-    }
-
-    /// <summary>Records a reply that may lower the kernel's size. Its caller then zeroes the rest of that page, after
-    /// any READ of it.</summary>
-    public void OnCut(ulong sizeBytes)
-    {
-        lock (_mutex)
-        {
-            ExpireCuts();
-            (_cutAtMs ??= [])[sizeBytes] = Environment.TickCount64;
-        }
-    }
-
-    /// <summary>Removes and returns the sizes within a byte range from which the kernel may zero a page.</summary>
-    public ulong[] TakeCuts(ulong from, ulong to)
-    {
-        ulong[] cuts = [];
-        lock (_mutex)
-        {
-            if (_cutAtMs is null)
-                return cuts;
-            foreach (var (size, _) in _cutAtMs)
-            {
-                if (size > from && size < to && _cutAtMs.Remove(size))
-                    cuts = [.. cuts, size];
-            }
-        }
-
-        return cuts;
     }
 
     /// <summary>Returns the parts of a range that have no pending READ, in ascending order.</summary>
@@ -203,19 +178,5 @@ internal sealed class OpenFileState(ulong ino)
         if (at < pages.To)
             parts.Add((at, pages.To));
         return parts;
-    }
-
-    private void ExpireCuts()
-    {
-        if (_cutAtMs is null)
-            return;
-        foreach (var (size, atMs) in _cutAtMs)
-        {
-            bool isBlocked = false;
-            foreach (var (from, to) in _unanswered)
-                isBlocked |= size > from && size < to;
-            if (!isBlocked && Environment.TickCount64 - atMs > DentryLeases.ReplyMarginMs)
-                _ = _cutAtMs.Remove(size);
-        }
     }
 }

@@ -41,7 +41,8 @@ internal sealed class PageCacheCoherence(
     public OpenFileTable Files { get; } = open;
 
     /// <summary>Keeps the kernel's file sizes current.</summary>
-    public InodeSizeSync Sizes { get; } = new(fs, notifier, files, open);
+    public InodeSizeSync Sizes =>
+        field ?? Interlocked.CompareExchange(ref field, new(fs, notifier, files, Files, this), null) ?? field;
 
     /// <summary>The kernel ignores the page cache in direct reads and writes; valid after INIT.</summary>
     public bool IsIgnoredByDirectIo { get; set; }
@@ -72,12 +73,8 @@ internal sealed class PageCacheCoherence(
         return FsError.None;
     }
 
-    /// <summary>Raises the kernel's size before an application learns the size and uses mappings up to it.</summary>
-    public ValueTask SettleSizeAsync(ulong ino, CancellationToken interrupted) =>
-        Files.FindOpen(ino) is { } file ? Sizes.SettleAsync(file, interrupted) : default;
-
     /// <summary>See <see cref="InodeSizeSync.CorrectAsync"/>.</summary>
-    public ValueTask CorrectSizeAsync(ulong ino, bool isLocked) => Sizes.CorrectAsync(ino, isLocked, this);
+    public ValueTask CorrectSizeAsync(ulong ino, bool isLocked) => Sizes.CorrectAsync(ino, isLocked);
 
     /// <summary>Serves a READ for the page cache. Parameters and result are those of a normal read.</summary>
     public async ValueTask<(FsError Error, int Read)> ReadAsync(
@@ -144,6 +141,17 @@ internal sealed class PageCacheCoherence(
             file.PageLock.Leave();
             Files.Close(ino, SharedAccess.None);
         }
+    }
+
+    /// <summary>Drops all pages of a file, and runs a step before any is supplied again.</summary>
+    public async Task DropAndRunAsync(ulong ino, Action step)
+    {
+        var file = Files.Open(ino, SharedAccess.None);
+        _ = await file.PageLock.EnterAsync(CancellationToken.None);
+        await DropAllAsync(file);
+        step();
+        file.PageLock.Leave();
+        Files.Close(ino, SharedAccess.None);
     }
 
     /// <summary>Has the kernel write back and drop a byte range of a file, if it may have pages.</summary>
@@ -291,7 +299,7 @@ internal sealed class PageCacheCoherence(
 
             if (error != FsError.None)
                 return (error, 0);
-            await Sizes.SettleAsync(file, CancellationToken.None);
+            await Sizes.SettleForReadAsync(file, read == 0 ? 0 : offset + (ulong)read);
             file.OnLeased(mode);
             if (checksSize && read < target.Length && !await Sizes.TryLowerAsync(file))
                 return (FsError.Stale, 0);
@@ -299,8 +307,6 @@ internal sealed class PageCacheCoherence(
             file.Buffered?.OnSupplied(pages);
             if (mode == LockMode.Write)
                 Files.OnSupplying(file);
-            foreach (ulong cut in file.TakeCuts(offset, offset + (ulong)read))
-                _ = DropCutAsync(file, cut);
             file.OnReadReady(pages);
             if (!fs.IsSuspended)
                 return (error, read);
@@ -340,16 +346,6 @@ internal sealed class PageCacheCoherence(
 
         Files.Close(ino, SharedAccess.None);
         return error;
-    }
-
-    // The file has grown again, so the kernel may zero valid data. Nothing tells when, so the drop is repeated.
-    private async Task DropCutAsync(OpenFileState file, ulong sizeBytes)
-    {
-        for (int delayMs = PollMs; delayMs < 2 * DentryLeases.ReplyMarginMs; delayMs *= 8)
-        {
-            await Task.Delay(delayMs);
-            _ = await DropRangeAsync(file.Ino, sizeBytes, 1, CancellationToken.None);
-        }
     }
 
     private async Task DropAllAsync(OpenFileState file)

@@ -35,16 +35,32 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         var file = pages.Files.FindOpen(request.Header.Node)!;
         var wanted = request.Arguments<FuseWriteIn>();
         var buffered = IsBuffered(wanted) ? file.Buffered : null;
-        bool resizes = file.CachedReaderCount > 0
+        bool resizes = file.ShowsPages
             && (wanted.Offset + wanted.Length > sizeBytes || pages.Sizes.IsUnverified(file.Ino));
-        using var resize = resizes ? pages.Sizes.BeginResize(file.Ino) : default;
-        buffered?.OnBegun(wanted);
-        var outcome = await PlaceAsync(request, file, sizeBytes);
-        buffered?.OnEnded();
+        Outcome outcome;
+        using (resizes ? pages.Sizes.BeginResize(file.Ino) : default)
+        {
+            if (resizes)
+                pages.Sizes.SetAnsweredWrite(file);
+            buffered?.OnBegun(wanted);
+            outcome = await PlaceAsync(request, file, sizeBytes);
+            buffered?.OnEnded();
+        }
+
+        // The reply raises the kernel's size to the stated end, which is past EOF if a truncate came first. A buffered
+        // write may have locked a page, and a split append holds the page lock.
         ulong end = wanted.Offset + (ulong)outcome.Written;
+        bool mayWaitForPages = resizes && outcome.Written > 0 && buffered is null
+            && Volatile.Read(ref file.Append) is null;
+        if (mayWaitForPages)
+            await pages.Sizes.Refreshes.AdmitAsync(file.Ino, outcome.SizeBytes);
         using var reply = resizes ? pages.Sizes.BeginResize(file.Ino, end) : default;
+        if (mayWaitForPages && fs.TryGetAttributes(file.Ino, out var item) && end > item.Size)
+            _ = await pages.DropRangeAsync(file.Ino, item.Size, end - item.Size, CancellationToken.None);
         if (outcome.SizeBytes > sizeBytes && Volatile.Read(ref file.Append) is null)
             await notices.OnExtendedAsync(file.Ino, outcome.SizeBytes);
+        if (mayWaitForPages)
+            pages.Sizes.SetAnsweredWrite(file, request.Header.Pid, end);
         return (outcome.Error, outcome.Written);
     }
 

@@ -53,7 +53,7 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public ValueTask CorrectSizeAsync(FuseRequest request) => default;
 
     /// <inheritdoc/>
-    public ValueTask SettleSizeAsync(ulong ino, CancellationToken interrupted) => default;
+    public ValueTask SettleSizeAsync(FuseRequest request, ulong ino) => default;
 
     /// <inheritdoc/>
     public Task RaiseSizeAsync(ulong ino, ulong sizeBytes) => notifier.RaiseSizeAsync(ino, sizeBytes);

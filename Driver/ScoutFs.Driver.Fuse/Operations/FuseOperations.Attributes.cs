@@ -47,7 +47,7 @@ internal sealed partial class FuseOperations
     {
         ulong ino = request.Header.Node;
         var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
-        await _kernelCaches.SettleSizeAsync(ino, request.Interrupted);
+        await _kernelCaches.SettleSizeAsync(request, ino);
         if (error != FsError.None || !IKernelCaches.MayHideMappedData(item) || _caches.IsOwn(request.Header.Pid))
             return (error, item);
 

@@ -242,6 +242,7 @@ internal sealed partial class FuseOperations
     {
         ulong ino = request.Arguments<ulong>();
         bool isLinkable = _kernelCaches.IsLinkable(ino);
+        await _kernelCaches.SettleSizeAsync(request, ino);
         var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
         if (error == FsError.None)
         {

@@ -74,16 +74,6 @@ internal sealed class SelfMountFiles
         return isUsed;
     }
 
-    /// <summary>Returns the size that the kernel has cached for a file; null if the file cannot be opened.</summary>
-    /// <param name="ino">Inode number.</param>
-    /// <param name="refreshes">Makes the kernel request the attributes first.</param>
-    public async Task<ulong?> GetCachedSizeAsync(ulong ino, bool refreshes)
-    {
-        ulong? size = null;
-        _ = await UseAsync(ino, handle => size = FuseNative.GetCachedSize(handle, refreshes), FuseNative.PathOnly);
-        return size;
-    }
-
     /// <summary>Looks up the current path of a directory, which makes the kernel move its dentry there.</summary>
     /// <returns>False if the lookup failed and should be retried.</returns>
     public async Task<bool> LookUpAsync(ulong ino)

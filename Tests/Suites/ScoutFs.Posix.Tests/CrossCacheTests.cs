@@ -240,8 +240,7 @@ public sealed class CrossCacheTests : ClusterFixture
                 RepeatAsync(() => reader.TextAt(0, Page)),
                 RepeatAsync(() => reader.Stat()));
 
-            for (var watch = Stopwatch.StartNew(); reader.TextAt(0, Page).Contains('\0'); await Task.Delay(10))
-                Assert.That(watch.Elapsed, Is.LessThan(TimeSpan.FromSeconds(30)), $"round {round}");
+            Assert.That(reader.TextAt(0, Page), Does.Match("^x+$"), $"round {round}");
 
             Task RepeatAsync(Action call) => Task.Run(() =>
             {
