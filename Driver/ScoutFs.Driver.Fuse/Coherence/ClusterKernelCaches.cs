@@ -199,7 +199,11 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     public InodeSizeSync.Resize BeginTruncation(ulong ino)
     {
         if (_pages.Files.FindOpen(ino) is { } file)
+        {
             _pages.Sizes.SetAnsweredWrite(file);
+            file.OnChanged(appendEnd: null);
+        }
+
         return _pages.Sizes.BeginResize(ino);
     }
 

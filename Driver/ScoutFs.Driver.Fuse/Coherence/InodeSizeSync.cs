@@ -128,6 +128,7 @@ internal sealed class InodeSizeSync(
     {
         if (open.FindOpen(ino) is not { } file)
             return;
+        file.OnSizeGiven(sizeBytes);
         bool isDiscarded = Refreshes.Find(ino, thread) is { } own
             ? !Refreshes.TryReply(own, sizeBytes)
             : file.ShowsPages && MayDiffer(file);
@@ -239,6 +240,8 @@ internal sealed class InodeSizeSync(
     /// <summary>Raises the kernel's size of a file to one that it has had.</summary>
     public async Task RaiseAsync(ulong ino, ulong sizeBytes)
     {
+        open.FindOpen(ino)?.OnSizeGiven(sizeBytes);
+
         // The file may have been truncated since.
         MarkStale(ino);
         if (sizeBytes != 0)
@@ -287,6 +290,7 @@ internal sealed class InodeSizeSync(
             }
 
             var (error, item) = await fs.GetAttributesAsync(file.Ino, interrupted);
+            file.OnSizeGiven(item.Size);
             var blocker = Refreshes.Admit(file.Ino, item.Size, suppliesPages);
             if (error != FsError.None || blocker is not null)
                 MarkStale(file.Ino);

@@ -16,11 +16,14 @@ internal sealed class OpenFileState(ulong ino)
     public const ulong End = long.MaxValue - PageBytes + 1;
 
     private const ulong PageBytes = FormatConstants.SmallBlockBytes;
+    private const int MaxEnds = 1024;
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
     private readonly List<(ulong From, ulong To)> _unanswered = [];
     private int _readsBegun;
+    private ulong? _appendEnd;
+    private Queue<ulong>? _laterEnds;
 
     private volatile LockMode _lent;
     private SplitAppend? _append;
@@ -153,6 +156,50 @@ internal sealed class OpenFileState(ulong ino)
             _ = _unanswered.Remove(pages);
     }
 
+    /// <summary>Records this node's last change of the file.</summary>
+    /// <param name="appendEnd">The end of a write at EOF; null for any other write, and for a truncate.</param>
+    public void OnChanged(ulong? appendEnd)
+    {
+        lock (_mutex)
+        {
+            _appendEnd = appendEnd;
+            while (_laterEnds is { Count: > 0 } && !(_laterEnds.Peek() > appendEnd))
+                _ = _laterEnds.Dequeue();
+        }
+    }
+
+    /// <summary>Records a size that the kernel may get other than by a write.</summary>
+    public void OnSizeGiven(ulong sizeBytes)
+    {
+        lock (_mutex)
+        {
+            if (_appendEnd is null || WasEnd(sizeBytes))
+                return;
+            (_laterEnds ??= []).Enqueue(sizeBytes);
+            if (_laterEnds.Count > MaxEnds)
+                _ = _laterEnds.Dequeue();
+        }
+    }
+
+    /// <summary>Whether this node last wrote at EOF, and the kernel may since have had an offset as the size. Forgets
+    /// that offset, so that a positional write succeeds when it is repeated.</summary>
+    public bool TakeEnd(ulong offset)
+    {
+        lock (_mutex)
+        {
+            if (!WasEnd(offset))
+                return false;
+            _appendEnd = End;
+            for (int left = _laterEnds?.Count ?? 0; left > 0; left--)
+            {
+                if (_laterEnds!.Dequeue() is var end && end != offset)
+                    _laterEnds.Enqueue(end);
+            }
+
+            return true;
+        }
+    }
+
     /// <summary>Returns the parts of a range that have no pending READ, in ascending order.</summary>
     /// <param name="pages">The range.</param>
     /// <param name="skipped">Further pages to leave out.</param>
@@ -179,4 +226,6 @@ internal sealed class OpenFileState(ulong ino)
             parts.Add((at, pages.To));
         return parts;
     }
+
+    private bool WasEnd(ulong offset) => _appendEnd == offset || _laterEnds?.Contains(offset) == true;
 }

@@ -28,8 +28,8 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     /// <summary>Writes the bytes of a WRITE request.</summary>
     /// <param name="request">The request.</param>
     /// <param name="sizeBytes">Size of the file, read after the request arrived.</param>
-    /// <returns>As any write; Stale if an unknown call may be an append that would overwrite another node's data.
-    /// </returns>
+    /// <returns>As any write; Stale if an unknown call may be an append that would overwrite another node's data,
+    /// or leave a hole.</returns>
     public async ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes)
     {
         var file = pages.Files.FindOpen(request.Header.Node)!;
@@ -133,21 +133,24 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
             : await PutAsync(request, file, WriteFlags.None);
     }
 
-    // An unknown call at the kernel's outdated EOF may have RWF_APPEND. Holes and zeros are safe to overwrite.
+    // An unknown call at an outdated EOF may have RWF_APPEND. The kernel can have got another size since it chose the
+    // offset. Holes and zeros are safe to overwrite.
     private async ValueTask<bool> MayLoseDataAsync(FuseRequest request, OpenFileState file)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         bool continues = file.LastEnd == wanted.Offset;
         file.LastEnd = null;
-        if (await pages.Sizes.PeekAsync(file.Ino) is not { } cached
-            || !(cached == wanted.Offset || (continues && cached < wanted.Offset)))
-        {
+        ulong? cached = await pages.Sizes.PeekAsync(file.Ino);
+        bool wasEnd = file.TakeEnd(wanted.Offset);
+        if (!wasEnd && cached != wanted.Offset && !(continues && cached < wanted.Offset))
             return false;
-        }
 
+        // The kernel ignores a lower size during a buffered write, so a repeated call would fail too.
+        bool leavesHole = wasEnd && !IsBuffered(wanted)
+            && await fs.GetAttributesAsync(file.Ino, default) is (FsError.None, var item) && wanted.Offset > item.Size;
         byte[] old = new byte[wanted.Length];
         var (error, read) = await fs.ReadAsync(file.Ino, wanted.Offset, old, false, default, isAccess: false);
-        if (error == FsError.None && !old.AsSpan(0, read).ContainsAnyExcept((byte)0))
+        if (!leavesHole && error == FsError.None && !old.AsSpan(0, read).ContainsAnyExcept((byte)0))
             return false;
 
         // So that the call succeeds when it is repeated.
@@ -250,6 +253,8 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                 return outcome.Written > 0 ? outcome : new Outcome(error);
             outcome = new Outcome(FsError.None, outcome.Written + written, item.Size);
         }
+
+        file.OnChanged(outcome.SizeBytes == wanted.Offset + wanted.Length ? outcome.SizeBytes : null);
 
         // The kernel stores the data of the next write in its pages only after this reply.
         if (!isAppend || outcome.SizeBytes == wanted.Offset + wanted.Length)

@@ -272,6 +272,40 @@ public sealed partial class CrossMountTests
         queue.Await().Ok();
     });
 
+    /// <summary>The daemon cannot tell this write from an append whose offset was chosen before the notice.</summary>
+    [Test]
+    public void Limit_AsyncWriteAtAnEndThatANoticeHasMoved_FailsOnce() => OnTwo((here, there) =>
+    {
+        using OpenFile file = here.Open("file", O_RDWR | O_CREAT), other = there.Open("file", O_WRONLY | O_APPEND);
+        using var queue = new AsyncQueue();
+        using var page = new PageBuffer(Page);
+        file.Write("ours").Ok();
+        other.Write("one").Ok();
+        other.Write("two").Ok();
+        foreach (Errno expected in new[] { ESTALE, OK })
+        {
+            queue.SubmitWrite(file, 7, page).Ok();
+            Assert.That(queue.Await().Error, Is.EqualTo(expected));
+        }
+    });
+
+    [Test]
+    public void Limit_AsyncAppendFlagAfterATruncate_FailsInsteadOfLeavingAHole() => OnTwo((here, there) =>
+    {
+        using OpenFile file = here.Open("file", O_WRONLY | O_CREAT);
+        using var queue = new AsyncQueue();
+        using var page = new PageBuffer(Page);
+        file.Write("ours").Ok();
+        there.Truncate("file", 0).Ok();
+        foreach (Errno expected in new[] { ESTALE, OK })
+        {
+            queue.SubmitWrite(file, 0, page, RwfAppend).Ok();
+            Assert.That(queue.Await().Error, Is.EqualTo(expected));
+        }
+
+        Assert.That(there.Stat("file").Size, Is.EqualTo(Page));
+    });
+
     [Test]
     public void Limit_OffsetAfterAnAppend_IsExactOnlyForReaders([Values(O_WRONLY, O_RDWR)] OpenFlags mode) =>
         OnTwo((here, there) =>
