@@ -245,7 +245,7 @@ internal sealed class InodeSizeSync(
         // The file may have been truncated since.
         MarkStale(ino);
         if (sizeBytes != 0)
-            await notifier.RaiseSizeAsync(ino, sizeBytes);
+            await notifier.RaiseSizeAsync(ino, sizeBytes, HasOnlyReadPages(open.FindOpen(ino)));
         MarkStale(ino);
     }
 
@@ -273,6 +273,8 @@ internal sealed class InodeSizeSync(
             file.Sizing.Leave();
     }
 
+    private static bool HasOnlyReadPages(OpenFileState? file) => file is { CachedReaderCount: > 0, WriterCount: 0 };
+
     // Returns null, or what to wait for before the next attempt.
     private async ValueTask<Task?> TrySettleAsync(OpenFileState file, bool suppliesPages, CancellationToken interrupted)
     {
@@ -295,7 +297,7 @@ internal sealed class InodeSizeSync(
             if (error != FsError.None || blocker is not null)
                 MarkStale(file.Ino);
             else if (item.Size != 0UL)
-                await notifier.RaiseSizeAsync(file.Ino, item.Size);
+                await notifier.RaiseSizeAsync(file.Ino, item.Size, HasOnlyReadPages(file));
             return blocker;
         }
         finally

@@ -57,13 +57,16 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
     /// owes.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="sizeBytes">At least 1.</param>
-    public async Task RaiseSizeAsync(ulong ino, ulong sizeBytes)
+    /// <param name="dropsPage">Drops that page afterward. A read(2) that finds it empty keeps it while it sleeps, and
+    /// then copies it up to a size that an append may have raised. Otherwise it looks the page up again.</param>
+    public async Task RaiseSizeAsync(ulong ino, ulong sizeBytes, bool dropsPage = false)
     {
         int thread = 0;
         Task told = _threads.RunAsync(() =>
         {
             Volatile.Write(ref thread, Libc.CurrentThread());
-            return Notify(FuseStore.Kind, new FuseStore { Node = ino, Offset = sizeBytes - 1, Length = 1 }, 1);
+            return Notify(FuseStore.Kind, new FuseStore { Node = ino, Offset = sizeBytes - 1, Length = 1 }, 1)
+                && dropsPage && DropPages(ino, (sizeBytes - 1, sizeBytes));
         });
         while (!told.IsCompleted)
         {
