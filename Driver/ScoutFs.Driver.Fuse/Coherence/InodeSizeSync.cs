@@ -120,6 +120,8 @@ internal sealed class InodeSizeSync(
         {
             file.CheckedDoubt = doubt;
         }
+
+        await AwaitOvertakenWriteAsync(file);
     }
 
     /// <summary>Makes the kernel discard a reply that could change its size of a file, unless the caller is one of
@@ -274,6 +276,19 @@ internal sealed class InodeSizeSync(
     }
 
     private static bool HasOnlyReadPages(OpenFileState? file) => file is { CachedReaderCount: > 0, WriterCount: 0 };
+
+    // An append that a truncate has overtaken raises the kernel's size past EOF. A reader must wait for that here: once
+    // it has locked a page, the writer waits for the reader instead.
+    private async ValueTask AwaitOvertakenWriteAsync(OpenFileState file)
+    {
+        Task? timeout = null;
+        while (timeout?.IsCompleted != true && fs.TryGetAttributes(file.Ino, out var item)
+            && (PendingSizeOf(file.Ino) > item.Size.Value || AnsweredWriteOf(file).End > item.Size))
+        {
+            _ = await Task.WhenAny(PeekCachedAsync(file.Ino), timeout ??= Task.Delay(LongestLoan));
+            await Task.Delay(1);
+        }
+    }
 
     // Returns null, or what to wait for before the next attempt.
     private async ValueTask<Task?> TrySettleAsync(OpenFileState file, bool suppliesPages, CancellationToken interrupted)
