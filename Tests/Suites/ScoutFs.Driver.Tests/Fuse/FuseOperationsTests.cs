@@ -145,6 +145,9 @@ internal sealed class FuseOperationsTests : MountedFixture
     {
         ulong ino = await MakeFileAsync("f", Random(4 * 4096));
         await WriteAsync(ino, 4 * Block, Random(4096));
+
+        // What these writes would leave on a kernel-module node.
+        Assert.That(await Fs.FallocateAsync(ino, 0, 8 * Block, true, None), Is.EqualTo(FsError.None));
         Assert.That(await ExtentsAsync(ino), Does.EndWith("u"));
         Assert.That(await AskAsync<byte>(FuseOpcode.GetAttr, ino, 0), Is.Zero);
         Assert.That(_request.Read<FuseAttrOut>().Attr.Blocks, Is.EqualTo(5 * 8));
