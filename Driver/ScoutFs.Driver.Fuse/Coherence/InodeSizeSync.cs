@@ -308,7 +308,7 @@ internal sealed class InodeSizeSync(
 
             var (error, item) = await fs.GetAttributesAsync(file.Ino, interrupted);
             file.OnSizeGiven(item.Size);
-            var blocker = Refreshes.Admit(file.Ino, item.Size, suppliesPages);
+            var blocker = Refreshes.Admit(file.Ino, item.Size, suppliesPages)?.Ended;
             if (error != FsError.None || blocker is not null)
                 MarkStale(file.Ino);
             else if (item.Size != 0UL)

@@ -54,10 +54,10 @@ internal sealed class SizeRefreshes
     /// <param name="ino">Inode number.</param>
     /// <param name="sizeBytes">The size.</param>
     /// <param name="suppliesPages">The kernel gets pages regardless of the result.</param>
-    /// <returns>Null, or what to wait for before asking again.</returns>
-    public Task? Admit(ulong ino, ulong sizeBytes, bool suppliesPages = false)
+    /// <returns>Null, or the call to wait for before asking again.</returns>
+    public Refresh? Admit(ulong ino, ulong sizeBytes, bool suppliesPages = false)
     {
-        Task? blocker = null;
+        Refresh? blocker = null;
         lock (_running)
         {
             foreach (var refresh in _running)
@@ -68,7 +68,7 @@ internal sealed class SizeRefreshes
                 if (!(refresh.RepliedBytes < sizeBytes))
                     continue;
                 refresh.MayZeroData |= suppliesPages;
-                blocker = refresh.Ended.IsCompleted ? blocker : refresh.Ended;
+                blocker = refresh.Ended.IsCompleted ? blocker : refresh;
             }
         }
 
@@ -79,7 +79,7 @@ internal sealed class SizeRefreshes
     public async ValueTask AdmitAsync(ulong ino, ulong sizeBytes)
     {
         while (Admit(ino, sizeBytes) is { } blocker)
-            await blocker;
+            await blocker.Ended;
     }
 
     /// <summary>Removes a call that has returned, unless the file's pages must be dropped first.</summary>
