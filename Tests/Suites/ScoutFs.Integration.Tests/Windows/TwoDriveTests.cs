@@ -9,7 +9,6 @@ using Fsp.Interop;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using ScoutFs.Testing.Windows.Drives;
-using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Calls;
 using ScoutFs.WinFsp.Host.Kernel;
