@@ -90,8 +90,8 @@ internal sealed partial class ClusterKernelCaches
             : Task.CompletedTask;
 
     /// <inheritdoc/>
-    public Task EndListingAsync(ulong directory, bool isCutShort) =>
-        _cachesUnderLocks && (isCutShort || _listings.IsSuspect(directory))
+    public Task EndListingAsync(ulong directory, bool isOutdated) =>
+        _cachesUnderLocks && (isOutdated || _listings.IsSuspect(directory))
             ? _notifier.DropListingAsync(directory)
             : Task.CompletedTask;
 }

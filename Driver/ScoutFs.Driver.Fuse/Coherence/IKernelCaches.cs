@@ -90,9 +90,9 @@ internal interface IKernelCaches
 
     /// <summary>Prepares for the reply that completes the kernel's cached listing.</summary>
     /// <param name="directory">Directory.</param>
-    /// <param name="isCutShort">The listing ends before the newest names. One that is starting concurrently must not
-    /// continue from the cache, or it would omit them.</param>
-    Task EndListingAsync(ulong directory, bool isCutShort = false);
+    /// <param name="isOutdated">The cache may lack new names, or have removed ones. A concurrent listing must not
+    /// continue from it.</param>
+    Task EndListingAsync(ulong directory, bool isOutdated = false);
 
     /// <summary>Handles OPEN.</summary>
     ValueTask OpenAsync(FuseRequest request);

@@ -108,8 +108,8 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public Task BeginListingAsync(ulong directory, bool isStart) => Task.CompletedTask;
 
     /// <inheritdoc/>
-    public Task EndListingAsync(ulong directory, bool isCutShort) =>
-        isCutShort ? notifier.DropListingAsync(directory) : Task.CompletedTask;
+    public Task EndListingAsync(ulong directory, bool isOutdated) =>
+        isOutdated ? notifier.DropListingAsync(directory) : Task.CompletedTask;
 
     /// <inheritdoc/>
     public ValueTask OpenAsync(FuseRequest request)

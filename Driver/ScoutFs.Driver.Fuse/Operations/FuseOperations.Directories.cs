@@ -55,7 +55,11 @@ internal sealed partial class FuseOperations
         if (listed == FsError.Corrupt && used == 0)
             (listed, used) = await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
         if (used == 0)
-            await _kernelCaches.EndListingAsync(request.Header.Node, MayHaveNamesAfter(request.Header.Node, lastPos));
+        {
+            ulong node = request.Header.Node;
+            await _kernelCaches.EndListingAsync(node, _readdirLimits.End(node) || MayHaveNamesAfter(node, lastPos));
+        }
+
         if (listed != FsError.None && used == 0)
             request.Reply(listed);
         else

@@ -16,14 +16,31 @@ internal sealed class ReaddirLimits
     private const int MaxDirectories = 4096;
 
     private readonly Lock _mutex = new();
-    private readonly Dictionary<ulong, ulong> _lastPositions = new(MaxDirectories);
+    private readonly Dictionary<ulong, (ulong LastPos, int OpenCount, bool IsMixed)> _lastPositions =
+        new(MaxDirectories);
 
     /// <summary>Finds the last position of a listing in progress.</summary>
     /// <returns>False if none is recorded.</returns>
     public bool TryFind(ulong directory, out ulong lastPos)
     {
         lock (_mutex)
-            return _lastPositions.TryGetValue(directory, out lastPos);
+        {
+            bool isFound = _lastPositions.TryGetValue(directory, out var found);
+            lastPos = found.LastPos;
+            return isFound;
+        }
+    }
+
+    /// <summary>Notes the end of a listing. Returns whether listings with different limits have overlapped, so that
+    /// the kernel's cache may have a name at both its old and its new position.</summary>
+    public bool End(ulong directory)
+    {
+        lock (_mutex)
+        {
+            if (_lastPositions.TryGetValue(directory, out var found) && found.OpenCount > 0)
+                _lastPositions[directory] = found with { OpenCount = found.OpenCount - 1 };
+            return found.IsMixed;
+        }
     }
 
     /// <summary>Removes the limit of a directory, so that the next request of a listing sets a new one.</summary>
