@@ -25,6 +25,18 @@ public sealed class CrossCacheTests : ClusterFixture
     private protected override string Options => ",cluster_cache_delay_ms=0";
 
     [Test]
+    public void Blocks_OfAHoleThatAMappingHasFilled_AreNotZero()
+    {
+        using Folder here = Here.Make("island");
+        using OpenFile file = here.Open("file", O_RDWR | O_CREAT);
+        file.Truncate(256 * Page).Ok();
+        using Mapping mapping = Mapping.Of(file, 256 * Page);
+        Assert.That(here.Stat("file").Blocks, Is.Zero);
+        mapping.Write(Page, "island").Ok();
+        Assert.That(here.Stat("file").Blocks, Is.Positive);
+    }
+
+    [Test]
     public async Task RepeatedCalls_WhileTheDaemonIsStopped_AreServedByTheKernel()
     {
         using Folder top = Here.Make("stopped");

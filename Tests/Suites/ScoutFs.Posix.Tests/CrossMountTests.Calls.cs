@@ -144,17 +144,6 @@ public sealed partial class CrossMountTests
     });
 
     [Test]
-    public void Blocks_OfAHoleThatAMappingHasFilled_AreNotZero() => OnTwo((here, _) =>
-    {
-        using OpenFile file = here.Open("file", O_RDWR | O_CREAT);
-        file.Truncate(Mib).Ok();
-        using Mapping mapping = Mapping.Of(file, Mib);
-        Assert.That(here.Stat("file").Blocks, Is.Zero);
-        mapping.Write(Page, "island").Ok();
-        Assert.That(here.Stat("file").Blocks, Is.Positive);
-    });
-
-    [Test]
     public void Reader_ThatOpensBetweenTwoAppends_LearnsOfTheSecond() => OnTwo((here, there) =>
     {
         using OpenFile writer = here.Open("file", O_WRONLY | O_CREAT | O_APPEND);

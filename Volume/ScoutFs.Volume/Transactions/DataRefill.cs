@@ -11,7 +11,8 @@ namespace ScoutFs.Volume.Transactions;
 /// <param name="gate">The mount lock.</param>
 /// <param name="writer">Has the tree.</param>
 /// <param name="transaction">Has the pool.</param>
-internal sealed class DataRefill(Lock gate, LogTreeWriter writer, Transaction transaction)
+/// <param name="hasFreed">Returns whether the open generation has freed data blocks.</param>
+internal sealed class DataRefill(Lock gate, LogTreeWriter writer, Transaction transaction, Func<bool> hasFreed)
 {
     private readonly DataSpace _space = transaction.DataSpace;
 
@@ -150,7 +151,7 @@ internal sealed class DataRefill(Lock gate, LogTreeWriter writer, Transaction tr
         {
             // A commit obtains more blocks unless the leader has none left and this mount has freed none.
             bool isLow = (writer.Log.DataAvail.Flags.Value & AllocRoot.FlagLow) != 0
-                && !transaction.HasFreedData && writer.Log.DataFreed.TotalLen == 0UL;
+                && !hasFreed() && writer.Log.DataFreed.TotalLen == 0UL;
             bool needsWindows = _space.FreeBlocks < DataSpace.RefillThreshold && (isLow || !_space.IsRefillDue);
             if (needsWindows && _space.Windows.CloseAll())
                 return FsError.None;

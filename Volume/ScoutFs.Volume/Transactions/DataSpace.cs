@@ -86,7 +86,10 @@ public sealed class DataSpace : IPrerequisite
     /// </summary>
     public bool TryBeginSearch(in BlockRequest request)
     {
-        if (!_transaction.MaySearchData || _searches.Count >= MaxExtents || Windows.Has(request.Ino, request.Block))
+        // A search never waits for a commit.
+        bool maySearch = !_transaction.IsCommitting && _transaction.HasSpareBlocks
+            && _transaction.GrantedDataBlocks > FreeBlocks + Windows.Blocks;
+        if (!maySearch || _searches.Count >= MaxExtents || Windows.Has(request.Ino, request.Block))
             return false;
         if (FreeBlocks > 0)
         {

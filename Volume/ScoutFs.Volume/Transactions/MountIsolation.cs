@@ -1,5 +1,6 @@
 using System;
 using System.Threading;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
@@ -14,6 +15,11 @@ internal sealed class MountIsolation(Lock gate)
 
     /// <summary>Called once, without the mount lock, when the mount is isolated.</summary>
     public Action? OnIsolated { get; set; }
+
+    /// <summary>What to append to a reason that names an error.</summary>
+    public static string AdviceFor(FsError error) => FsErrorTable.ClassOf(error) == FsErrorClass.Corruption
+        ? " If \"scoutfs check\" confirms corruption, use \"scoutfs repair\"."
+        : "";
 
     /// <summary>Forbids any further change or commit. Call it before releasing the mount lock, so that no commit can
     /// see a partial change. Then call <see cref="Notify"/> without the mount lock.</summary>

@@ -169,10 +169,6 @@ public sealed partial class Transaction
             _ = await CommitAsync(CancellationToken.None);
     }
 
-    private static string AdviceFor(FsError error) => FsErrorTable.ClassOf(error) == FsErrorClass.Corruption
-        ? " If \"scoutfs check\" confirms corruption, use \"scoutfs repair\"."
-        : "";
-
     private async ValueTask<FsError> CloseAsync(bool waitsForNext, CancellationToken cancellationToken)
     {
         while (true)
@@ -273,7 +269,7 @@ public sealed partial class Transaction
         {
             Isolate(
                 $"Cannot prepare a commit: {FsErrorTable.TextOf(error)}; {_writer.Fault}. "
-                + "The last committed state is intact. Mount the volume again." + AdviceFor(error));
+                + "The last committed state is intact. Mount the volume again." + MountIsolation.AdviceFor(error));
             _ = await data.Task;
             return FsError.Isolated;
         }

@@ -22,15 +22,9 @@ public sealed partial class Transaction
     /// <summary>Whether the mount has too few data blocks for the largest operation.</summary>
     internal bool IsDataExhausted => _writer.UntakenDataBlocks < DataSpace.RefillThreshold;
 
-    /// <summary>Whether a refill could search the tree without a wait for a commit.</summary>
-    internal bool MaySearchData => _running is null && _writer.UntakenDataBlocks > 0 && HasSpareBlocks;
-
     /// <summary>Whether the commit can afford changes of the data_avail tree that only improve placement.</summary>
     internal bool HasSpareBlocks =>
         NeededBlocks() + (2 * CommitBudget.BaseBlocks) < Math.Min(_writer.AvailableBlocks, _writer.FreedListSlots);
-
-    /// <summary>Whether the open generation has freed data blocks.</summary>
-    internal bool HasFreedData => _freedData.Count > 0;
 
     /// <summary>Data blocks of 4 KiB that were freed in the open transaction.</summary>
     internal long FreedDataBlocks { get; private set; }
@@ -132,11 +126,11 @@ public sealed partial class Transaction
         await Task.Yield();
         try
         {
-            var error = await new DataRefill(_gate, _writer, this).RunAsync();
+            var error = await new DataRefill(_gate, _writer, this, () => _freedData.Count > 0).RunAsync();
             if (error is FsError.None or FsError.NoSpace or FsError.WouldBlock)
                 return error;
             Isolate($"Cannot read this mount's free data extents: {FsErrorTable.TextOf(error)}; {_writer.Fault}."
-                + AdviceFor(error));
+                + MountIsolation.AdviceFor(error));
             return FsError.Isolated;
         }
         catch (Exception exception) when (exception is not OperationCanceledException)

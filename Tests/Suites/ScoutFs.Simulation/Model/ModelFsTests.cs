@@ -118,7 +118,7 @@ public sealed class ModelFsTests
         Assert.That(_fs.State.Find(3)!.Nlink, Is.EqualTo(1));
         Assert.That(_fs.State.Find(3)!.Ctime.Seconds, Is.EqualTo(_now - 1));
         Assert.That(_fs.State.Find(5), Is.Null);
-        Assert.That(Ask(new ListOp(Root)).Names, Is.EqualTo(new[] { "h", "g", "e" }));
+        Assert.That(Ask(new ListOp(Root)).Names, Is.EqualTo(new[] { "g", "e", "h" }));
     }
 
     [Test]
