@@ -61,9 +61,15 @@ internal sealed class ReaddirLimits
             if (_lastPositions.Count >= MaxDirectories)
                 _lastPositions.Clear();
 
-            // A listing that read the directory later may have recorded its limit first.
-            ulong lastPos = nextPos == 0 ? ulong.MaxValue : nextPos - 1;
-            return _lastPositions[directory] = Math.Max(lastPos, _lastPositions.GetValueOrDefault(directory));
+            // Concurrent listings may arrive here out of order, so a limit never decreases.
+            var (former, count, isMixed) = _lastPositions.GetValueOrDefault(directory);
+            ulong lastPos = Math.Max(former, nextPos == 0 ? ulong.MaxValue : nextPos - 1);
+
+            // Only a new limit counts as a further listing, so that later ones wear the abandoned ones off.
+            _lastPositions[directory] = count == 0 ? (lastPos, 1, false)
+                : former == lastPos ? (lastPos, count, isMixed)
+                : (lastPos, count + 1, true);
+            return lastPos;
         }
     }
 }
