@@ -20,6 +20,9 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
     // An operator who feeds a single drive needs one command for each cartridge.
     private static readonly TimeSpan MaxAge = TimeSpan.FromDays(1);
 
+    // A replacement whose pointer is unreadable.
+    private string? _damagedKey;
+
     private TapeCache Cache => pool.Cache;
 
     /// <summary>Fails unless all are intact. An earlier read counts only for a cartridge that is absent now.</summary>
@@ -86,6 +89,8 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
                     _ = families.Add(FamilyOf(key));
                     if (await Cache.FindAsync(key, end) is { } current)
                         yield return await RequirePlaceAsync(current, end);
+                    else if (await Cache.HasAsync(TapeKeys.Pointers + key, end))
+                        _damagedKey = key;
                 }
             }
             else if (await Cache.LocateAsync(entry.Version, end) is { Cartridge.IsKept: true, Place: var place })
@@ -103,23 +108,28 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
     private static string FamilyOf(string key) =>
         ContainerKey.TryParse(key) is { First: var first } ? ContainerKey.ForwardOf(first) : key;
 
-    // A missing pointer is no evidence that a replacement was deleted. The queue and the indexes show all of them.
+    // Only a tombstone is evidence that a replacement was deleted. The queue and the indexes show all replacements.
     private async Task RequirePointersAsync(HashSet<string> families, CancellationToken end)
     {
         if (await Cache.ListAsync(TapeKeys.Queue, end).FirstOrDefaultAsync(IsOrphanAsync, end) is { } queued)
             throw Lacks(queued.Key);
-        foreach (var cartridge in (await Cache.ListCartridgesAsync(end)).Where(one => one.Label.Id is not ""))
+        foreach (var cartridge in await Cache.ListCartridgesAsync(end))
         {
-            await foreach (var entry in Cache.ListEntriesAsync(cartridge.Label, end).Where(IsOrphanAsync))
-            {
-                if (await Cache.LocateAsync(entry.Version, end) is { Place.Barcode: var barcode })
-                {
-                    throw TapePool.Refusal(
-                        $"The cache has lost its record of {entry.Key}, which replaces data on {old.Barcode}. Run "
-                        + $"\"scoutfs-archiver tape scan {barcode}\", and repeat the command.");
-                }
-            }
+            if (cartridge.State == CartridgeState.Unscanned)
+                throw TapePool.Refusal(cartridge.FindProblem()!);
+            if (cartridge.Label.Id is "")
+                continue;
+            if (await Cache.ListEntriesAsync(cartridge.Label, end).FirstOrDefaultAsync(IsOrphanAsync, end) is { } lost)
+                throw NeedsScan(cartridge, lost.Key);
+
+            var indexes = await Cache.Medium.ListNumbersAsync<int>(TapeKeys.IndexesOf(cartridge.Label), end);
+            if (cartridge.IsTrusted
+                && Enumerable.Range(1, cartridge.LastFile).Except(indexes).Any(cartridge.HasVerified))
+                throw NeedsScan(cartridge, $"a bundle on {cartridge.Barcode}");
         }
+
+        if (_damagedKey is not null)
+            throw Lacks(_damagedKey);
 
         async ValueTask<bool> IsOrphanAsync(BundleEntry entry, CancellationToken token) =>
             families.Contains(FamilyOf(entry.Key))
@@ -147,6 +157,11 @@ internal sealed class SuccessorCheck(TapePool pool, Cartridge old)
         await Cache.LocateAsync(entry.Version, end) is { Cartridge.IsKept: true, Place: var place }
             ? place
             : throw Lacks(entry.Key);
+
+    private TapeException NeedsScan(Cartridge cartridge, string what) => TapePool.Refusal(
+        $"The cache has lost its record of {what}, which may replace data on {old.Barcode}. Run \"scoutfs-archiver "
+        + $"tape scan {cartridge.Barcode}\", and repeat the command. If it still fails, keep {old.Barcode}: it has an "
+        + "earlier copy, which tar can read.");
 
     private TapeException Lacks(string key) => TapePool.Refusal(
         $"No other cartridge has the current {key}. Run \"scoutfs-archiver verify\" and \"tape flush\", and repeat the "

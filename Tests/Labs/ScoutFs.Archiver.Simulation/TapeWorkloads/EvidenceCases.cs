@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Simulation.Devices;
 using ScoutFs.Archiver.Simulation.Hosts;
@@ -45,7 +46,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/reuse-reads/repacked", one => one.ReuseAfterCleaningAsync(1, isEncrypted: false)),
         Case("12-evidence/reuse-reads/merged", one => one.ReuseAfterCleaningAsync(4, isEncrypted: true)),
         .. from count in new[] { 1, 4 }
-           from loss in new[] { "missing", "damaged", "queued" }
+           from loss in new[] { "missing", "damaged", "queued", "unplaced", "unindexed", "forgotten" }
            select Case(
                $"12-evidence/reuse-reads/pointers-{loss}-{count}",
                one => one.ReuseAfterCleaningAsync(count, isEncrypted: false, loss)),
@@ -248,9 +249,11 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         _ = await ExpectAsync(0, $"tape repack {old.Barcode}");
         await UnchangedAsync(old, () => ExpectAsync(1, $"tape reuse {old.Barcode}", $"Import {successor.Barcode}"));
         Admin.Bring(Cache, successor);
-        if (pointerLoss is "missing" or "damaged")
+        if (pointerLoss is not (null or "queued"))
         {
             LosePointers();
+            if (pointerLoss is "forgotten")
+                _ = await ExpectAsync(0, $"tape forget {successor.Barcode}");
             string remedy = $"tape scan {successor.Barcode}";
             await UnchangedAsync(old, () => ExpectAsync(1, $"tape reuse {old.Barcode}", remedy));
             _ = await ExpectAsync(0, remedy);
@@ -260,9 +263,22 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
 
         void LosePointers()
         {
-            var keys = Cache.Objects.Keys.Where(key => key.StartsWith(TapeKeys.Pointers, StringComparison.Ordinal));
-            foreach (string key in keys.ToList())
-                Cache.Replace(key, pointerLoss is "damaged" ? new([1], 0) : null);
+            foreach (var (key, stored) in Cache.Objects.ToList())
+            {
+                string text = Encoding.UTF8.GetString(stored.Bytes);
+                bool isLost = key.Split('/') switch
+                {
+                    ["tape", "pointers", ..] => true,
+                    ["tape", "places", ..] => pointerLoss is "unplaced" or "unindexed" && Has(successor.Barcode)
+                        && Has("/contents/"),
+                    ["tape", "indexes", ..] => pointerLoss is "unindexed" && Has(successor.Barcode),
+                    _ => false,
+                };
+                if (isLost)
+                    Cache.Replace(key, pointerLoss is "damaged" ? new([1], 0) : null);
+
+                bool Has(string part) => text.Contains(part, StringComparison.Ordinal);
+            }
         }
     }
 
