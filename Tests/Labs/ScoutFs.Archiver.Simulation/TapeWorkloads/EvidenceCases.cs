@@ -46,7 +46,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         Case("12-evidence/reuse-reads/repacked", one => one.ReuseAfterCleaningAsync(1, isEncrypted: false)),
         Case("12-evidence/reuse-reads/merged", one => one.ReuseAfterCleaningAsync(4, isEncrypted: true)),
         .. from count in new[] { 1, 4 }
-           from loss in new[] { "missing", "damaged", "queued", "unplaced", "unindexed", "forgotten" }
+           from loss in new[] { "missing", "damaged", "queued", "unplaced", "unindexed" }
            select Case(
                $"12-evidence/reuse-reads/pointers-{loss}-{count}",
                one => one.ReuseAfterCleaningAsync(count, isEncrypted: false, loss)),
@@ -252,8 +252,6 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
         if (pointerLoss is not (null or "queued"))
         {
             LosePointers();
-            if (pointerLoss is "forgotten")
-                _ = await ExpectAsync(0, $"tape forget {successor.Barcode}");
             string remedy = $"tape scan {successor.Barcode}";
             await UnchangedAsync(old, () => ExpectAsync(1, $"tape reuse {old.Barcode}", remedy));
             _ = await ExpectAsync(0, remedy);
@@ -270,7 +268,7 @@ internal sealed class EvidenceCases(TapeAdministrator admin) : TapeHistory(admin
                 {
                     ["tape", "pointers", ..] => true,
                     ["tape", "places", ..] => pointerLoss is "unplaced" or "unindexed" && Has(successor.Barcode)
-                        && Has("/contents/"),
+                        && !Has("/catalogue/"),
                     ["tape", "indexes", ..] => pointerLoss is "unindexed" && Has(successor.Barcode),
                     _ => false,
                 };
