@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Format;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.StoreSets;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Platform.Text;
@@ -62,7 +63,7 @@ internal sealed class DataComparer(IArchiveVolume volume, ContentsArchive conten
         var extents = Clip(listed, 0, inode.Size).ToLookup(extent => extent.IsOffline);
         List<FileExtent> online = [.. extents[false]];
         IReadOnlyList<ContentsPiece> pieces = [];
-        if (await TryReadAsync(async from => pieces = await from.ReadMapAsync(copy, cancellationToken)))
+        if (await TryReadAsync(inode, copy, async from => pieces = await from.ReadMapAsync(copy, cancellationToken)))
             return await MatchesPiecesAsync(inode, copy, pieces, online, [.. extents[true]], cancellationToken);
 
         // Without the map, the checksum of the whole object serves as long as the file has the same holes.
@@ -143,7 +144,7 @@ internal sealed class DataComparer(IArchiveVolume volume, ContentsArchive conten
         if (parts.Count == 0)
             return true;
         byte[] stored = new byte[piece.Length];
-        if (!await TryReadAsync(from => from.ReadPieceAsync(copy, piece, stored, cancellation)))
+        if (!await TryReadAsync(inode, copy, from => from.ReadPieceAsync(copy, piece, stored, cancellation)))
             return null;
         bool isSame = true;
         await ReadAsync(
@@ -154,9 +155,21 @@ internal sealed class DataComparer(IArchiveVolume volume, ContentsArchive conten
         return isSame;
     }
 
-    // The checks of copies report what fails.
-    private Task<bool> TryReadAsync(Func<ContentsArchive, Task> read) =>
-        ArchiveReader.TryReadAsync(contents.Store.Set, store => read(contents.ForStore(store)));
+    private Task<bool> TryReadAsync(InodeState inode, CopyRecord copy, Func<ContentsArchive, Task> read) =>
+        ArchiveReader.TryReadAsync(contents.Store.Set, async store =>
+        {
+            try
+            {
+                await read(contents.ForStore(store));
+            }
+            catch (Exception exception) when (ArchiveReader.IsLoss(exception))
+            {
+                // A copy that a further store lacks may only await replication.
+                if (store == store.Set.First || exception is not StoreException { IsMissing: true })
+                    store.Set.Damage.Suspect(inode.Ino, copy);
+                throw;
+            }
+        });
 
     private async Task<string> HashAsync(
         InodeState inode, IEnumerable<FileExtent> extents, CancellationToken cancellationToken)

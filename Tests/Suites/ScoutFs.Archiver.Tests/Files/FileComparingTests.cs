@@ -114,6 +114,19 @@ internal sealed class FileComparingTests
         Assert.That(results[11].Outcome, Is.EqualTo(FileOutcome.Unchanged));
     }
 
+    [Test]
+    public async Task DamagedCopy_ThatAComparisonReads_ReachesStatus()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        _ = await site.ReleaseAsync();
+        await site.Volume.StageAsync(10, 1, 0, SimulatedSite.DataOf(10).AsMemory(0, 4096), None);
+        await site.DamageAsync('a', 10);
+        var (contents, copy) = (site.Contents, await site.CopyOfAsync(10));
+        var inode = (await site.Volume.DescribeAsync([10], None))[0].Inode;
+        Assert.That(await new DataComparer(site.Volume, contents).MatchesAsync(inode, copy, None), Is.Null);
+        Assert.That(contents.Store.Set.Damage.Suspects.Keys, Is.EqualTo([copy.Key]));
+    }
+
     [TestCase(-1, FileOutcome.Done)]
     [TestCase(10, FileOutcome.Failed)]
     [TestCase(5000, FileOutcome.Failed)]
