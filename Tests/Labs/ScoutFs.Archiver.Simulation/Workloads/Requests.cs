@@ -171,6 +171,7 @@ internal static class Requests
                 && status.RanAlone
             from met in command.DamageMet
             where met.Store[met.Key] == met.Object && IsInUse(status, met.Key)
+                && status.World.Site.Stores.Contains(met.Store)
             select $"{command.Job.Name} has read the damaged {met.Key} of {met.Store.Name}");
 
     // A reader of a container need not check the members that it passes over.
