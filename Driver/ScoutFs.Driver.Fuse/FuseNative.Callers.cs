@@ -12,6 +12,13 @@ internal static unsafe partial class FuseNative
     private const int DontSync = 0x4000;
     private const uint WantsIno = 1 << 8;
 
+    /// <summary>Whether no thread has an ID.</summary>
+    public static bool HasExited(uint thread)
+    {
+        const int noSuchProcess = 3;
+        return GetScheduler((int)thread) < 0 && Marshal.GetLastPInvokeError() == noSuchProcess;
+    }
+
     /// <summary>Reads the start of a file; returns the number of bytes, or a negative number.</summary>
     public static int ReadStart(SafeFileHandle handle, Span<byte> target)
     {
@@ -91,4 +98,7 @@ internal static unsafe partial class FuseNative
         public long Length;
         public int Pid;
     }
+
+    [LibraryImport("libc", EntryPoint = "sched_getscheduler", SetLastError = true)]
+    private static partial int GetScheduler(int thread);
 }

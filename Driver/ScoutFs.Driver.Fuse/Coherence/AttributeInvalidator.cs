@@ -32,7 +32,7 @@ internal sealed class AttributeInvalidator(
     PageCacheCoherence pages,
     KernelNames names,
     DentryLeases leases,
-    CachedListings listings)
+    DirectoryListings listings)
     : IInodeCaches
 {
     private const int TimeoutMs = 1000;
@@ -100,7 +100,7 @@ internal sealed class AttributeInvalidator(
 
     private void Forget(ulong ino)
     {
-        if (listings.OnLockLost(ino, leases.NowMs) && notifier.DropListing(ino))
+        if (listings.OnExposed(ino) && notifier.DropListing(ino))
             return;
 
         // Spin while the kernel processes the reply that introduces the inode, or we process its FORGET.

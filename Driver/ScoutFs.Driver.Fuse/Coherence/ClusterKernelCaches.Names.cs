@@ -73,7 +73,11 @@ internal sealed partial class ClusterKernelCaches
 
     /// <inheritdoc/>
     /// <remarks>As if another node had changed it.</remarks>
-    public void OnDirectoryChanged(ulong directory) => _leases.OnLockLost([directory]);
+    public void OnDirectoryChanged(ulong directory)
+    {
+        _leases.OnLockLost([directory]);
+        _ = Listings.OnExposed(directory);
+    }
 
     /// <inheritdoc/>
     /// <remarks>The kernel allows linking a file with nlink 0 only for O_TMPFILE, but does not know of other nodes'
@@ -82,16 +86,4 @@ internal sealed partial class ClusterKernelCaches
 
     /// <inheritdoc/>
     public void OnLinked(ulong ino) => _pages.Files.OnLinked(ino);
-
-    /// <inheritdoc/>
-    public Task BeginListingAsync(ulong directory, bool isStart) =>
-        _cachesUnderLocks && _listings.OnReadBegun(directory, isStart, _leases.NowMs)
-            ? _notifier.DropListingAsync(directory)
-            : Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public Task EndListingAsync(ulong directory, bool isOutdated) =>
-        _cachesUnderLocks && (isOutdated || _listings.IsSuspect(directory))
-            ? _notifier.DropListingAsync(directory)
-            : Task.CompletedTask;
 }

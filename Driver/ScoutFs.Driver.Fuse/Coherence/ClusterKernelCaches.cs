@@ -31,7 +31,6 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     private readonly KernelNames _names;
     private readonly DentryLeases _leases;
     private readonly DirectoryGate _gate;
-    private readonly CachedListings _listings = new();
     private readonly KernelNotices _notices;
     private readonly SharedWrites _writes;
     private readonly bool _syncsNames;
@@ -75,7 +74,8 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
         // Without kernel stacks, a caller that has locked a directory may have to wait for a dentry's timeout.
         _leases = new DentryLeases(time, options.CacheDelayMs, CallerStack.IsAvailable ? ValidSec : 1);
         _gate = new DirectoryGate(_leases, new DentryHost(fs, notifier), time);
-        fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names, _leases, _listings));
+        Listings = new(options.CachesUnderLocks ? notifier.DropListingAsync : null, FuseNative.HasExited);
+        fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names, _leases, Listings));
         var fileLocks = options.HasClusterFileLocks ? fs.FileLocks : null;
         _notices = new KernelNotices(fs, _pages, files)
         {
@@ -100,6 +100,9 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
 
     /// <inheritdoc/>
     public uint DirectoryOpenFlags => FuseOpenOut.DirectIo;
+
+    /// <inheritdoc/>
+    public DirectoryListings Listings { get; }
 
     /// <inheritdoc/>
     public FuseFlags Negotiate(FuseKernel kernel, FuseFlags wanted)
@@ -132,7 +135,7 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     public void OnForget(ulong ino)
     {
         _names.OnForget(ino);
-        _listings.OnForget(ino, _fs);
+        Listings.OnForget(ino, _fs);
     }
 
     /// <inheritdoc/>

@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -25,6 +26,9 @@ internal interface IKernelCaches
 
     /// <summary>The flags of the reply to OPENDIR.</summary>
     uint DirectoryOpenFlags { get; }
+
+    /// <summary>The listings in progress, and those that the kernel has cached.</summary>
+    DirectoryListings Listings { get; }
 
     /// <summary>Whether applications would take a file for one hole, although a mapping may have filled it.</summary>
     static bool MayHideMappedData(in InodeItem item) => item.Size != 0UL && item.OnlineBlocks == 0UL
@@ -84,15 +88,6 @@ internal interface IKernelCaches
 
     /// <summary>Records a successful LINK.</summary>
     void OnLinked(ulong ino);
-
-    /// <summary>Prepares for a READDIR, before it reads the directory.</summary>
-    Task BeginListingAsync(ulong directory, bool isStart);
-
-    /// <summary>Prepares for the reply that completes the kernel's cached listing.</summary>
-    /// <param name="directory">Directory.</param>
-    /// <param name="isOutdated">The cache may lack new names, or have removed ones. A concurrent listing must not
-    /// continue from it.</param>
-    Task EndListingAsync(ulong directory, bool isOutdated = false);
 
     /// <summary>Handles OPEN.</summary>
     ValueTask OpenAsync(FuseRequest request);

@@ -2,6 +2,7 @@ using System;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Format;
@@ -34,6 +35,9 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public uint DirectoryOpenFlags => FuseOpenOut.KeepCache | CacheDirectory;
 
     /// <inheritdoc/>
+    public DirectoryListings Listings { get; } = new(notifier.DropListingAsync, FuseNative.HasExited);
+
+    /// <inheritdoc/>
     public FuseFlags Negotiate(FuseKernel kernel, FuseFlags wanted) => wanted;
 
     /// <inheritdoc/>
@@ -42,9 +46,7 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     }
 
     /// <inheritdoc/>
-    public void OnForget(ulong ino)
-    {
-    }
+    public void OnForget(ulong ino) => Listings.OnForget(ino, fs);
 
     /// <inheritdoc/>
     public ValueTask<FsError> AdmitGetAttrAsync(FuseRequest request) => new(FsError.None);
@@ -92,9 +94,7 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public ValueTask ReportMoveAsync(ulong directory, ReadOnlyMemory<byte> name) => default;
 
     /// <inheritdoc/>
-    public void OnDirectoryChanged(ulong directory)
-    {
-    }
+    public void OnDirectoryChanged(ulong directory) => _ = Listings.OnExposed(directory);
 
     /// <inheritdoc/>
     public bool IsLinkable(ulong ino) => true;
@@ -103,13 +103,6 @@ internal sealed class StandaloneKernelCaches(FileSystem fs, FuseNotifier notifie
     public void OnLinked(ulong ino)
     {
     }
-
-    /// <inheritdoc/>
-    public Task BeginListingAsync(ulong directory, bool isStart) => Task.CompletedTask;
-
-    /// <inheritdoc/>
-    public Task EndListingAsync(ulong directory, bool isOutdated) =>
-        isOutdated ? notifier.DropListingAsync(directory) : Task.CompletedTask;
 
     /// <inheritdoc/>
     public ValueTask OpenAsync(FuseRequest request)

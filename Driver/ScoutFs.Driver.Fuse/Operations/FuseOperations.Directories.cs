@@ -19,7 +19,6 @@ internal sealed partial class FuseOperations
 
     private readonly ConcurrentBag<List<EntryInUse>> _inUseLists = [];
     private readonly ConcurrentBag<List<ListedEntry>> _lists = [];
-    private readonly ReaddirLimits _readdirLimits = new();
 
     // Positions 0 and 1 are "." and "..". The offset returned with an entry is the position of the next entry.
     private async ValueTask ReadDirAsync(FuseRequest request)
@@ -28,14 +27,13 @@ internal sealed partial class FuseOperations
         bool isPlus = request.Header.Opcode == FuseOpcode.ReadDirPlus;
         var space = request.GetBuffer((int)wanted.Length)[..(int)wanted.Length];
         int used = 0;
-        await _kernelCaches.BeginListingAsync(request.Header.Node, isStart: wanted.Offset == 0);
         if (wanted.Offset < 2)
         {
             // A directory that was removed while it is open has no parent, and no entries.
             var (error, parent) = await FindParentAsync(request, request.Header.Node);
             if (error != FsError.None)
             {
-                await _kernelCaches.EndListingAsync(request.Header.Node);
+                await _notifier.DropListingAsync(request.Header.Node);
                 request.Reply(error == FsError.NotFound ? FsError.None : error);
                 return;
             }
@@ -46,40 +44,40 @@ internal sealed partial class FuseOperations
             AddDots(space.Span, ref used, isPlus, parent, 2);
         }
 
-        ulong lastPos = await FindLastPosAsync(request, isStart: wanted.Offset < 2);
-        (var listed, used) = isPlus && _kernelCaches.MayWaitToIntroduce
-            ? await ListInodesAsync(request, wanted.Offset, lastPos, space, used)
-            : await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
-
-        // A corrupt inode must not hide the entries after it.
-        if (listed == FsError.Corrupt && used == 0)
-            (listed, used) = await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
-        if (used == 0)
-        {
-            ulong node = request.Header.Node;
-            await _kernelCaches.EndListingAsync(node, _readdirLimits.End(node) || MayHaveNamesAfter(node, lastPos));
-        }
-
+        (var listed, used) = await ListAsync(request, wanted.Offset, space, used);
         if (listed != FsError.None && used == 0)
             request.Reply(listed);
         else
             request.ReplyBuffered(used);
     }
 
-    private bool MayHaveNamesAfter(ulong directory, ulong lastPos) =>
-        !_fs.TryGetAttributes(directory, out var item) || unchecked(item.NextReaddirPos.Value - 1) > lastPos;
-
-    private async ValueTask<ulong> FindLastPosAsync(FuseRequest request, bool isStart)
+    private async ValueTask<(FsError Error, int Used)> ListAsync(
+        FuseRequest request, ulong fromPos, Memory<byte> space, int used)
     {
-        if (!isStart && _readdirLimits.TryFind(request.Header.Node, out ulong lastPos))
-            return lastPos;
-        var (error, directory) = await _fs.GetAttributesAsync(request.Header.Node, request.Interrupted);
-        if (error == FsError.None)
-            return _readdirLimits.Begin(request.Header.Node, directory.NextReaddirPos);
+        var (directory, listings) = (request.Header.Node, _kernelCaches.Listings);
+        var (error, item) = await _fs.GetAttributesAsync(directory, request.Interrupted);
+        while (error == FsError.None)
+        {
+            if (await listings.BeginReadAsync(directory, item, fromPos, request.Header.Pid) is not { } lastPos)
+                return (error, used);
+            (error, used) = request.Header.Opcode == FuseOpcode.ReadDirPlus && _kernelCaches.MayWaitToIntroduce
+                ? await ListInodesAsync(request, fromPos, lastPos, space, used)
+                : await ListNamesAsync(request, fromPos, lastPos, space, used);
+
+            // A corrupt inode must not hide the entries after it.
+            if (error == FsError.Corrupt && used == 0)
+                (error, used) = await ListNamesAsync(request, fromPos, lastPos, space, used);
+            if (error != FsError.None || used > 0)
+                return (error, used);
+            (error, item) = await _fs.GetAttributesAsync(directory, request.Interrupted);
+            if (error == FsError.None && await listings.TryEndAsync(directory, item, lastPos))
+                break;
+        }
 
         // The reply may still have the dots, and the rest of this listing must not end where an earlier one did.
-        _readdirLimits.Forget(request.Header.Node);
-        return ulong.MaxValue;
+        if (used > 0)
+            listings.OnBegunWithoutLimit(directory);
+        return (error, used);
     }
 
     private async ValueTask<(FsError Error, int Used)> ListNamesAsync(

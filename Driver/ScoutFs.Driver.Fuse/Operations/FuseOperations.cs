@@ -29,6 +29,7 @@ internal sealed partial class FuseOperations
 {
     private readonly FileSystem _fs;
     private readonly FuseOptions _options;
+    private readonly FuseNotifier _notifier;
     private readonly DurableRequests _durable;
     private readonly IKernelCaches _kernelCaches;
     private readonly FuseFileCaches _caches;
@@ -56,6 +57,7 @@ internal sealed partial class FuseOperations
         _readaheadRetries = new ReadaheadRetries(time);
         _fs = fs;
         _options = options;
+        _notifier = notifier;
         _durable = new DurableRequests(fs, options, OnUndelivered);
         _recalls = options.Recalls;
         _callerFiles = new CallerFiles(device);

@@ -200,6 +200,20 @@ public sealed class ReaddirTests : PosixTests
     }
 
     [Test]
+    public void Listing_ThatAnEarlierOneOvertakes_LacksTheNamesRemovedBefore()
+    {
+        for (int i = 0; i < 60; i++)
+            Dir.Write($"{i}");
+        using Listing earlier = new(Dir, 1024), later = new(Dir, 128);
+        string removed = earlier.Next().Last(entry => entry.Name[0] != '.').Name;
+        Dir.Unlink(removed).Ok();
+        var seen = later.Next().ToList();
+        Assert.That(earlier.Rest().Count(), Is.Positive);
+        seen.AddRange(later.Rest());
+        Assert.That(seen.ConvertAll(entry => entry.Name), Has.Count.EqualTo(61).And.No.Member(removed));
+    }
+
+    [Test]
     public void Rewinding_AfterChanges_ShowsThem()
     {
         Dir.Write("old");
