@@ -45,7 +45,9 @@ internal sealed partial class ClusterKernelCaches
     /// <remarks>A handoff waits until the kernel knows the inode, but not for as long as a commit may take.</remarks>
     public uint OnCreated(ulong ino, SharedAccess access, bool isUnnamed)
     {
-        _pages.Files.Open(ino, access).IsLinkable = isUnnamed;
+        var file = _pages.Files.Open(ino, access);
+        file.IsLinkable = isUnnamed;
+        file.OnSizeGiven(0);
         return _kernel.InitializesInodesAtomically && _cachesUnderLocks && !_syncsNames ? CreatedValidNs : 0;
     }
 

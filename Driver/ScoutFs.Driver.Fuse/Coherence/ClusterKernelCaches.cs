@@ -196,22 +196,26 @@ internal sealed partial class ClusterKernelCaches : IKernelCaches
     }
 
     /// <inheritdoc/>
-    public ValueTask ReportExtensionAsync(ulong ino, ulong sizeBytes) => _notices.OnExtendedAsync(ino, sizeBytes);
+    public ValueTask ReportExtensionAsync(ulong ino, ulong sizeBytes)
+    {
+        _pages.Files.FindOpen(ino)?.OnWritten(sizeBytes);
+        return _notices.OnExtendedAsync(ino, sizeBytes);
+    }
 
     /// <inheritdoc/>
     public InodeSizeSync.Resize BeginTruncation(ulong ino)
     {
         if (_pages.Files.FindOpen(ino) is { } file)
-        {
             _pages.Sizes.SetAnsweredWrite(file);
-            file.OnChanged(appendEnd: null);
-        }
-
         return _pages.Sizes.BeginResize(ino);
     }
 
     /// <inheritdoc/>
-    public ValueTask ReportTruncationAsync(ulong ino, ulong sizeBytes) => _notices.OnTruncatedAsync(ino, sizeBytes);
+    public ValueTask ReportTruncationAsync(ulong ino, ulong sizeBytes)
+    {
+        _pages.Files.FindOpen(ino)?.OnTruncated(sizeBytes);
+        return _notices.OnTruncatedAsync(ino, sizeBytes);
+    }
 
     /// <inheritdoc/>
     /// <remarks>Taking the lock makes another node that changed the file commit first.</remarks>

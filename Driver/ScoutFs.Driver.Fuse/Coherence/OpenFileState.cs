@@ -22,7 +22,8 @@ internal sealed class OpenFileState(ulong ino)
     private readonly Lock _mutex = new();
     private readonly List<(ulong From, ulong To)> _unanswered = [];
     private int _readsBegun;
-    private ulong? _appendEnd;
+    private ulong? _knownEnd;
+    private ulong? _newestEnd;
     private Queue<ulong>? _laterEnds;
 
     private volatile LockMode _lent;
@@ -156,32 +157,56 @@ internal sealed class OpenFileState(ulong ino)
             _ = _unanswered.Remove(pages);
     }
 
-    /// <summary>Records this node's last change of the file.</summary>
-    /// <param name="appendEnd">The end of a write at EOF; null for any other write, and for a truncate.</param>
-    public void OnChanged(ulong? appendEnd)
+    /// <summary>Records the size that the kernel has at the end of a call that holds the inode lock. No later append
+    /// can state a smaller size that it had before.</summary>
+    public void OnSizeKnown(ulong sizeBytes)
     {
         lock (_mutex)
         {
-            _appendEnd = appendEnd;
-            while (_laterEnds is { Count: > 0 } && !(_laterEnds.Peek() > appendEnd))
+            _knownEnd = _newestEnd = sizeBytes;
+            while (_laterEnds is { Count: > 0 } && _laterEnds.Peek() <= sizeBytes)
                 _ = _laterEnds.Dequeue();
         }
     }
 
-    /// <summary>Records a size that the kernel may get other than by a write.</summary>
+    /// <summary>Records the stated end of a write, to which the kernel raises a smaller size.</summary>
+    public void OnWritten(ulong end)
+    {
+        lock (_mutex)
+        {
+            if (end > _newestEnd)
+                OnSizeGiven(end);
+        }
+    }
+
+    /// <summary>Forgets the kernel's earlier sizes, because this node has truncated the file.</summary>
+    public void OnTruncated(ulong sizeBytes)
+    {
+        lock (_mutex)
+        {
+            _laterEnds?.Clear();
+            OnSizeKnown(sizeBytes);
+        }
+    }
+
+    /// <summary>Records a size that the kernel may get.</summary>
     public void OnSizeGiven(ulong sizeBytes)
     {
         lock (_mutex)
         {
-            if (_appendEnd is null || WasEnd(sizeBytes))
+            bool isRepeated = _newestEnd == sizeBytes;
+            _newestEnd = sizeBytes;
+            _knownEnd ??= sizeBytes;
+            if (isRepeated)
                 return;
-            (_laterEnds ??= []).Enqueue(sizeBytes);
-            if (_laterEnds.Count > MaxEnds)
+            if (_knownEnd != sizeBytes)
+                (_laterEnds ??= []).Enqueue(sizeBytes);
+            if (_laterEnds?.Count > MaxEnds)
                 _ = _laterEnds.Dequeue();
         }
     }
 
-    /// <summary>Whether this node last wrote at EOF, and the kernel may since have had an offset as the size. Forgets
+    /// <summary>Whether the kernel may have had an offset as the size when the current write began. Forgets
     /// that offset, so that a positional write succeeds when it is repeated.</summary>
     public bool TakeEnd(ulong offset)
     {
@@ -189,7 +214,7 @@ internal sealed class OpenFileState(ulong ino)
         {
             if (!WasEnd(offset))
                 return false;
-            _appendEnd = End;
+            _knownEnd = _knownEnd == offset ? End : _knownEnd;
             for (int left = _laterEnds?.Count ?? 0; left > 0; left--)
             {
                 if (_laterEnds!.Dequeue() is var end && end != offset)
@@ -227,5 +252,5 @@ internal sealed class OpenFileState(ulong ino)
         return parts;
     }
 
-    private bool WasEnd(ulong offset) => _appendEnd == offset || _laterEnds?.Contains(offset) == true;
+    private bool WasEnd(ulong offset) => _knownEnd == offset || _laterEnds?.Contains(offset) == true;
 }

@@ -57,6 +57,8 @@ internal sealed class PageCacheCoherence(
         var file = Files.Open(ino, access);
         if (access.HasFlag(SharedAccess.IsQuiet) && file.OpenCount == 1)
             Sizes.OnFirstOpen(file);
+        if (fs.TryGetAttributes(ino, out var item))
+            file.OnSizeGiven(item.Size);
         await Sizes.SettleAsync(file, interrupted);
         bool changesPages = access.HasFlag(SharedAccess.ChangesPages);
         if (!changesPages && !(file.HasStalePages && access.HasFlag(SharedAccess.Reads)))

@@ -141,8 +141,8 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         bool continues = file.LastEnd == wanted.Offset;
         file.LastEnd = null;
         ulong? cached = await pages.Sizes.PeekAsync(file.Ino);
-        bool wasEnd = file.TakeEnd(wanted.Offset);
-        if (!wasEnd && cached != wanted.Offset && !(continues && cached < wanted.Offset))
+        bool wasEnd = file.TakeEnd(wanted.Offset) || cached == wanted.Offset;
+        if (!wasEnd && !(continues && cached < wanted.Offset))
             return false;
 
         // The kernel ignores a lower size during a buffered write, so a repeated call would fail too.
@@ -254,7 +254,10 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
             outcome = new Outcome(FsError.None, outcome.Written + written, item.Size);
         }
 
-        file.OnChanged(outcome.SizeBytes == wanted.Offset + wanted.Length ? outcome.SizeBytes : null);
+        if (outcome.SizeBytes == wanted.Offset + wanted.Length || !pages.Sizes.IsUnverified(file.Ino))
+            file.OnSizeKnown(outcome.SizeBytes);
+        else
+            file.OnWritten(wanted.Offset + wanted.Length);
 
         // The kernel stores the data of the next write in its pages only after this reply.
         if (!isAppend || outcome.SizeBytes == wanted.Offset + wanted.Length)

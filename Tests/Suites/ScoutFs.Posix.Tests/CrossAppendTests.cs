@@ -1,0 +1,29 @@
+using NUnit.Framework;
+using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Testing.Syscalls;
+using static ScoutFs.Testing.Syscalls.OpenFlags;
+
+namespace ScoutFs.Posix.Tests;
+
+/// <summary>Unidentified writes that may be appends, on a node whose last write was not at EOF.</summary>
+[OnMount(NeedsRoot = true, NeedsOwnVolume = true)]
+public sealed class CrossAppendTests : ClusterFixture
+{
+    [Test]
+    public void AsyncWrite_AtAFormerEnd_FailsOnce([Values] bool hasWritten, [Values] bool isTruncated)
+    {
+        var (here, there, name) = (Roots[0], Roots[1], $"{hasWritten} {isTruncated}");
+        there.Write(name, "first");
+        using OpenFile file = here.Open(name, O_RDWR), other = there.Open(name, O_WRONLY | O_APPEND);
+        using var queue = new AsyncQueue();
+        using var page = new PageBuffer(4096);
+        if (hasWritten)
+            file.Write("F").Ok();
+        (isTruncated ? other.Truncate(0) : other.Write("second")).Ok();
+        foreach (Errno expected in new[] { Errno.ESTALE, Errno.OK })
+        {
+            queue.SubmitWrite(file, 5, page).Ok();
+            Assert.That(queue.Await().Error, Is.EqualTo(expected));
+        }
+    }
+}
