@@ -261,11 +261,15 @@ internal sealed class InodeSizeSync(
     /// <summary>Like <see cref="SettleAsync"/> for a READ, which a refresh may be waiting for. If one prevents the
     /// raise, it drops the pages when it ends.</summary>
     /// <param name="file">The file; the caller shares its page lock.</param>
+    /// <param name="offset">The start of the READ.</param>
     /// <param name="dataEnd">The end of the data in the reply; 0 if it has none.</param>
-    public async ValueTask SettleForReadAsync(OpenFileState file, ulong dataEnd)
+    /// <returns>False if the kernel must not get the data yet.</returns>
+    public async ValueTask<bool> TrySettleForReadAsync(OpenFileState file, ulong offset, ulong dataEnd)
     {
-        _ = Refreshes.Admit(file.Ino, dataEnd, suppliesPages: true);
+        if (!Refreshes.TrySupply(file.Ino, offset, dataEnd))
+            return false;
         _ = await TrySettleAsync(file, suppliesPages: true, CancellationToken.None);
+        return true;
     }
 
     /// <summary>Waits for a raise that has read the size before a truncate, and must not follow the reply.</summary>
@@ -333,7 +337,8 @@ internal sealed class InodeSizeSync(
     private async Task<ulong?> StatAsync(ulong ino, bool isUrgent = false)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var refresh = Refreshes.Begin(ino, Task.WhenAny(ended.Task, Task.Delay(LongestRefresh)), isUrgent);
+        var refresh = Refreshes.Begin(ino, ended.Task, isUrgent);
+        _ = WatchAsync();
         ulong? size = null;
         _ = await files.UseAsync(ino, Stat, FuseNative.PathOnly);
 
@@ -353,7 +358,16 @@ internal sealed class InodeSizeSync(
         {
             if (!Refreshes.TryEnd(refresh, arePagesDropped: false))
                 await pages.DropAndRunAsync(ino, () => Refreshes.TryEnd(refresh, arePagesDropped: true));
-            ended.SetResult();
+            _ = ended.TrySetResult();
+        }
+
+        async Task WatchAsync()
+        {
+            if (await Task.WhenAny(ended.Task, Task.Delay(LongestRefresh)) == ended.Task)
+                return;
+            if (Refreshes.MarkOverdue(refresh))
+                await pages.DropAndRunAsync(ino, static () => { });
+            _ = ended.TrySetResult();
         }
     }
 
@@ -371,15 +385,34 @@ internal sealed class InodeSizeSync(
         return size;
     }
 
-    // A refresh can undo the write's raise before any peek has seen it, so the record expires.
+    // A refresh can undo the write's raise before any peek has seen it, so an old record needs other evidence.
     private (uint Thread, ulong End, long AtMs) AnsweredWriteOf(OpenFileState file)
     {
         lock (_stale)
         {
             var write = file.AnsweredWrite;
-            return Environment.TickCount64 - write.AtMs < LongestLoan.TotalMilliseconds ? write : default;
+            if (write.End != 0 && Environment.TickCount64 - write.AtMs >= LongestLoan.TotalMilliseconds)
+            {
+                // A unique time that never comes, so that the record is confirmed only once.
+                file.AnsweredWrite = write with { AtMs = long.MaxValue - write.AtMs };
+                ConfirmReturn(file, file.AnsweredWrite.AtMs);
+            }
+
+            return file.AnsweredWrite;
         }
     }
+
+    // lseek(SEEK_END) takes the inode lock, which a write holds until it has raised the size.
+    private void ConfirmReturn(OpenFileState file, long atMs) => _ = Task.Run(async () =>
+    {
+        const int readOnly = 0, fromEnd = 2;
+        _ = await files.UseAsync(file.Ino, static handle => _ = Libc.Seek(handle, 0, fromEnd), readOnly);
+        lock (_stale)
+        {
+            if (file.AnsweredWrite.AtMs == atMs)
+                file.AnsweredWrite = default;
+        }
+    });
 
     private bool IsStale(ulong ino)
     {

@@ -28,7 +28,7 @@ internal sealed class PageCacheCoherence(
     private const int PollMs = 1;
     private const int BlockedPollMs = 10;
 
-    // The daemon may be unable to open the file, or the kernel may ignore sizes while a local call changes them.
+    // A READ fails after this time, because the call that it waits for may be waiting for its pages.
     private const int MaxSizeCheckMs = 10_000;
 
     // Writeback of a partly offline file would have to wait on this node while others make their own changes. Writable
@@ -95,13 +95,11 @@ internal sealed class PageCacheCoherence(
 
         for (long? staleSinceMs = null; ;)
         {
-            bool checksSize = file.CachedReaderCount > 0 && !(Environment.TickCount64 - staleSinceMs > MaxSizeCheckMs);
-            var (error, read) = await FetchAsync(
-                file, offset, target, request.Pinned, isAccess, checksSize, interrupted);
+            var (error, read) = await FetchAsync(file, offset, target, request.Pinned, isAccess, interrupted);
             if (error == FsError.None)
                 return (error, read);
             request.Pinned?.Release();
-            if (error == FsError.Stale && checksSize)
+            if (error == FsError.Stale && !(Environment.TickCount64 - staleSinceMs > MaxSizeCheckMs))
             {
                 staleSinceMs ??= Environment.TickCount64;
                 await Task.Delay(PollMs);
@@ -272,7 +270,7 @@ internal sealed class PageCacheCoherence(
         return true;
     }
 
-    // Stale: the kernel's size is too large, so read(2) would return the zeros that fill a short reply.
+    // Stale: the kernel's size is too large or is changing, so a process could see zeros that are not in the file.
     // WouldBlock: the mount was suspended meanwhile, and its invalidation may have skipped these pages.
     private async ValueTask<(FsError Error, int Read)> FetchAsync(
         OpenFileState file,
@@ -280,7 +278,6 @@ internal sealed class PageCacheCoherence(
         Memory<byte> target,
         PinnedChunks? pinned,
         bool isAccess,
-        bool checksSize,
         CancellationToken interrupted)
     {
         if (await file.PageLock.EnterSharedAsync(interrupted) != FsError.None)
@@ -301,9 +298,10 @@ internal sealed class PageCacheCoherence(
 
             if (error != FsError.None)
                 return (error, 0);
-            await Sizes.SettleForReadAsync(file, read == 0 ? 0 : offset + (ulong)read);
+            if (!await Sizes.TrySettleForReadAsync(file, offset, read == 0 ? 0 : offset + (ulong)read))
+                return (FsError.Stale, 0);
             file.OnLeased(mode);
-            if (checksSize && read < target.Length && !await Sizes.TryLowerAsync(file))
+            if (file.CachedReaderCount > 0 && read < target.Length && !await Sizes.TryLowerAsync(file))
                 return (FsError.Stale, 0);
             var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
             file.Buffered?.OnSupplied(pages);

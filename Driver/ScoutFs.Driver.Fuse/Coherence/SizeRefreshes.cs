@@ -5,7 +5,8 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 
 /// <summary>The daemon's own stat(2) calls that may change the kernel's size of a file.</summary>
 /// <remarks>A call that changes the size zeroes the rest of that page at some time before it returns. No process may
-/// see those zeros, so the kernel gets no larger size until the call has ended. Thread-safe.</remarks>
+/// see those zeros, so until the call has ended, the kernel gets either no larger size or, if the call is overdue, no
+/// newer data in that page. Thread-safe.</remarks>
 internal sealed class SizeRefreshes
 {
     // The list is the lock for itself and for its elements.
@@ -13,7 +14,7 @@ internal sealed class SizeRefreshes
 
     /// <summary>Records a call that is about to start.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="ended">Completes after the call was removed, or when others must stop waiting for it.</param>
+    /// <param name="ended">Completes after the call was removed, or was marked overdue.</param>
     /// <param name="isUrgent">A READ needs it, and earlier calls may be waiting for that READ.</param>
     public Refresh Begin(ulong ino, Task ended, bool isUrgent)
     {
@@ -75,6 +76,36 @@ internal sealed class SizeRefreshes
         return blocker;
     }
 
+    /// <summary>Asks to supply data to the page cache; returns false if an overdue call may still zero it.</summary>
+    public bool TrySupply(ulong ino, ulong offset, ulong dataEnd)
+    {
+        lock (_running)
+        {
+            foreach (var refresh in _running)
+            {
+                if (refresh.Ino == ino && refresh.IsOverdue
+                    && offset <= refresh.RepliedBytes && refresh.RepliedBytes < dataEnd)
+                {
+                    return false;
+                }
+            }
+
+            _ = Admit(ino, dataEnd, suppliesPages: true);
+            return true;
+        }
+    }
+
+    /// <summary>Withholds the page that a call may zero. Returns whether the file's pages must be dropped before its
+    /// size may grow.</summary>
+    public bool MarkOverdue(Refresh refresh)
+    {
+        lock (_running)
+        {
+            refresh.IsOverdue = true;
+            return refresh.MayZeroData;
+        }
+    }
+
     /// <summary>Waits until the kernel may get a size.</summary>
     public async ValueTask AdmitAsync(ulong ino, ulong sizeBytes)
     {
@@ -103,5 +134,8 @@ internal sealed class SizeRefreshes
 
         /// <summary>Pages of a longer file were supplied after the reply.</summary>
         public bool MayZeroData { get; set; }
+
+        /// <summary>Growth no longer waits for it.</summary>
+        public bool IsOverdue { get; set; }
     }
 }

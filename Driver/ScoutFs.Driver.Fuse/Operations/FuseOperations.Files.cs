@@ -68,6 +68,8 @@ internal sealed partial class FuseOperations
             error = await _kernelCaches.EndDirectReadAsync(request, target, read);
         if (error != FsError.None)
         {
+            if (error == FsError.Stale && !isDirect)
+                PageWithheld(ino);
             if (!isAhead && !isLast && error >= FsError.AgentError)
                 _readaheadRetries.AddFailure(thread, ino, wanted.Offset, error);
             request.Reply(error);

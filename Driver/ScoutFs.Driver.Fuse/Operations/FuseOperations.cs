@@ -81,6 +81,9 @@ internal sealed partial class FuseOperations
     /// <summary>Called with the inode, range and error when mmap writeback is lost after it was acknowledged.</summary>
     public Action<ulong, ulong, int, FsError> ChangesLost { get; set; } = static (_, _, _, _) => { };
 
+    /// <summary>Called with the inode when a READ fails because the kernel's size has not settled.</summary>
+    public Action<ulong> PageWithheld { get; set; } = static _ => { };
+
     /// <summary>Called with the inode when a process is denied a recall.</summary>
     public Action<ulong> RecallRefused { get; set; } = static _ => { };
 

@@ -34,6 +34,7 @@ internal sealed partial class FuseConnection : IDisposable
         _operations.Deferred.Watchers = (Enter, Leave);
         _operations.ChangesLost = (ino, offset, bytes, error) =>
             LogLost(log, bytes, offset, ino, FsErrorTable.TextOf(error));
+        _operations.PageWithheld = ino => LogWithheld(log, ino);
         _operations.RecallRefused = ino => LogRefused(log, ino);
     }
 
@@ -216,6 +217,11 @@ internal sealed partial class FuseConnection : IDisposable
         "Inode {Ino} is offline and is not recalled for the process that accessed it, because of the mount option "
         + "recall or never_recall.")]
     private static partial void LogRefused(ILogger log, ulong ino);
+
+    [LoggerMessage(13, LogLevel.Warning,
+        "A read of inode {Ino} has failed, because a stalled change of its size could have put zeros in the result. "
+        + "The file is intact. Repeat the read.")]
+    private static partial void LogWithheld(ILogger log, ulong ino);
 
     [LoggerMessage(3, LogLevel.Critical, "Internal error in {Opcode} of inode {Ino}; the mount is isolated.")]
     private static partial void LogBroken(ILogger log, Exception failure, FuseOpcode opcode, ulong ino);

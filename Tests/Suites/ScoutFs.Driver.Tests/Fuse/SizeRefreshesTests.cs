@@ -16,6 +16,18 @@ internal sealed class SizeRefreshesTests
     }
 
     [Test]
+    public void Page_ThatAnOverdueCallMayZero_IsWithheld()
+    {
+        var refreshes = new SizeRefreshes();
+        var refresh = refreshes.Begin(1, Task.CompletedTask, isUrgent: false);
+        Assert.That(refreshes.TryReply(refresh, 100) && refreshes.TrySupply(1, 0, 200));
+        Assert.That(refreshes.MarkOverdue(refresh));
+        Assert.That(refreshes.TrySupply(1, 0, 200), Is.False);
+        Assert.That(refreshes.TrySupply(1, 0, 100) && refreshes.TrySupply(1, 4096, 5000));
+        Assert.That(refreshes.TryEnd(refresh, arePagesDropped: true) && refreshes.TrySupply(1, 0, 200));
+    }
+
+    [Test]
     public void Growth_AfterTheReply_WaitsUntilSuppliedPagesAreDropped()
     {
         var refreshes = new SizeRefreshes();
