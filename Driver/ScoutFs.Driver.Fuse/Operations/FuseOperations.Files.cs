@@ -211,10 +211,16 @@ internal sealed partial class FuseOperations
                 : await _fs.WriteBackAsync(ino, offset, bytes, flags, interrupted);
         }
 
-        // After a failed writeback the kernel keeps the pages, and all readers would see them.
         if (error != FsError.None)
-            _caches.OnRefused(ino, offset, (ulong)bytes.Length);
+            OnWritebackLost(ino, offset, bytes.Length, error);
         return error;
+    }
+
+    // The kernel keeps the pages, and all readers would see them.
+    private void OnWritebackLost(ulong ino, ulong offset, int bytes, FsError error)
+    {
+        _caches.OnRefused(ino, offset, (ulong)bytes);
+        ChangesLost(ino, offset, bytes, error);
     }
 
     private async ValueTask FallocateAsync(FuseRequest request)

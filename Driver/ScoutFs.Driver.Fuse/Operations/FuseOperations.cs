@@ -71,14 +71,10 @@ internal sealed partial class FuseOperations
         AtimeRefresher = new AtimeRefresher(fs, files);
         _archive = new ArchiveInterface(fs, _caches);
         _deferred.Applied = _caches.DropAttributes;
-        _deferred.Lost = (ino, offset, bytes, error) =>
-        {
-            _caches.OnRefused(ino, offset, (ulong)bytes);
-            ChangesLost(ino, offset, bytes, error);
-        };
+        _deferred.Lost = OnWritebackLost;
     }
 
-    /// <summary>Called with the inode, range and error when mmap writeback is lost after it was acknowledged.</summary>
+    /// <summary>Called with the inode, range and error when mmap writeback is lost.</summary>
     public Action<ulong, ulong, int, FsError> ChangesLost { get; set; } = static (_, _, _, _) => { };
 
     /// <summary>Called with the inode when a READ fails because the kernel's size has not settled.</summary>
