@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Text;
+using System.Threading.Tasks;
 
 namespace ScoutFs.Platform.Text;
 
@@ -36,6 +37,12 @@ public static class LinuxNodesText
     public static bool MayBeMounted(byte[]? value, byte[]? backup) =>
         Parse(value) is not { IsEmpty: true }
         || (backup?.Length > sizeof(ulong) && AllowsAny(backup.AsSpan(sizeof(ulong))));
+
+    /// <summary>Reads the list of a mounted volume and its backup for <see cref="MayBeMounted"/>.</summary>
+    /// <param name="fsid">The volume.</param>
+    /// <param name="read">Reads an xattr of its root directory; null or empty if there is none.</param>
+    public static async Task<bool> MayBeMountedAsync(ulong fsid, Func<string, Task<byte[]?>> read) => MayBeMounted(
+        await read(SettingNames.LinuxNodes), await read(SettingNames.BackupOf(SettingNames.LinuxNodes, fsid)));
 
     /// <summary>Parses dotted-decimal addresses; null if one is invalid or there are too many.</summary>
     public static ImmutableSortedSet<uint>? ParseAddresses(IReadOnlyCollection<string> texts)

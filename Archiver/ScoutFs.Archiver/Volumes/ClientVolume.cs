@@ -161,10 +161,8 @@ internal sealed class ClientVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public async Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodesText.MayBeMounted(
-        await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, SettingNames.LinuxNodes, cancellationToken)),
-        await RunAsync(_volume.GetXattrAsync(
-            InodeState.RootIno, SettingNames.BackupOf(SettingNames.LinuxNodes, _volume.Fsid), cancellationToken)));
+    public Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodesText.MayBeMountedAsync(
+        _volume.Fsid, async name => await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, name, cancellationToken)));
 
     /// <inheritdoc/>
     public async ValueTask<VolumeNames> GetNamesAsync(CancellationToken cancellationToken)

@@ -40,6 +40,10 @@ internal static class SettingChanges
         var responses = await Task.WhenAll(mounts.Select(mount => node.Changes.RequestWithRetriesAsync(
             new(AdminKind.ReloadSettings, mount.Rid), cancellationToken))).WaitAsync(cancellationToken);
         if (Array.Find(responses, static response => !response.IsDone) is { } refusal)
-            throw new NodeException($"The change is stored, but not every node has confirmed it. {refusal.Text}");
+        {
+            throw new NodeException(
+                $"The change is stored, but not every node has confirmed it. {refusal.Text} Do not rely on it yet. "
+                + "Check the nodes with \"scoutfs status\", and repeat the command.");
+        }
     }
 }

@@ -30,7 +30,7 @@ internal sealed class LinuxNodesSetting(FileSystem? fs, ClusterNode? member, Tim
     /// <param name="change">The change; an empty one only reads the setting.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The resulting setting, and what needs the administrator's attention.</returns>
-    /// <exception cref="NodeException">The change failed.</exception>
+    /// <exception cref="NodeException">The change failed, or a node has not confirmed it.</exception>
     public async Task<(LinuxNodes Nodes, List<string> Warnings)> ChangeAsync(
         LinuxNodesChange change, CancellationToken cancellationToken)
     {
@@ -66,13 +66,15 @@ internal sealed class LinuxNodesSetting(FileSystem? fs, ClusterNode? member, Tim
         }
         while (!isQuery && !removed.IsSubsetOf(unmounted));
 
+        string? failure = isQuery ? null : await PublishAsync(cancellationToken);
         string?[] warnings = isQuery ? [DescribeFormer(removed)] :
         [
-            await PublishAsync(cancellationToken),
             await FindMountedAsync(removed, cancellationToken),
             change.Allow.Count > 0 ? await ReleasedFiles.FindWarningAsync(fs, time, cancellationToken) : null,
         ];
-        return (now, [.. warnings.OfType<string>()]);
+        return failure is null
+            ? (now, [.. warnings.OfType<string>()])
+            : throw new NodeException(string.Join(' ', warnings.OfType<string>().Prepend(failure)));
 
         SettingChange[] Decide(SecuritySettings settings)
         {
@@ -121,9 +123,7 @@ internal sealed class LinuxNodesSetting(FileSystem? fs, ClusterNode? member, Tim
         }
         catch (NodeException exception)
         {
-            // A kernel-module leader forwards no requests, so some healthy nodes only see the change when they poll.
-            await Task.Delay(NodeUpkeep.Interval * 1.5, time, cancellationToken);
-            return $"{exception.Message} A healthy node has read the change by now.";
+            return exception.Message;
         }
     }
 }

@@ -42,9 +42,9 @@ internal sealed class KernelArchiveFile : IArchiveFile
     /// <inheritdoc/>
     public async Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken)
     {
-        string backup = SettingNames.BackupOf(SettingNames.LinuxNodes, (await GetVolumeAsync(cancellationToken)).Fsid);
-        return await RunAsync(
-            () => LinuxNodesText.MayBeMounted(Read(SettingNames.LinuxNodes), Read(backup)), cancellationToken);
+        return await LinuxNodesText.MayBeMountedAsync(
+            (await GetVolumeAsync(cancellationToken)).Fsid,
+            async name => await RunAsync(() => Read(name), cancellationToken));
 
         byte[] Read(string name)
         {

@@ -55,22 +55,16 @@ internal sealed class NodeArchiveFile : IArchiveFile
     public Task<bool> MayHaveLinuxNodesAsync(CancellationToken cancellationToken) =>
         MayHaveLinuxNodesAsync(_node.Archive, cancellationToken);
 
-    /// <summary>Whether a kernel-module node may have a node's volume mounted; false if that cannot be read.</summary>
+    /// <summary>Whether a kernel-module node may have a node's volume mounted.</summary>
     public static async Task<bool> MayHaveLinuxNodesAsync(ArchiveStub archive, CancellationToken cancellationToken)
     {
-        return LinuxNodesText.MayBeMounted(await ReadAsync(isBackup: false), await ReadAsync(isBackup: true));
+        var state = await archive.CallAsync(archive.GetVolumeAsync, new VolumeRequest(), cancellationToken);
+        return await LinuxNodesText.MayBeMountedAsync(state.Fsid, ReadAsync);
 
-        async Task<byte[]> ReadAsync(bool isBackup)
+        async Task<byte[]?> ReadAsync(string name)
         {
             try
             {
-                string name = SettingNames.LinuxNodes;
-                if (isBackup)
-                {
-                    var state = await archive.CallAsync(archive.GetVolumeAsync, new VolumeRequest(), cancellationToken);
-                    name = SettingNames.BackupOf(name, state.Fsid);
-                }
-
                 var request = new XattrRequest { Ino = FormatConstants.RootIno, Name = archive.ToName(name) };
                 return (await archive.CallAsync(archive.GetXattrAsync, request, cancellationToken)).Value.ToByteArray();
             }
