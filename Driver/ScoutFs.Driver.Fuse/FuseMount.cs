@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.IO;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
@@ -34,7 +33,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         _point = point;
 
         // The thread that unmounts a fuseblk mount waits for the reply to DESTROY.
-        if (options.IsShared || options.IsBlockMount)
+        if (options.IsShared || point.IsBlockMount)
             _watchdog = ConnectionWatchdog.TryStart(point.FindAbortPath());
         if (options.IsShared && _watchdog is null)
             LogUnwatched(log);
@@ -42,7 +41,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         _operations = new FuseOperations(fs, options, _notifier, point.Device);
         _connection = new FuseConnection(device, _operations, log) { Cut = () => point.Unmount(isForced: true) };
         _device = new FuseDeviceTransport(_connection);
-        _utabEntry = point.IsRoot ? new UtabEntry(options with { Source = point.Source }) : null;
+        _utabEntry = point.IsRoot ? new UtabEntry(options) : null;
         if (options.UsesIoUring == true)
             _ring = FuseRingTransport.TryCreate(_connection);
         _operations.OffersIoUring = _ring is not null;
@@ -103,7 +102,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         fs.OsReadsAhead = point.TryRaiseReadAhead();
         mount._utabEntry?.Leave();
         mount.LogRequestLimit(log);
-        mount.Limits = [.. mount._operations.KernelLimits, .. ListProcessLimits(options)];
+        mount.Limits = [.. mount._operations.KernelLimits, .. mount.ListProcessLimits(options)];
         foreach (string limit in mount.Limits)
             LogLimited(log, limit);
         return mount;
@@ -136,11 +135,11 @@ public sealed partial class FuseMount : IAsyncDisposable
         DisposeParts();
     }
 
-    private static IEnumerable<string> ListProcessLimits(FuseOptions options)
+    private IEnumerable<string> ListProcessLimits(FuseOptions options)
     {
-        // The kernel gives the first PID namespace this fixed number.
-        const string hostNamespace = "pid:[4026531836]";
-        if (options.IsShared && new FileInfo("/proc/self/ns/pid").LinkTarget is not (null or hostNamespace))
+        if ((_operations.Flags & FuseFlags.HasSyncFs) == 0 && _point.SyncObstacle is { } obstacle)
+            yield return $"sync(2) and syncfs(2) make nothing durable; use fsync(2) or \"sync DIRECTORY\". {obstacle}";
+        if (options.IsShared && FuseMountPoint.IsInPidNamespace)
         {
             yield return "The daemon runs in its own PID namespace, and cannot identify processes outside it. Their "
                 + "large appends may be split, a write at the former end of a file may fail with ESTALE, and any "

@@ -74,8 +74,9 @@ public sealed record FuseOptions
     /// <summary>Uses FUSE over io_uring; null: if the kernel offers it.</summary>
     public bool? UsesIoUring { get; init; }
 
-    /// <summary>Mounts with the type fuseblk, to which Linux 6.18 and later pass sync(2) and syncfs(2).</summary>
-    public bool IsBlockMount { get; init; }
+    /// <summary>Mounts with the type fuseblk, to which Linux 6.18 and later pass sync(2) and syncfs(2). Null:
+    /// if that is necessary and possible.</summary>
+    public bool? IsBlockMount { get; init; }
 
     /// <summary>Features of FUSE versions after 7.N are not used, as if the kernel lacked them.</summary>
     public int MaxProtocolMinor { get; init; } = AnyProtocolMinor;

@@ -39,7 +39,6 @@ internal sealed class FuseMountPoint
     public FuseMountPoint(FuseOptions options)
     {
         _options = options;
-        Source = options.Source;
         _users = new MountUsers(options.MountPoint);
     }
 
@@ -52,8 +51,15 @@ internal sealed class FuseMountPoint
     /// directory.</summary>
     public string Device { get; private set; } = "";
 
-    /// <summary>The source that the mount table shows.</summary>
-    public string Source { get; private set; }
+    /// <summary>The daemon is not in the first PID namespace, to which the kernel gives a fixed number.</summary>
+    public static bool IsInPidNamespace =>
+        new FileInfo("/proc/self/ns/pid").LinkTarget is not (null or "pid:[4026531836]");
+
+    /// <summary>The mount has the type fuseblk.</summary>
+    public bool IsBlockMount { get; private set; }
+
+    /// <summary>Why the mount's type does not make the kernel pass sync(2) on; null if it does.</summary>
+    public string? SyncObstacle { get; private set; }
 
     /// <summary>False once the filesystem has been detached from its directory.</summary>
     public bool IsAttached => IsMounted(out _);
@@ -66,8 +72,9 @@ internal sealed class FuseMountPoint
         RemoveDead();
         if (!System.IO.Directory.Exists(Directory))
             throw new FuseException($"The mount point {Directory} does not exist. Create it first.");
-        if (_options.IsBlockMount && !IsRoot)
+        if (_options.IsBlockMount == true && !IsRoot)
             throw new FuseException("The mount option fuseblk requires root. Mount as root, or without that option.");
+        SyncObstacle = FindSyncObstacle();
         _connection = IsRoot ? MountAsRoot() : MountAsUser();
         _ = IsMounted(out string device);
         Device = device;
@@ -135,7 +142,7 @@ internal sealed class FuseMountPoint
         try
         {
             const int readAheadKiB = 4 * FuseWire.MaxTransferBytes / 1024;
-            string name = _options.IsBlockMount ? device + "-fuseblk" : device;
+            string name = IsBlockMount ? device + "-fuseblk" : device;
             File.WriteAllText(
                 $"/sys/class/bdi/{name}/read_ahead_kb", readAheadKiB.ToString(CultureInfo.InvariantCulture));
             return true;
@@ -172,9 +179,22 @@ internal sealed class FuseMountPoint
         }
     }
 
+    private string? FindSyncObstacle() => _options.IsBlockMount switch
+    {
+        _ when Environment.OSVersion.Version < new Version(6, 18) => "These calls need Linux 6.18.",
+        true => null,
+        false => "These calls need a mount without fuseblk=0.",
+        _ when !IsRoot => "These calls need a mount by root.",
+
+        // Later kernels offer FUSE_HAS_SYNCFS. A killed container takes the watchdog with it, and its last process
+        // could then wait forever for the reply to DESTROY.
+        _ when Environment.OSVersion.Version >= new Version(7, 4) || IsInPidNamespace =>
+            "These calls need the mount option fuseblk=1 here.",
+        _ => null,
+    };
+
     private SafeFileHandle MountAsRoot()
     {
-        using var placeholder = _options.IsBlockMount ? PlaceholderDevice.Create() : null;
         var device = FuseNative.Open("/dev/fuse", FuseNative.ReadWrite | FuseNative.CloseOnExec);
         if (device.IsInvalid)
         {
@@ -190,11 +210,27 @@ internal sealed class FuseMountPoint
         string options = string.Create(
             CultureInfo.InvariantCulture,
             $"fd={device.DangerousGetHandle()},rootmode=40000,user_id=0,group_id=0,{CommonOptions()}");
-        Source = placeholder?.Path ?? Source;
-        int result = placeholder is null
-            ? Libc.Mount(Source, Directory, "fuse.scoutfs", flags, options)
-            : Libc.Mount(Source, Directory, "fuseblk.scoutfs", flags, options + ",blksize=4096");
-        if (result == 0)
+        if (_options.IsBlockMount ?? SyncObstacle is null)
+        {
+            try
+            {
+                using var placeholder = PlaceholderDevice.Create();
+                placeholder.Mount(_options.Source, Directory, flags, options);
+                IsBlockMount = true;
+                return device;
+            }
+            catch (FuseException refusal)
+            {
+                SyncObstacle = refusal.Message;
+                if (_options.IsBlockMount == true)
+                {
+                    device.Dispose();
+                    throw;
+                }
+            }
+        }
+
+        if (Libc.Mount(_options.Source, Directory, "fuse.scoutfs", flags, options) == 0)
             return device;
         string failure = Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError());
         device.Dispose();

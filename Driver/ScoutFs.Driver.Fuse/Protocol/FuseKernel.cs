@@ -80,8 +80,6 @@ internal readonly record struct FuseKernel(uint Minor, FuseFlags Flags)
             yield return Lacks("safe caching of looked-up attributes", "6.16", "A lookup takes a second request.");
         if (Minor < 39)
             yield return Lacks("statx", "6.6", "Files show no creation time.");
-        if (options.IsBlockMount && Minor < 45)
-            yield return Lacks("sync for fuseblk mounts", "6.18", "sync(2) and syncfs(2) make nothing durable.");
         if (options.RequestTimeoutSec != 0 && (Flags & FuseFlags.RequestTimeout) == 0)
             yield return Lacks("request timeouts", "6.15", "Requests never time out, whatever the mount options say.");
     }

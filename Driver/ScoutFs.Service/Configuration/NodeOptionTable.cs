@@ -253,8 +253,8 @@ internal static class NodeOptionTable
         NodeOption.Number(
             "fuseblk", 0, 1,
             (options, value) => options with { IsBlockMount = value == 1 },
-            options => options.IsBlockMount ? 1UL : null,
-            "1: sync(2) and syncfs(2) commit on Linux 6.18 to 7.3; requires root") with { Default = "0" },
+            options => options.IsBlockMount switch { true => 1, false => 0, null => null },
+            "1: sync(2) and syncfs(2) commit on Linux 6.18 to 7.3; requires root") with { Default = "1 if possible" },
         NodeOption.Number(
             "cpu_latency_qos", 0, 1,
             (options, value) => options with { KeepsProcessorsAwake = value == 1 },

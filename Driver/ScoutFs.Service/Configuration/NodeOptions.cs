@@ -52,8 +52,9 @@ internal sealed record NodeOptions
     /// <summary>How long after the loss of a cluster lock Linux caches nothing new under it.</summary>
     public int CacheDelayMs { get; init; } = FuseOptions.DefaultCacheDelayMs;
 
-    /// <summary>Mounts with the type fuseblk, to which Linux 6.18 and later pass sync(2) and syncfs(2).</summary>
-    public bool IsBlockMount { get; init; }
+    /// <summary>Mounts with the type fuseblk, to which Linux 6.18 and later pass sync(2) and syncfs(2). Null:
+    /// if that is necessary and possible.</summary>
+    public bool? IsBlockMount { get; init; }
 
     /// <summary>Features of FUSE versions after 7.N are not used.</summary>
     public int MaxFuseMinor { get; init; } = FuseOptions.AnyProtocolMinor;

@@ -45,9 +45,9 @@ public sealed class SynchronousWriteTests
     }
 
     [Test]
-    public async Task Syncfs_OnABlockMount_SurvivesACrash()
+    public async Task Syncfs_WithDefaultOptions_SurvivesACrash()
     {
-        await _cluster.StartAsync(2, ",fuseblk=1");
+        await _cluster.StartAsync(2, "");
         using (var root = Folder.At(_cluster.PlaceOf(2)))
         using (var file = root.Open("synced", O_CREAT | O_WRONLY))
         {
