@@ -15,8 +15,8 @@ namespace ScoutFs.Driver.Fuse.Dentries;
 /// <param name="hasExited">Whether a thread has certainly exited.</param>
 internal sealed class DirectoryListings(Func<ulong, Task>? drop, Func<uint, bool> hasExited)
 {
-    /// <summary>The position after "." and "..".</summary>
-    public const ulong FirstPos = 2;
+    // The position after "." and "..".
+    private const ulong FirstPos = 2;
 
     // By directory, until the kernel forgets it. The dictionary is its own lock.
     private readonly Dictionary<ulong, State> _states = [];

@@ -86,6 +86,7 @@ public sealed class TestMount
             .Select(line => line.Split(' '))
             .Where(fields => fields[2] == $"{major}:{minor}")
             .Select(fields => fields[Array.IndexOf(fields, "-") + 1])
+            .Select(type => type == "fuseblk.scoutfs" ? "fuse.scoutfs" : type)
             .FirstOrDefault("unknown");
     }
 }

@@ -92,6 +92,19 @@ internal sealed class LinuxMountTests
     }
 
     [Test]
+    public async Task LinuxNodes_UnconfirmedChange_Fails()
+    {
+        await using var cluster = await GrpcCluster.CreateAsync(slots: 1);
+        var node = (await cluster.MountAsync(0)).Node;
+        node.Changes.Forwarded = static _ => Task.FromResult(AdminMessage.Refusal("It cannot read the settings."));
+        var setting = new LinuxNodesSetting(node.Fs, node, TimeProvider.System);
+        await Assert.ThatAsync(
+            () => setting.ChangeAsync(new() { Allow = { "10.0.0.4" } }, GrpcCluster.Token),
+            Throws.Exception.With.Message.Contains("repeat the command"));
+        await cluster.UnmountAsync();
+    }
+
+    [Test]
     public async Task LinuxNodes_Change_ReachesEveryNodeAndSparesAMountedOne()
     {
         await using var cluster = await GrpcCluster.CreateAsync(slots: 1);
