@@ -169,7 +169,8 @@ internal sealed class CliProcessTests
             trace "$S" status
             trace "$S" status b
             trace "$S" fence "$top/link/a"
-            "$S" cluster freeze .. >/dev/null; trace "$S" cluster thaw .
+            "$S" cluster freeze .. >/dev/null; timeout 30 sync -f .. || echo "sync waits"
+            trace "$S" cluster thaw .
             trace "$S" umount --force .
             trace "$top/umount.fuse.scoutfs" -f ..
             """);

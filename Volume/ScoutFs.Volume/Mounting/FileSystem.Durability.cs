@@ -29,6 +29,13 @@ public sealed partial class FileSystem
     /// are no longer counted in any total unless there are too many to finish in time.</summary>
     public async ValueTask<FsError> SyncNamesAsync(CancellationToken cancellationToken)
     {
+        // An empty commit would wait for the thaw, and with it a snapshot script that calls sync(2).
+        lock (_mount.Gate)
+        {
+            if (_mount.IsFrozenClean && !_mount.Transaction.IsIsolated)
+                return FsError.None;
+        }
+
         if (_mount.Deletion.InodeCount > 0)
         {
             _ = await Task.WhenAny(

@@ -203,6 +203,9 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <summary>Whether changes wait for <see cref="Thaw"/>.</summary>
     public bool IsFrozen => Runner.Thaw is not null;
 
+    /// <summary>It is frozen, and all its changes are durable. Read with the mount lock held.</summary>
+    internal bool IsFrozenClean => IsFrozen && Transaction.IsClean && _buffers.FlushedStamp == _buffers.WriteStamp;
+
     /// <summary>Called when the mount is isolated.</summary>
     public Action<string>? Isolated { get; set; }
 
@@ -424,8 +427,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         lock (_gate)
         {
             // A change that waits for the thaw has marked its lock. An empty commit would make readers wait with it.
-            bool isFrozenClean = IsFrozen && Transaction.IsClean && _buffers.FlushedStamp == _buffers.WriteStamp;
-            mustCommit = from != LockMode.Read && clusterLock.DirtyTransSeq == Transaction.TransSeq && !isFrozenClean;
+            mustCommit = from != LockMode.Read && clusterLock.DirtyTransSeq == Transaction.TransSeq && !IsFrozenClean;
             clusterLock.DirtyTransSeq = 0;
 
             // The reader of an index expects the committed seq to cover what it finds.
