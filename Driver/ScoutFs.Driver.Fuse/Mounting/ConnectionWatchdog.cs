@@ -1,6 +1,7 @@
 using System;
 using System.ComponentModel;
 using System.Diagnostics;
+using System.IO;
 
 namespace ScoutFs.Driver.Fuse.Mounting;
 
@@ -13,6 +14,9 @@ internal sealed class ConnectionWatchdog : IDisposable
     // Opens the abort file immediately, because the connection number in its path can be reused after this mount ends.
     private const string Script = """trap '' HUP INT QUIT TERM; exec 3>>"$1"; echo ready; read -r _; echo 1 >&3""";
 
+    // In its own session it survives a kill of the process group that started the daemon.
+    private const string NewSession = "/usr/bin/setsid";
+
     private readonly Process _watcher;
 
     private ConnectionWatchdog(Process watcher) => _watcher = watcher;
@@ -22,7 +26,9 @@ internal sealed class ConnectionWatchdog : IDisposable
     /// <returns>Null if that file or the shell is missing.</returns>
     public static ConnectionWatchdog? TryStart(string abortPath)
     {
-        var start = new ProcessStartInfo("/bin/sh", ["-c", Script, "scoutfs-abort-watch", abortPath])
+        string[] shell = ["/bin/sh", "-c", Script, "scoutfs-abort-watch", abortPath];
+        string[] command = File.Exists(NewSession) ? [NewSession, .. shell] : shell;
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
