@@ -115,6 +115,14 @@ public sealed partial class FileSystem
         return error != FsError.None ? error : await CheckFreeSpaceAsync(end - first - mapped, cancellationToken);
     }
 
+    /// <summary>Counts the blocks in a range of bytes of a file that are not allocated; 0 after an error.</summary>
+    public async ValueTask<ulong> CountHolesAsync(ulong ino, ulong from, ulong to, CancellationToken cancellationToken)
+    {
+        var (first, end) = (BlockOf(from), FileIoContext.BlocksOf(to));
+        var (error, mapped, _) = await CountBlocksAsync(ino, first, end, isForAllocation: false, cancellationToken);
+        return error == FsError.None ? end - first - mapped : 0;
+    }
+
     /// <summary>Checks whether the volume has enough free data blocks; reserves nothing.</summary>
     /// <param name="blockCount">Blocks of 4 KiB.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
@@ -130,19 +138,19 @@ public sealed partial class FileSystem
             return FsError.NoSpace;
 
         // The leader counts committed state. When space is tight, include this mount's changes and pending deletions.
-        long returned;
-        do
+        // Count once more after the last wait, because another mount may have finished a deletion during it.
+        for (bool mayWait = true; ;)
         {
-            returned = _runner.Returns!.Count;
-            error = await SyncAsync(cancellationToken);
+            long returned = _runner.Returns!.Count;
+            error = mayWait ? await SyncAsync(cancellationToken) : FsError.None;
             if (error == FsError.None)
                 (error, counts) = await _mount.Leader.StatFsAsync(cancellationToken);
             if (error != FsError.None || blockCount <= counts.FreeDataBlocks)
                 return error;
+            if (!mayWait)
+                return FsError.NoSpace;
+            mayWait = await _runner.Returns.WaitAsync(returned, cancellationToken);
         }
-        while (await _runner.Returns.WaitAsync(returned, cancellationToken));
-
-        return FsError.NoSpace;
     }
 
     /// <summary>Frees a file's unwritten blocks from an offset on. Size, times and file data stay.</summary>

@@ -23,8 +23,9 @@ internal sealed class PendingFrees(Mount mount) : IPendingFrees
 
     private readonly AsyncMutex _mutex = new();
 
-    // Guarded by _mutex: when the last request ended, and the volume's free data blocks before it.
-    private (long Time, ulong FreeDataBlocks)? _lastRequest;
+    // Guarded by _mutex: when the last request ended, and the volume's free data blocks and this mount's
+    // allocated ones before it.
+    private (long Time, (ulong Free, long Allocated) Blocks)? _lastRequest;
 
     /// <inheritdoc/>
     public long Count => mount.Deletion.BatchCount + mount.Transaction.RefillCount;
@@ -62,20 +63,22 @@ internal sealed class PendingFrees(Mount mount) : IPendingFrees
     {
         var transaction = mount.Transaction;
         bool isDataOut;
+        long allocated;
         lock (mount.Gate)
-            isDataOut = transaction.IsDataExhausted;
+            (isDataOut, allocated) = (transaction.IsDataExhausted, transaction.DataSpace.AllocatedBlocks);
         if (!isDataOut && !transaction.IsMetaLow)
             return;
         var (error, counts) = await transaction.StatFsAsync(cancellationToken);
         if (error != FsError.None)
             return;
 
-        // Moving blocks between mounts leaves the count unchanged, so two mounts cannot trade the last ones forever.
+        // Moving blocks between mounts leaves the counts unchanged, so two mounts cannot trade the last ones forever.
+        var blocks = (counts.FreeDataBlocks.Value, allocated);
         bool isDue = _lastRequest is not { } last || mount.Time.GetElapsedTime(last.Time) >= RequestInterval;
-        bool mayGetData = isDataOut && (isDue || counts.FreeDataBlocks.Value != _lastRequest!.Value.FreeDataBlocks);
+        bool mayGetData = isDataOut && (isDue || blocks != _lastRequest!.Value.Blocks);
         bool mayGetMeta = isDue && transaction.IsMetaLow
             && counts.FreeMetaBlocks > MetaReserve.UnusableOf(counts.TotalMetaBlocks);
         if ((mayGetData || mayGetMeta) && await transaction.RequestSpaceAsync(cancellationToken) == FsError.None)
-            _lastRequest = (mount.Time.GetTimestamp(), counts.FreeDataBlocks);
+            _lastRequest = (mount.Time.GetTimestamp(), blocks);
     }
 }
