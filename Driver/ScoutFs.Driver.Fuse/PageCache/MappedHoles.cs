@@ -10,38 +10,58 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
-/// <summary>Refuses a hole to a mapping that may be writable, if the volume has no space to write it back.</summary>
+/// <summary>Refuses a hole to a mapping that may be writable, if the volume has no space to write it back
+/// together with the file's holes that the kernel has got before.</summary>
 /// <remarks>FUSE does not report stores, so the page fault is the last moment at which the process can get SIGBUS
 /// instead of losing its data. Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
 internal sealed class MappedHoles(FileSystem fs)
 {
+    // By default, the kernel writes a dirty page back within 35 seconds.
+    private const long WritebackMs = 40_000;
+
     private readonly SystemCalls _calls = new();
+
+    // Direct-mapped: the holes that were supplied and not written since. The array is its own lock.
+    private readonly (ulong Ino, long Blocks, long OnlineBlocks, long AtMs)[] _supplied =
+        new (ulong, long, long, long)[251];
 
     /// <summary>Whether a READ for the page cache must fail with ENOSPC. The caller holds no page lease.</summary>
     public async ValueTask<bool> IsRefusedAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseReadIn>();
         var (ino, thread) = (request.Header.Node, request.Header.Pid);
-        if ((wanted.FileFlags & FuseCreateIn.AccessMode) != FuseNative.ReadWrite
-            || (fs.TryGetAttributes(ino, out var cached) && !IsSparse(cached))
-            || await fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(wanted.Length), request.Interrupted)
-                != FsError.NoSpace)
-        {
+        if ((wanted.FileFlags & FuseCreateIn.AccessMode) != FuseNative.ReadWrite)
             return false;
-        }
-
         var (error, item) = await fs.GetAttributesAsync(ino, request.Interrupted);
         if (error != FsError.None || !IsSparse(item) || wanted.Offset >= item.Size)
             return false;
-        ulong length = Math.Min(wanted.Length, item.Size - wanted.Offset);
-        if (await fs.CheckAllocationAsync(ino, wanted.Offset, length, request.Interrupted) != FsError.NoSpace)
+        ulong end = Math.Min(wanted.Offset + wanted.Length, item.Size);
+        ulong holes = await fs.CountHolesAsync(ino, wanted.Offset, end, request.Interrupted);
+        if (holes == 0 || (_calls.TryRead(thread, IsPageFault, out bool isFault) && !isFault))
+            return false;
+        if (await fs.CheckFreeSpaceAsync(Add(ino, item, (long)holes), request.Interrupted) != FsError.NoSpace)
             return false;
 
         // A thread that reads ahead may be running. After a failure it requests each page that it needs, and waits.
-        return wanted.Length > FormatConstants.SmallBlockBytes
-            ? !_calls.TryRead(thread, IsPageFault, out bool isFault) || isFault
-            : await _calls.IdentifyAsync(thread, IsPageFault);
+        bool isRefused = wanted.Length > FormatConstants.SmallBlockBytes
+            || await _calls.IdentifyAsync(thread, IsPageFault);
+        _ = Add(ino, item, -(long)holes);
+        return isRefused;
+    }
+
+    // Returns the blocks that the writeback of all supplied holes of a file would need.
+    private ulong Add(ulong ino, in InodeItem item, long blocks)
+    {
+        lock (_supplied)
+        {
+            ref var file = ref _supplied[ino % (ulong)_supplied.Length];
+            long nowMs = Environment.TickCount64, online = (long)item.OnlineBlocks.Value;
+            if (file.Ino == ino && nowMs - file.AtMs < WritebackMs)
+                blocks += Math.Max(0, file.Blocks - Math.Max(0, online - file.OnlineBlocks));
+            file = (ino, Math.Clamp(blocks, 0, (long)FileIoContext.BlocksOf(item.Size) - online), online, nowMs);
+            return (ulong)file.Blocks;
+        }
     }
 
     // The recall of an offline file reports a full volume itself.

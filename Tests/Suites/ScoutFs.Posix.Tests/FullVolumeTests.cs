@@ -14,7 +14,7 @@ public sealed class FullVolumeTests
     private const int KilledByBusError = 128 + 7;
 
     [Test]
-    public async Task PageFault_InAWritableHole_RaisesSigbus([Values] bool isCluster)
+    public async Task PageFault_InAWritableHole_RaisesSigbus([Values] bool isCluster, [Values(0, 8)] int freePages)
     {
         await using TestCluster? cluster = isCluster ? await TestCluster.MountAsync(count: 2) : null;
         await using TestVolume? volume = isCluster ? null : await TestVolume.MountAsync();
@@ -22,18 +22,25 @@ public sealed class FullVolumeTests
         using OpenFile file = root.Open("file", O_CREAT | O_RDWR), filler = root.Open("filler", O_CREAT | O_WRONLY);
         file.Truncate(4 * Distance).Ok();
         file.Fallocate(Allocation.Extend, 0, Page).Ok();
+        using OpenFile spare = root.Open("spare", O_CREAT | O_WRONLY);
+        spare.Fallocate(Allocation.Extend, 0, (1 + freePages) * Page).Ok();
         for (long end = 0, step = 16L << 30; step >= Page; step /= 2)
         {
             while (filler.Fallocate(Allocation.Extend, end, step).Error == Errno.OK)
                 end += step;
         }
 
+        spare.Truncate(Page).Ok();
         using var peer = new Peer();
         peer.Call("open", "writer", root.FullPathOf("file"), (int)O_RDWR).Ok();
         peer.Call("open", "reader", root.FullPathOf("file"), (int)O_RDONLY).Ok();
         peer.Call("touch", "writer", 0).Ok();
         peer.Call("touch", "reader", Distance).Ok();
         Assert.That(file.TextAt(2 * Distance, 1), Is.EqualTo("\0"));
+
+        // Each of these may be dirty, so together they need all that is free.
+        for (int i = 1; i <= freePages; i++)
+            peer.Call("touch", "writer", (3 * Distance) + (i << 20)).Ok();
         peer.Begin("touch", "writer", 3 * Distance);
         Assert.That(peer.WaitForExit(), Is.EqualTo(KilledByBusError));
     }
