@@ -67,8 +67,18 @@ internal sealed class LinuxNodesSetting(FileSystem? fs, ClusterNode? member, Tim
         while (!isQuery && !removed.IsSubsetOf(unmounted));
 
         string? failure = isQuery ? null : await PublishAsync(cancellationToken);
+        string? unconfirmed = null;
+        if (failure is not null && member is { IsLedByLinux: true })
+        {
+            // Such a leader forwards no requests, so no repetition could get the confirmations.
+            await Task.Delay(NodeUpkeep.Interval * 1.5, time, cancellationToken);
+            (failure, unconfirmed) = (null, "A kernel-module leader cannot collect confirmations. Every healthy node "
+                + "has read the change by now; check that \"scoutfs status\" is healthy on each.");
+        }
+
         string?[] warnings = isQuery ? [DescribeFormer(removed)] :
         [
+            unconfirmed,
             await FindMountedAsync(removed, cancellationToken),
             change.Allow.Count > 0 ? await ReleasedFiles.FindWarningAsync(fs, time, cancellationToken) : null,
         ];
